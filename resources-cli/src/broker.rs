@@ -103,7 +103,7 @@ impl Broker {
     }
 }
 
-/// Why a link is not up, or `None` if it is.
+/// Why a connection to the broker is not usable, or `None` if it is.
 pub(crate) fn problem(link: &LinkState) -> Option<String> {
     match link {
         LinkState::Up => None,

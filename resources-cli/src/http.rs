@@ -43,8 +43,8 @@ pub(crate) enum ApiError {
     /// The connection failed, or the response did not arrive in time.
     #[error("cannot reach {url}: {reason}")]
     Unreachable { url: Url, reason: String },
-    /// The response had a status other than 200. Only some errors have a `code`, and none of an
-    /// older server.
+    /// The response had a status other than 200. Only some errors have a `code`, and an older
+    /// server never sends one.
     #[error("{url} responded with {status}: {text}")]
     Status { url: Url, status: StatusCode, code: Option<ApiErrorCode>, text: String },
     /// The server has no API at this address.
@@ -108,7 +108,7 @@ impl ApiClient {
     /// Creates a client for the local server that listens at `address`. It accepts any certificate,
     /// because `base` uses the name `localhost`, which the certificate may not include.
     pub(crate) fn for_local_server(base: Url, address: SocketAddr) -> Self {
-        // This fails only if a provider is already installed.
+        // Ignore the error, which only means that a crypto provider is already installed.
         rustls::crypto::ring::default_provider().install_default().ok();
         let client = Client::builder()
             .tls_danger_accept_invalid_certs(true)
@@ -249,7 +249,8 @@ fn explanation(body: &[u8]) -> String {
     })
 }
 
-/// Extracts the field `code` from an error response. A code of a newer server counts as none.
+/// Extracts the field `code` from an error response. Returns `None` for an unknown code, which a
+/// newer server may send.
 fn error_code(body: &[u8]) -> Option<ApiErrorCode> {
     let body: serde_json::Value = serde_json::from_slice(body).ok()?;
     serde_json::from_value(body.get("code")?.clone()).ok()

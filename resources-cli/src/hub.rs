@@ -10,8 +10,8 @@
 //!   `address`.
 //! - `install_command` creates an install command and serves its script, which `installer`
 //!   assembles with the programs that `platform` finds.
-//! - `backup` defines, writes and reads a backup, and `closure` stops the flow of samples before a
-//!   move.
+//! - `backup` defines, writes and reads a backup, and `closure` stops the flow of samples before
+//!   the hub moves to another server.
 
 pub(crate) mod address;
 pub(crate) mod all_in_one;

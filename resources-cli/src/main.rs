@@ -29,8 +29,8 @@ use crate::commands::{audit, check, doctor, listen, observer, rejected, send, si
 use crate::commands::{backup, certificate, host, restore, setup};
 use crate::help::WithHelp as _;
 
-/// `up` runs all services, and `simulate` creates thousands of samples per second. The system
-/// allocator would take a quarter of the simulator's time.
+/// mimalloc is used because `up` runs all services, and `simulate` creates thousands of samples per
+/// second. The system allocator would take a quarter of the simulator's time.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -43,7 +43,8 @@ const NAME: &str = "resources";
     version,
     subcommand_required = true,
     with_help(help::GROUPS),
-    // Commands print their results, which a log line for each step would bury.
+    // Log only warnings by default, because a log line for each step would bury the results that
+    // commands print.
     mut_arg("log", |log| log.default_value("warn").global(true).hide_short_help(true)),
     mut_arg("log_format", |format| format.global(true).hide_short_help(true))
 )]

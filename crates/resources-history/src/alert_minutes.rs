@@ -24,11 +24,15 @@ struct Window {
     resource: Option<String>,
     /// Whether the alert is about a check that this host runs, and not about the host.
     is_of_check: bool,
-    /// Which alert about this resource it is on that day (UTC), counted from 1.
+    /// The alert's position among the alerts about this resource on the same day (UTC), counted
+    /// from 1.
     number: u32,
 }
 
 impl Window {
+    /// Whether this alert keeps the samples of `series`. An alert about an item, such as a
+    /// container, keeps that item's series, and also `cpu` and `memory` unless the item is a check.
+    /// Any other alert about the host keeps the series of the host itself.
     fn keeps(&self, series: &str) -> bool {
         if self.number > ALERTS_WITH_MINUTES_PER_DAY {
             return false;
@@ -37,7 +41,9 @@ impl Window {
         let Some((kind, item)) = resource.and_then(|name| name.split_once(':')) else {
             return !self.is_of_check && Family::of(series).is_some();
         };
-        // The resource is an item, or one of its metrics. The name of an item may have colons.
+        // The resource is `<kind>:<item>`, such as a container, or one of its metrics,
+        // `<kind>:<item>:<column>`. The name of an item may contain colons, so both readings are
+        // tried.
         let items = [item, item.rsplit_once(':').map_or(item, |(item, _)| item)];
         let name = MetricName::of_resource(series);
         (name.kind == kind && name.item.is_some_and(|item| items.contains(&item)))
@@ -91,7 +97,8 @@ pub fn are_kept(
     if !series.iter().all(|name| windows.iter().any(|window| window.keeps(name))) {
         return Ok(false);
     }
-    // The samples are missing if the alert is older than this file format, or if they were evicted.
+    // Check that the samples exist. They are missing if the alert is older than this file format,
+    // or if they were deleted to free space.
     let first = (Partition::AlertMinutes.start_s(range_ms.start), host_id);
     let has =
         |partition: Partition| partition.next(connection, first).map(|next| next == Some(first));

@@ -1,8 +1,9 @@
 //! Stores alerts, silences and the observer's reports, in the same file as the time series.
 //!
-//! The web server's board collects changes in [`PendingWrites`], and [`AlertStore`] writes them in
-//! one transaction with their position in the stream of alerts. This file has the table `alert`,
-//! and each submodule has the tables of its subject.
+//! The web server's `Board`, which holds the active alerts in memory, collects changes in
+//! [`PendingWrites`], and [`AlertStore`] writes them in one transaction with their position in the
+//! stream of alerts. This module manages the table `alert`, and each submodule manages the tables
+//! of its own subject.
 
 mod batch;
 mod entry;
@@ -35,8 +36,8 @@ use super::recorder::current_name;
 use super::{History, Reader};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 
-/// Old silences expire by this host's clock, but that clock counts as at most this far ahead of the
-/// newest event, because it may be wrong.
+/// Old silences are deleted according to this host's clock. Because that clock may be wrong, its
+/// time is capped at this much after the newest stored alert or silence.
 pub const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// How long an ended silence is remembered, so that a duplicate of its first message does not start
@@ -46,7 +47,7 @@ pub const REMEMBERED_MS: u64 = 24 * 60 * 60 * 1_000;
 /// How many ids of cleared alerts are read at startup.
 const RESTORED_CLEARED: u32 = 10_000;
 
-/// A time after every alert, which SQLite can still store.
+/// A time that is later than every alert: the largest integer that SQLite can store.
 const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 
 const COLUMNS: &str = "id, host, resource, kind, level, percentage, since_ms, timestamp_ms, \
@@ -203,7 +204,8 @@ pub(super) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usi
         + delete("silence", silences::COLUMNS, |row| silences::silence(row).is_ok())?)
 }
 
-/// Stores the latest episode of `entry`, if that has ended. `host` is the current name of its host.
+/// Stores the latest episode of `entry`, if the episode has ended. `host` is the current name of
+/// its host.
 fn write_episode(connection: &Connection, host: &str, entry: &AlertEntry) -> rusqlite::Result<()> {
     let Some(episode) = entry.ended_episode() else { return Ok(()) };
     if entry.progress.is_some_and(|progress| progress.recurrence.is_some()) {
@@ -218,8 +220,9 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
         // An active alert keeps the host name that its messages use, until it clears.
         None => Some(entry.host.as_str().to_owned()),
         Some(cleared_ms) => {
-            // The alert may have begun under another name, while a host that has since been removed
-            // had this name. So only removals after that rename count.
+            // Find the host's current name, or learn that it was removed. The host may have been
+            // renamed to `entry.host` while the alert was active, and another host of that name may
+            // have been removed before the rename. So ignore removals up to that rename.
             let renamed_ms: Option<u64> = transaction
                 .prepare_cached("SELECT max(until_ms) FROM removed WHERE successor = ?1 AND until_ms BETWEEN ?2 AND ?3")?
                 .query_row((entry.host.as_str(), entry.since_ms, cleared_ms), |row| row.get(0))?;

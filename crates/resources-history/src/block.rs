@@ -1,5 +1,8 @@
-//! Encodes and decodes a block, which holds the buckets of one series in one span of time. It does
-//! no I/O.
+//! Encodes and decodes a block, which holds the buckets of one series in one span of time. A bucket
+//! is the minimum, maximum, total and number of the samples in one step of a tier, such as one
+//! minute. This module does no I/O.
+//!
+//! Each value is a decimal number, stored as its digits and an exponent. A block's layout is:
 //!
 //! ```text
 //! count, number of the first bucket in the span
@@ -9,9 +12,9 @@
 //! CRC-32
 //! ```
 //!
-//! All numbers get the same exponent where their digits allow it. So most columns are constant and
-//! take two bytes; in a block of raw samples only one column varies. The crate `pco` compresses the
-//! columns that vary.
+//! All values of a block get the same exponent where their digits allow it. Most columns therefore
+//! repeat a single number, and such a column takes two bytes. In a block of raw samples, only the
+//! digits of the minimum vary. The crate `pco` compresses the columns that vary.
 
 mod column;
 
@@ -91,8 +94,8 @@ impl Block {
         self.times_ms.iter().enumerate().map(|(at, time_ms)| (*time_ms, self.rollup(at))).collect()
     }
 
-    /// The buckets that start in the range of `steps`, oldest first. The buckets of one step are
-    /// merged into one, which has the time of the first.
+    /// The buckets that start in the range of `steps`, oldest first. Buckets in the same step are
+    /// merged into one bucket, which gets the time of the earliest of them.
     pub(super) fn merged(&self, steps: &Steps) -> impl Iterator<Item = Bucket> {
         let index = |at_ms: u64| self.times_ms.partition_point(|time_ms| *time_ms < at_ms);
         let mut rest = index(steps.range_ms.start)..index(steps.range_ms.end);
@@ -158,7 +161,8 @@ const fn minimum_total(minimum: i64, samples: u64) -> i64 {
     minimum.wrapping_mul(samples.cast_signed())
 }
 
-/// The roll-ups, with the largest exponent that suits all their numbers.
+/// The values of `buckets`, converted to a common exponent: the largest one with which none of them
+/// loses a digit. A value that would overflow keeps its own exponent.
 fn with_one_exponent(buckets: &[Bucket]) -> Vec<Rollup> {
     let numbers = buckets.iter().flat_map(|(_, one)| [one.minimum, one.maximum, one.total]);
     let exponent = numbers.filter(|number| number.digits != 0).fold(i16::MAX, |least, number| {

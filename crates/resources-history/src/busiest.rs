@@ -1,5 +1,5 @@
-//! Selects the processes to store for a host: for every five minutes, those of the sample with the
-//! highest CPU usage. It does no I/O.
+//! Selects the processes to store for a host: for each bucket of five minutes, the processes of the
+//! sample with the highest CPU usage. It does no I/O.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,8 @@ pub(super) struct BusySample {
     pub(super) list: String,
 }
 
-/// The busiest sample of each bucket in the open batch, by the start of the bucket.
+/// The busiest sample of each bucket among the samples that are not committed yet, by the start of
+/// the bucket.
 #[derive(Debug, Default)]
 pub(super) struct PendingProcesses(BTreeMap<u64, BusySample>);
 

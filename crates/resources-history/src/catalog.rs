@@ -4,7 +4,7 @@ use rusqlite::{Connection, OptionalExtension as _};
 
 use super::partition::SeriesId;
 
-/// The first resource id of a host (1) after another id (2).
+/// The lowest resource id of the host `?1` that is above `?2`.
 pub(super) const NEXT: &str = "SELECT resource_id FROM host_series \
      WHERE host_id = ?1 AND resource_id > ?2 ORDER BY resource_id LIMIT 1";
 
@@ -27,7 +27,7 @@ pub(super) fn last_hour_ms(connection: &Connection, id: SeriesId) -> rusqlite::R
     connection.prepare_cached(query)?.query_row(id, |row| row.get(0)).optional()
 }
 
-/// The id of the host's next resource after the one in `after`.
+/// The next higher resource id of a host. `after` holds the host's id and the previous resource id.
 pub(super) fn next(connection: &Connection, after: SeriesId) -> rusqlite::Result<Option<i64>> {
     connection.prepare_cached(NEXT)?.query_row(after, |row| row.get(0)).optional()
 }

@@ -10,19 +10,20 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(feature = "schema", schemars(rename = "LatestFigure"))]
 pub struct LatestCustomMetric {
-    /// Its series in history is `figure:<name>`.
+    /// The name of the metric. Its series in history is called `figure:<name>`.
     pub name: Box<str>,
     /// The value.
     pub value: f64,
-    /// Its unit.
+    /// The unit of the value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unit: Option<Box<str>>,
-    /// When it was measured.
+    /// When the value was measured.
     pub timestamp_ms: u64,
 }
 
-/// A value that is older than the known one by less than this arrived late, and is ignored. If it
-/// is older by more, the clock was set back, and it replaces the known value.
+/// A new value whose time is before the known value's, by less than this, has arrived late and is
+/// ignored. If the difference is larger, the host's clock was set back, and the new value replaces
+/// the known one.
 const LATE_MS: u64 = 3_600_000;
 
 /// At most [`CustomMetric::MAX_COUNT`] custom metrics, sorted by name. The oldest is evicted.

@@ -1,5 +1,5 @@
-//! Defines the format of the database file, and has the small queries that several modules share:
-//! ids, stream positions and the retention clock.
+//! Defines the format of the database file, and contains the small queries that several modules
+//! share: ids, stream positions and the retention clock.
 
 use resources_core::bus::Position;
 use resources_store::{Format, Json, SteadyClock, position_from_columns, position_to_columns};
@@ -27,13 +27,13 @@ pub(crate) const FORMAT: &Format = &Format {
         include_str!("version_10.sql"),
         include_str!("version_11.sql"),
     ],
-    // A batch changes a few pages for each host, and a block fills its last page only in part.
-    // Small pages waste little space in both cases.
+    // Pages are small because that wastes little space, both in a commit, which changes a few pages
+    // for each host, and in a compressed block, which fills its last page only in part.
     page_bytes: 1_024,
-    // A larger cache would not help: a large fleet's batch changes more pages than any cache holds,
-    // and each of them only once.
+    // A larger cache would not help: one commit for a large fleet changes more pages than any cache
+    // holds, and each of them only once.
     cache_bytes: 4 << 20,
-    // A large log lets a page that several batches changed be checkpointed only once.
+    // With a large write-ahead log, a page that several commits changed is checkpointed only once.
     log_bytes: 64 << 20,
 };
 
@@ -102,8 +102,8 @@ pub(crate) fn write_position(
         .map(drop)
 }
 
-/// Reads the clock that decides which data has expired. An older file has none, and its clock
-/// starts at the last write.
+/// Reads the clock that decides which data has expired. A file of an older format has no stored
+/// clock, so the clock then starts at the time of the last write.
 pub(crate) fn read_clock(connection: &Connection) -> rusqlite::Result<SteadyClock> {
     let stored =
         connection.query_row("SELECT state FROM clock", [], |row| row.get(0)).optional()?;

@@ -1,8 +1,8 @@
 //! Decimal numbers, in which history stores all values.
 //!
-//! A value is rounded to hundredths, or below 10 to four significant digits. Sums of such decimals
-//! are exact up to 18 digits, so unlike sums of floats they do not depend on the order of the
-//! samples.
+//! A value is rounded to hundredths, or to four significant digits if it is below 10. Sums of such
+//! decimals are exact up to 18 digits, so unlike sums of floats they do not depend on the order of
+//! the samples.
 
 use std::cmp::Ordering;
 

@@ -1,4 +1,8 @@
-//! The defaults and limits of history that an operator may meet.
+//! The defaults and limits of history that matter to an operator.
+//!
+//! A *list* is a collector's report of all things of one kind, such as containers, and each of
+//! these things is an *item*. A *span* is a period in which the state of a host or check did not
+//! change; uptime is computed from spans.
 
 use std::time::Duration;
 
@@ -17,21 +21,22 @@ pub(crate) const MAX_CLEARED: u32 = 100_000;
 /// The maximum number of cleared alerts in an in-memory database.
 pub(crate) const MAX_CLEARED_IN_MEMORY: u32 = 10_000;
 
-/// How long maintenance is kept after its end: longer than the longest period of uptime.
+/// How long maintenance is kept after its end: longer than the longest period for which uptime is
+/// shown.
 pub(crate) const MAINTENANCE_RETENTION_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
 
 /// The maximum number of ended maintenance silences. The oldest are deleted.
 pub(crate) const MAX_PAST_MAINTENANCE: u64 = 100_000;
 
-/// How long a list may take to arrive. A list becomes stale after three of its periods, one
-/// interval of its host, and this delay.
+/// How long a list may take to arrive. A list becomes stale when its age exceeds the sum of three
+/// of its periods, one sampling interval of its host, and this delay.
 pub const LIST_DELAY_MS: u64 = 5_000;
 
 /// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.
 pub(crate) const HISTORY_DAYS: [u64; 4] = [3, 1, 14, 730];
 
-/// An alert keeps the samples that concern it from this long before its start until this long after
-/// it.
+/// The raw samples that concern an alert are kept as long as the alert, from this long before its
+/// start until this long after its start.
 pub const ALERT_MINUTES_MS: u64 = 600_000;
 
 /// Only this many alerts about one resource keep their samples each day.
@@ -40,8 +45,8 @@ pub(crate) const ALERTS_WITH_MINUTES_PER_DAY: u32 = 4;
 /// The shortest retention that a tier may have.
 pub const MIN_RETENTION: Duration = Duration::from_secs(3_600);
 
-/// The maximum number of values of one sample, not counting custom metrics and lists. Network
-/// interfaces get whatever the other values leave.
+/// The maximum number of values of one sample, not counting custom metrics and lists. The values of
+/// network interfaces are counted last, so they are the first to be left out.
 pub(crate) const MAX_SERIES: usize = 256;
 
 /// The maximum number of values of one list: 256 items, each with a state and 11 numbers.
@@ -58,7 +63,8 @@ pub(crate) const HOST_GONE_MS: u64 = 60_000;
 /// For how long the API reports samples and values that history left out.
 pub(crate) const LEFT_OUT_NAMED_MS: u64 = 3_600_000;
 
-/// The maximum number of hosts in that report, for whole samples and for single values each.
+/// The maximum number of hosts that the API names in that report. It applies separately to hosts
+/// that lost whole samples and to hosts that lost single values.
 pub(crate) const MAX_LEFT_OUT: usize = 20;
 
 /// The maximum length of a series name.
@@ -67,8 +73,8 @@ pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
 /// How long the spans of uptime are kept, whatever the retention of the tiers.
 pub(crate) const UPTIME_KEPT_MS: u64 = 370 * 24 * 3_600_000;
 
-/// The maximum number of checks with spans at one location. The checks that it listed longest ago
-/// are deleted.
+/// The maximum number of checks with spans at one location. Beyond that, the spans of the checks
+/// that the location reported longest ago are deleted.
 pub(crate) const MAX_CHECKS_WITH_SPANS: usize = 5_000;
 
 /// The maximum number of spans of one host, and of one check at one location. The oldest are
@@ -82,13 +88,14 @@ pub const ASSUMED_INTERVAL_MS: u64 = 60_000;
 pub const MAX_ALLOWANCE_MS: u64 = 3 * 24 * 3_600_000;
 
 /// How many items a stacked chart gets as series of their own; the others are summed. The dashboard
-/// draws fewer, which it chooses among these.
+/// draws only some of these.
 pub const ITEMS_IN_STACK: usize = 10;
 
 /// The maximum number of names of metrics or series in a response.
 pub const MAX_METRIC_NAMES_IN_RESPONSE: usize = 10_000;
 
-/// How many of its newest runs each job keeps. It keeps as many of its pings to `/log`.
+/// How many of its newest runs each job keeps. The same limit applies separately to its pings to
+/// `/log`.
 pub const MAX_JOB_RUNS: usize = 50;
 /// The runs of a job that was removed are deleted at this age. Until then an undo brings them back.
 pub const REMOVED_JOB_RUNS_KEPT_MS: u64 = 7 * 24 * 3_600_000;

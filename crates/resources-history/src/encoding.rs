@@ -1,5 +1,5 @@
-//! The binary encoding that blocks and fresh samples share: variable-length integers and a
-//! checksum.
+//! The binary encoding that compressed blocks share with fresh samples (those not yet packed into
+//! blocks): variable-length integers and a checksum.
 //!
 //! The checksum is needed because SQLite detects damage to its own structure, but not inside a
 //! value.
@@ -21,7 +21,7 @@ impl From<Damaged> for rusqlite::Error {
 /// A callback for damage that an operation skipped instead of failing.
 pub(super) type OnDamage<'a> = &'a dyn Fn(&rusqlite::Error);
 
-/// Turns damage into `None` after reporting it, so that one damaged value does not cost the others.
+/// Turns damage into `None` after reporting it, so that the other values can still be read.
 pub(super) fn unless_damaged<T>(
     result: rusqlite::Result<T>,
     on_damage: OnDamage<'_>,

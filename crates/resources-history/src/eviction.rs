@@ -1,8 +1,12 @@
 //! Evicts history that has not expired yet, when the disk is full or history exceeds its size
 //! limit.
 //!
-//! The oldest blocks of the finest tier go first, as the coarser tiers still cover their time. Each
-//! tier has a floor, so that another program that fills the disk does not cost all of history.
+//! The oldest blocks of the finest tier are deleted first, as the coarser tiers still cover their
+//! time. Each tier has a floor: its newest part, which is never evicted. So another program that
+//! fills the disk cannot make history delete everything.
+//!
+//! Blocks are evicted by partition. Each tier is a partition, and so are the raw samples that are
+//! kept for alerts.
 
 use std::time::{Duration, SystemTime};
 
@@ -35,8 +39,8 @@ pub(super) enum EvictionReason {
     DiskFull,
 }
 
-/// The times, in seconds, at which tiers begin later than their retention implies; 0 where they do
-/// not.
+/// The times before which each tier has no data, even though its retention may reach further back.
+/// They are in seconds since the Unix epoch, and 0 for a tier that lacks nothing.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Cutoffs {
     /// The data before these times was evicted, in the order of [`Partition::ALL`].
@@ -74,7 +78,7 @@ impl Cutoffs {
         limited
     }
 
-    /// Describes the evicted data that the `configured` retention would still have; `None` if there
+    /// Describes the evicted data that the `configured` retention would have kept; `None` if there
     /// is none.
     pub(super) fn describe(self, configured: Retention, now_ms: u64) -> Option<String> {
         let eviction =
@@ -100,14 +104,14 @@ pub(super) struct Evictor {
     eviction: Option<Eviction>,
 }
 
-/// The eviction of the oldest span of one partition.
+/// An ongoing eviction of the oldest blocks of one partition.
 #[derive(Debug, Clone, Copy)]
 struct Eviction {
     /// The index in [`Partition::ALL`].
     partition: usize,
     before_s: u64,
-    /// Lists of processes are evicted with the minute tier. This is the id of the last host that is
-    /// done.
+    /// Lists of processes are evicted with the minute tier. This is the id of the last host whose
+    /// lists have been evicted; `None` if there are no more to evict.
     processes: Option<i64>,
 }
 
@@ -116,13 +120,13 @@ impl Evictor {
         Ok(Self { cutoffs: Cutoffs::read(connection)?, eviction: None })
     }
 
-    /// Whether an eviction is half done, so that some series lack blocks that others of the same
-    /// tier still have.
+    /// Whether an eviction is half done, so that some series of a tier have lost their oldest
+    /// blocks and others have not.
     pub(super) const fn is_evicting(&self) -> bool {
         self.eviction.is_some()
     }
 
-    /// Evicts a few blocks. Returns whether there were any above the floor.
+    /// Evicts a few blocks. Returns `false` if all remaining blocks are protected by the floor.
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
@@ -158,7 +162,8 @@ impl Evictor {
     }
 }
 
-/// The oldest span of the first partition that has data above its floor.
+/// Chooses what to evict next: the oldest blocks of the first partition that has blocks older than
+/// its floor.
 fn next_eviction(
     connection: &Connection,
     reason: EvictionReason,

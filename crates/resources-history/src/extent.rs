@@ -7,18 +7,19 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct HistoryExtent {
-    /// The finest first.
+    /// How far back each tier reaches, the finest tier first.
     pub tiers: Vec<TierExtent>,
-    /// The limit of its size; absent without one.
+    /// The size limit of history; absent if there is no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
-    /// Whether history is larger than that, and its remaining data is too new to delete.
+    /// Whether history is larger than `max_bytes`, and its remaining data is too new to delete.
     pub is_above_limit: bool,
-    /// How much of a file of an older format is migrated; absent when there is nothing to migrate.
+    /// The progress of the migration from an older file format; absent when there is nothing to
+    /// migrate.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub migrated_percentage: Option<u8>,
-    /// What history did not store in the last hour: whole samples of up to 20 hosts, and single
-    /// values of up to 20 hosts.
+    /// The data that history did not store in the last hour. This lists up to 20 hosts that lost
+    /// whole samples, and up to 20 hosts that lost single values.
     pub left_out: Vec<LeftOut>,
 }
 
@@ -26,9 +27,9 @@ pub struct HistoryExtent {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct TierExtent {
-    /// `raw`, `10s`, `1m` or `1h`.
+    /// The name of the tier: `raw`, `10s`, `1m` or `1h`.
     pub tier: Box<str>,
-    /// For how long it is to be kept.
+    /// The tier's configured retention.
     pub kept_ms: u64,
     /// Where the tier begins, if that is later than its retention implies: older values were
     /// deleted to free space, or come from a file format without this tier.
@@ -44,12 +45,13 @@ pub struct LeftOut {
     pub host: Box<str>,
     /// Why they were not stored.
     pub reason: LeftOutReason,
-    /// For single values, the name of the first one.
+    /// If single values were left out, the name of the first value's metric.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
-    /// How many whole samples, or how many values of the last sample.
+    /// The number of whole samples that were left out, or the number of values that were left out
+    /// of the last sample.
     pub count: u32,
-    /// When it last happened.
+    /// When a sample or value was last left out.
     pub timestamp_ms: u64,
 }
 
@@ -58,16 +60,18 @@ pub struct LeftOut {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum LeftOutReason {
-    /// Whole samples: `--max-hosts` other hosts are sending.
+    /// Whole samples were left out because the number of hosts that are sending has reached
+    /// `--max-hosts`.
     TooManyHosts,
-    /// Whole samples: they are more than a day ahead of the server's clock, or older than history
-    /// is kept.
+    /// Whole samples were left out because they are more than a day ahead of the server's clock, or
+    /// older than the retention.
     ImpossibleTime,
-    /// Single values: the sample or one of its lists has too many, or their names are too long.
+    /// Single values were left out because the sample or one of its lists has too many values, or
+    /// because their names are too long.
     TooManyValues,
 }
 
-/// Whether analyses are stored.
+/// Whether history is storing samples.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase")]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(rename = "History"))]
@@ -75,11 +79,11 @@ pub enum LeftOutReason {
 pub enum HistoryState {
     /// History is off.
     Off,
-    /// Analyses are stored.
+    /// Samples are being stored.
     On,
-    /// Analyses cannot be stored now; they will be read from the stream later.
+    /// Samples cannot be stored now. They will be read from the broker later.
     Lagging {
-        /// Why, for people.
+        /// The reason, as text for display.
         reason: Box<str>,
     },
 }

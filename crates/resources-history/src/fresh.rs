@@ -1,7 +1,8 @@
-//! Encodes and stores fresh samples: those that are committed, but not yet packed into blocks.
+//! Encodes and stores fresh samples: samples that are committed to the table `fresh`, but not yet
+//! packed into compressed blocks.
 //!
-//! This lets a batch add one row for each host, instead of changing a block of each series and
-//! tier. A row holds samples of one hour, in the order of their arrival:
+//! With this table, a commit adds one row for each host, instead of rewriting a block for each
+//! series and tier. A row holds samples of one hour, in the order of their arrival:
 //!
 //! ```text
 //! each sample: milliseconds since the start of the hour
@@ -20,7 +21,7 @@ use super::encoding::{
 };
 use super::tier::HOUR_S;
 
-/// The rows of a host (1) in the hours from (2) to (3).
+/// The rows of the host `?1` in the hours from `?2` to `?3`.
 pub(super) const ROWS: &str =
     "SELECT hour_s, data, rowid FROM fresh WHERE host_id = ?1 AND hour_s BETWEEN ?2 AND ?3";
 

@@ -1,13 +1,14 @@
-//! Passes the messages that the live view has read on to history.
+//! Hands messages over from the live view, the part of the web server that feeds the dashboard, to
+//! history. Both need every message of the stream of analyses.
 //!
-//! Each subscription to the stream costs the broker as much as it costs this server. So history
+//! A second subscription would mean extra work for both the broker and this server. So history
 //! takes its messages from this queue, already decoded, for as long as it keeps up. The live view
 //! never waits for history: when the queue is full, the oldest messages are dropped, and history
-//! must [`join`](Handover::join) again.
+//! must read them from the stream itself before it can [`join`](Handover::join) the queue again.
 //!
 //! The queue always holds a contiguous part of the stream. History joins at a message that both
 //! sides have, identified by offset and fingerprint. Offsets alone are not enough: NATS may skip
-//! some, and a recreated stream repeats them.
+//! offsets, and a recreated stream reuses them.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
@@ -19,7 +20,7 @@ use tokio::sync::Notify;
 
 use crate::service_metrics::METRICS;
 
-/// The memory for waiting messages: about four seconds of 10,000 hosts.
+/// The memory limit for waiting messages. It holds what 10,000 hosts send in about four seconds.
 const MAX_BYTES: usize = 128 << 20;
 
 /// How long a message may wait. This bounds the queue on a small hub, which never reaches
@@ -110,8 +111,8 @@ impl Handover {
         })
     }
 
-    /// The next chunk, which may be empty. Returns `None` when history lacks messages that precede
-    /// it.
+    /// The next chunk, which may be empty. Returns `None` when messages were dropped that history
+    /// has not seen, so that it must join again.
     pub fn take(&self) -> Option<Vec<Received>> {
         self.change(|queue| {
             let (mut chunk, before) = (queue.is_joined.then(Vec::new)?, queue.bytes);
@@ -140,8 +141,9 @@ impl Handover {
 }
 
 impl Queue {
-    /// The limits are halved while history is behind. Otherwise it would join with a full queue,
-    /// and fall behind with the next message.
+    /// Whether the oldest message must be dropped. The limits are halved while history has not
+    /// joined. Otherwise it would join a full queue, and the next message would make it fall behind
+    /// again.
     fn is_over_limit(&self, now_ms: u64) -> bool {
         let halvings = u8::from(!self.is_joined);
         self.messages.front().is_some_and(|(read_ms, _)| {

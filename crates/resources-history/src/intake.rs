@@ -1,5 +1,8 @@
-//! Delivers the stream of analyses to the writer: through the live view's handover while history
-//! keeps up, and through a subscription of its own while history is behind.
+//! Delivers the stream of analyses to history's writer thread.
+//!
+//! While history keeps up, it takes the messages from the handover: a queue of the messages that
+//! the live view, which feeds the dashboard, has already read. While history is behind, it has a
+//! subscription of its own.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -50,7 +53,8 @@ pub(super) async fn run(
 struct Intake<'a> {
     handover: &'a Handover,
     chunks: &'a Sender<Vec<Received>>,
-    /// The last message that was sent to the writer, or that history had at startup.
+    /// The last message that was sent to the writer, or at first the last one that the database had
+    /// stored.
     last: Option<Position>,
 }
 
@@ -77,7 +81,8 @@ impl<'a> Intake<'a> {
             }
             let deliveries = tokio::select! {
                 biased;
-                // History may be ahead of the live view.
+                // Try to join again whenever the handover changes. History may be ahead of the live
+                // view, and then the message at which it can join is still to come.
                 () = self.handover.changed() => continue,
                 deliveries = analyses.next_chunk() => deliveries,
             };
@@ -93,7 +98,8 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Forwards the messages of the handover until it has dropped some.
+    /// Forwards the messages of the handover until it has dropped a message that history has not
+    /// seen.
     async fn forward_live(&mut self) {
         loop {
             let permit = self.reserve().await;

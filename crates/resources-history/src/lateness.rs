@@ -2,9 +2,9 @@
 
 use crate::defaults::{ASSUMED_INTERVAL_MS, MAX_ALLOWANCE_MS};
 
-/// When two hosts share a name, the one that is shown counts as late after this many intervals
-/// without a sample, and no sooner than [`LATE_MS`]. The observer applies the same rule to the run
-/// that it evaluates.
+/// A host is late after this many intervals without a sample, but no sooner than [`LATE_MS`]. When
+/// two hosts share a name, the dashboard applies this rule to the host that it shows, and the
+/// observer to the tracker that it evaluates.
 pub const LATE_INTERVALS: u64 = 3;
 pub const LATE_MS: u64 = 5_000;
 

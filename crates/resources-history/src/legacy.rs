@@ -1,5 +1,5 @@
-//! Reads the legacy tables of formats 1 to 7, and migrates them into blocks. Those tables have one
-//! row for each bucket, with values in hundredths.
+//! Reads the legacy tables of the file formats 1 to 7, and migrates them into compressed blocks.
+//! Those tables have one row for each bucket, with values in hundredths.
 //!
 //! Each step moves some rows in one transaction, and readers read both rows and blocks. So the
 //! migration can be interrupted at any moment, needs no space for a copy, and has no state other
@@ -31,8 +31,9 @@ fn bucket(row: &Row<'_>) -> rusqlite::Result<Bucket> {
     let number = |column| row.get::<_, i64>(column);
     let (minimum, maximum, total) = (number(1)?, number(2)?, number(3)?);
     let samples = number(4)?.max(1);
-    // Older versions showed a small average with two decimals. Round it likewise, so that it gains
-    // no digits that its values lack.
+    // Older versions rounded an average below 10 to two decimals, whereas it now gets four
+    // significant digits. Round the total to that older average, so that it does not look more
+    // precise than its values were.
     #[expect(clippy::cast_precision_loss, clippy::cast_possible_truncation, reason = "it is small")]
     let total = match total / samples {
         -999..=999 => ((total as f64 / samples as f64).round() as i64).saturating_mul(samples),
@@ -62,7 +63,8 @@ pub(super) fn read(
     buckets.take(limit).try_for_each(|bucket| bucket.map(&mut each))
 }
 
-/// The id of the host's next resource after the one in `after`, in any of the tables.
+/// The next higher resource id of a host, in any of the tables. `after` holds the host's id and the
+/// previous resource id.
 pub(super) fn next_resource(
     connection: &Connection,
     after: SeriesId,

@@ -1,21 +1,22 @@
 //! The time-series database of Resources, which stores in SQLite what every host reported.
 //!
 //! The `intake` reads the stream of analyses from the stored position, and passes it to the
-//! `writer`. The writer has its own thread, so a backlog never delays the live view. Its `recorder`
-//! skips duplicate samples (`sequences`), and writes each batch in one transaction with its stream
-//! position. So a server that is killed continues without a gap and counts nothing twice.
+//! `writer`. The writer has its own thread, so a backlog never delays the live view, which feeds
+//! the dashboard. Its `recorder` skips duplicate samples (`sequences`), and writes each batch in
+//! one transaction with its stream position. So a server that is killed continues without a gap and
+//! counts nothing twice.
 //!
 //! A value moves through three stages, which `values` reads as one:
 //!
-//! 1. `pending`: the open batch, in memory.
-//! 2. `fresh`: one row for each batch and host.
+//! 1. `pending`: the open batch, which holds the samples that are not committed yet, in memory.
+//! 2. `fresh`: committed but uncompressed samples, in one row for each batch and host.
 //! 3. `partition`: a compressed `block` for each series, `tier` and span of time, which the
 //!    `packer` writes when an hour is over.
 //!
 //! `legacy` migrates older file formats. `retention` deletes expired data, except for the samples
 //! that `alert_minutes` keeps. `eviction` deletes newer blocks when the disk is full or history is
-//! too large. The same file also has the tables of `alerts`, and the `spans` from which uptime is
-//! computed.
+//! too large. The database file also contains the tables of `alerts`, and the `spans` from which
+//! uptime is computed.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -89,7 +90,7 @@ use recorder::LeftOutHosts;
 use reserve::Reserve;
 use writer::Writer;
 
-/// The stream offset of the last analysis in this history file. Its server may be running.
+/// The stream offset of the last analysis in this history file. The web server may be running.
 ///
 /// # Errors
 /// When the file cannot be read.
@@ -103,7 +104,7 @@ pub fn stored_offset(file: &std::path::Path) -> Result<Option<u64>, OpenError> {
     Ok(position.map(|position| position.offset))
 }
 
-/// How many samples of `host` this history file has counted. Its server may be running.
+/// How many samples of `host` this history file has counted. The web server may be running.
 ///
 /// # Errors
 /// When the file cannot be read.
@@ -113,8 +114,8 @@ pub fn stored_samples(file: &std::path::Path, host: &str) -> rusqlite::Result<u6
     Ok(read::Runs::of(view, host)?.map_or(0, |runs| runs.counted))
 }
 
-/// Decodes arbitrary bytes as a block and as fresh samples, ignoring the checksum, for fuzzing.
-/// Returns how many buckets and values they hold.
+/// Decodes arbitrary bytes as a block and as a row of the table `fresh`, ignoring the checksum, for
+/// fuzzing. Returns how many buckets and values they hold.
 pub fn decode_any(bytes: &[u8]) -> usize {
     let block = block::Block::decode(Tier::Raw, 0, &encoding::sealed(bytes.to_vec()));
     let steps = rollup::Steps { range_ms: 0..u64::MAX / 2, step_ms: 1_000 };
@@ -205,8 +206,9 @@ impl History {
         self.progress().map(|progress| progress.cutoffs.shorten(progress.retention, now_ms()))
     }
 
-    /// Waits until this process has written a sample or removal that is later than `time_ms`, and
-    /// returns the time of the newest one. Returns `None` when no more will be written.
+    /// Waits until this process has written a sample, or a host's removal, that is later than
+    /// `time_ms`, and returns the time of the newest one. Returns `None` when no more will be
+    /// written.
     pub async fn written_after(&self, time_ms: Option<u64>) -> Option<u64> {
         let mut progress = self.stored.as_ref()?.progress.clone();
         let written = progress.wait_for(|progress| progress.newest_ms > time_ms).await;

@@ -1,7 +1,9 @@
-//! Packs fresh samples into the blocks of all tiers, one host and hour at a time.
+//! Packs fresh samples into the compressed blocks of all tiers, one host and hour at a time. Fresh
+//! samples are the uncompressed rows that each commit adds to the table `fresh`.
 //!
-//! Compression costs much for each block and little for each value. So an hour is packed once, when
-//! it is over, and its late samples are merged in afterwards.
+//! Compressing a block has a high fixed cost, while each further value costs little. So an hour is
+//! packed only once, when it is over. Samples that arrive even later are collected for a while, and
+//! then merged into the existing blocks.
 
 use std::collections::BTreeMap;
 
@@ -15,18 +17,20 @@ use super::partition::Partition;
 use super::rollup::{Rollup, roll_up};
 use super::tier::{HOUR_S, Tier};
 
-/// How long after its end an hour waits for samples that are still in transit.
+/// An hour is packed no sooner than this long after its end, to include samples that are still in
+/// transit.
 const GRACE_S: u64 = 60;
 
-/// How long late samples are collected before their blocks are rewritten. An hour that failed to
-/// pack waits as long.
+/// How long late samples are collected before their blocks are rewritten. After packing an hour has
+/// failed, the next attempt is delayed by the same time.
 pub(super) const COLLECT_MS: u64 = 600_000;
 
-/// An hour of one host is packed early when it has more bytes than this, because every chart of
-/// that hour reads them all.
+/// A host's hour is packed before it is over once its fresh samples exceed this size, because every
+/// chart of that hour has to decode all of them.
 const MAX_WAITING_BYTES: usize = 2 << 20;
 
-/// A transaction takes no further row once it has this many values or series.
+/// One transaction stops reading rows once it has this many values or series. The remaining rows
+/// are packed by the next step.
 const MAX_VALUES: usize = 1_000_000;
 const MAX_SERIES: usize = 5_000;
 
@@ -35,8 +39,8 @@ const MAX_SERIES: usize = 5_000;
 pub(super) struct Packer {
     /// The hours with fresh samples, by hour and host id.
     waiting: BTreeMap<(u64, i64), Waiting>,
-    /// Whether `waiting` includes the rows that this packer was not told about, such as those of an
-    /// earlier process.
+    /// Whether the table `fresh` has been scanned for rows that were not registered with `add_row`,
+    /// such as the rows that were written before a restart.
     has_scanned: bool,
 }
 
@@ -59,8 +63,9 @@ impl Packer {
         self.has_scanned = false;
     }
 
-    /// Packs one hour of one host, if the hour is over at `now_ms` and has waited for `collect_ms`.
-    /// Returns whether there was such an hour.
+    /// Packs one due hour of one host, and returns whether any hour was due. An hour is due if it
+    /// is over at `now_ms` and its first row is at least `collect_ms` old, or if it exceeds
+    /// [`MAX_WAITING_BYTES`].
     pub(super) fn step(
         &mut self,
         connection: &mut Connection,
@@ -78,7 +83,8 @@ impl Packer {
         });
         let Some((&(hour_s, host_id), waiting)) = due else { return Ok(false) };
         let packed = pack(connection, hour_s, host_id, on_damage);
-        // After a failure the hour waits again, so that it does not hold up the others.
+        // If packing failed, restart this hour's wait, so that it does not hold up the other hours.
+        // If all of its rows were packed, forget the hour.
         if packed.inspect_err(|_| *waiting = Waiting { since_ms: now_ms, bytes: 0 })? {
             self.waiting.remove(&(hour_s, host_id));
         }

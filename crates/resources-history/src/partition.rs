@@ -1,5 +1,7 @@
 //! Reads, merges and deletes the rows of the table `block`, which is divided into one partition for
 //! each tier and one for the samples that alerts keep.
+//!
+//! A block holds the compressed values of one series in a fixed span of time.
 
 use std::ops::ControlFlow;
 
@@ -13,11 +15,12 @@ use super::tier::Tier;
 /// The ids of a host and of a resource.
 pub(super) type SeriesId = (i64, i64);
 
-/// The start and host of the first block in a partition (1), from a start (2) and host (3) on.
+/// The start time and host id of the first block in the partition `?1` whose start time and host id
+/// are at least (`?2`, `?3`).
 pub(super) const NEXT_START: &str = "SELECT start_s, host_id FROM block \
      WHERE width_s = ?1 AND (start_s, host_id) >= (?2, ?3) ORDER BY start_s, host_id LIMIT 1";
 
-/// The block in a partition (1) with a start (2), host (3) and resource (4).
+/// The block in the partition `?1` with the start time `?2`, the host `?3` and the resource `?4`.
 pub(super) const BLOCK: &str = "SELECT data FROM block \
      WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 AND resource_id = ?4";
 
@@ -67,7 +70,7 @@ impl Partition {
         time_ms / 1_000 - time_ms / 1_000 % self.tier().span_s()
     }
 
-    /// The start and host of the first block from the given pair on.
+    /// The start time and host id of the first block at or after the given start time and host id.
     pub(super) fn next(
         self,
         connection: &Connection,
@@ -77,7 +80,7 @@ impl Partition {
         next.query_row((self.key(), start_s, host_id), |row| row.try_into()).optional()
     }
 
-    /// The start of the first block from `from_s` on.
+    /// The start time of the first block that starts at or after `from_s`.
     pub(super) fn next_start_s(
         self,
         connection: &Connection,

@@ -1,5 +1,6 @@
-//! Holds the samples of the open batch, which the recorder shares with readers. So the newest
-//! samples can be read at once, however long a batch stays open.
+//! Holds the open batch: the samples that were received but are not committed yet. The recorder,
+//! which writes history, shares it with readers. So the newest samples can be read at once, however
+//! long the commit is delayed.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -10,7 +11,7 @@ use super::decimal::Decimal;
 use super::fresh;
 use super::tier::hour_s;
 
-/// The samples of one host by the start of their hour, as `fresh` encodes them.
+/// The samples of one host by the start of their hour, encoded as the module `fresh` stores them.
 pub(super) type Hours = BTreeMap<u64, Vec<u8>>;
 
 /// The open batch, behind the lock that the recorder and the readers share.
@@ -26,7 +27,7 @@ pub(super) struct SampleBatch {
 }
 
 impl PendingSamples {
-    /// The batch that follows the last one in the database.
+    /// Creates an empty batch, numbered after the last batch in the database.
     pub(super) fn after(connection: &Connection) -> rusqlite::Result<Self> {
         let number = last_written(connection)? + 1;
         Ok(Self(RwLock::new(SampleBatch { number, hosts: HashMap::new() })))

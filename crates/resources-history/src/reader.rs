@@ -26,7 +26,7 @@ const MAX_WAITING: usize = 16;
 /// How long a reader waits for a commit, which never comes while the disk is full.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A reader that the writer wakes once the tables are current.
+/// A reader that waits for a commit. The writer wakes it through this sender.
 pub(super) type WaitingReader = oneshot::Sender<()>;
 
 /// Reads history. Cloning is cheap; all clones share a few connections.
@@ -58,13 +58,14 @@ pub enum ReadError {
 }
 
 impl Reader {
-    /// Reads a database without a recorder.
+    /// Creates a reader that sees only committed data.
     pub fn new(database: Arc<Database>) -> Self {
         Self::with_recorder(database, Arc::default()).0
     }
 
-    /// Reads a database together with the open batch of its recorder. The returned receiver is for
-    /// the writer.
+    /// Creates a reader that also sees `pending`, the open batch of samples that are not committed
+    /// yet. The writer must take the returned receiver, which yields the readers that wait for a
+    /// commit.
     pub(super) fn with_recorder(
         database: Arc<Database>,
         pending: Arc<PendingSamples>,
@@ -74,8 +75,9 @@ impl Reader {
         (Self(Arc::new(Shared { permits, idle, pending, to_writer, database })), waiting)
     }
 
-    /// Asks the writer to commit the open batch, unless that has only just begun. Call this before
-    /// reading runs, processes or uptime, which unlike values cannot be read from the batch.
+    /// Asks the writer to commit the samples that it holds in memory, unless it has only just begun
+    /// to collect them. Call this before reading runs, processes or uptime, which, unlike values,
+    /// can only be read once they are committed.
     pub async fn refresh(&self) {
         let (reader, woken) = oneshot::channel();
         if self.0.to_writer.try_send(reader).is_ok() {
@@ -154,8 +156,8 @@ impl Shared {
     }
 }
 
-/// Without this setting, SQLite would compile a cached statement again for each new range that is
-/// bound to it.
+/// Turns on SQLite's query planner stability guarantee. Without it, SQLite would compile a cached
+/// statement again for each new range that is bound to it.
 fn with_stable_plans(connection: Connection) -> rusqlite::Result<Connection> {
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     Ok(connection)

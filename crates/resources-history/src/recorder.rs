@@ -1,7 +1,9 @@
 //! Collects samples into a batch, and writes each batch in one transaction.
 //!
 //! Between batches the recorder also does the upkeep of the database, one small step at a time: it
-//! packs, migrates, expires and evicts. The `writer` decides when each of these happens.
+//! packs samples into compressed blocks, migrates rows of older formats, deletes expired data (the
+//! *sweep*), and evicts newer data when space runs out. The `writer` decides when each of these
+//! happens.
 
 mod host;
 mod hosts;
@@ -43,7 +45,8 @@ const MAX_AHEAD_MS: u64 = 24 * 3_600 * 1_000;
 /// A batch is full when it takes this much memory.
 const MAX_BYTES: usize = 32 << 20;
 
-/// A batch of this size gains little by growing, and a longer write would hold up the stream.
+/// The commit of a batch of this size is not delayed further. A larger batch would save little
+/// work, and its longer write would hold up the stream.
 const LARGE_BYTES: usize = 4 << 20;
 
 /// The approximate memory of one cached series.
@@ -52,9 +55,10 @@ const SERIES_BYTES: usize = 150;
 /// A batch is full at this many messages, so a server that is killed reads at most as many again.
 const MAX_MESSAGES: u64 = 100_000;
 
-/// The maximum number of sequence ranges in memory, over all runs, at about 50 bytes each. At this
-/// number a batch is full. After its commit the ranges are dropped, and read from the database on
-/// demand.
+/// To recognise duplicates, the recorder caches the sequence numbers of each tracker's run as
+/// ranges. This is the maximum number of ranges in memory, over all runs, at about 50 bytes each.
+/// At this number a batch is full. After its commit the ranges are dropped, and read from the
+/// database on demand.
 const MAX_RANGES: usize = 250_000;
 
 /// How long packing may take at a time when an in-memory database is full.
@@ -80,8 +84,8 @@ impl Default for Limits {
 /// Writes history. Analyses are in the database once [`commit`](Self::commit) has returned. A
 /// recorder that is dropped before that leaves no trace of the batch or of its stream position.
 ///
-/// Its memory is bounded: hosts and their series have limits, a batch is limited in bytes, and runs
-/// are limited in ranges.
+/// Its memory is bounded: hosts and their series have limits, a batch is limited in bytes, and the
+/// number of cached sequence ranges is limited.
 #[derive(Debug)]
 pub struct Recorder {
     connection: Connection,
@@ -96,7 +100,8 @@ pub struct Recorder {
     /// How many samples of the current message are already in the batch, if that message failed
     /// halfway.
     samples_added: usize,
-    /// A removal that follows the batch in the stream.
+    /// The removal or rename of a host that follows the batch in the stream. It is written after
+    /// the batch.
     removal: Option<removal::PendingRemoval>,
     position: Option<Position>,
     /// The time of the newest sample since startup, by its host's clock.
@@ -190,7 +195,7 @@ impl Recorder {
         self.position
     }
 
-    /// Counts what was not stored since the last call.
+    /// Returns the counts of the samples and values that were not stored since the last call.
     pub fn take_counts(&mut self) -> Counts {
         std::mem::take(&mut self.counts)
     }
@@ -225,7 +230,8 @@ impl Recorder {
     }
 
     /// Adds one message to the batch, given its routing key, body and stream offset. An invalid
-    /// message is skipped, because the live feed rejects it.
+    /// message is silently skipped. The web server's live feed reads the same message, and moves it
+    /// to the rejected messages.
     ///
     /// # Errors
     /// When the database cannot be read. The call must then be repeated before a commit, and
@@ -260,8 +266,10 @@ impl Recorder {
         if let Some(message) = message {
             for sample in message.earlier.iter().skip(self.samples_added) {
                 let AnalysedSample { analysis, lists, .. } = sample;
-                // An earlier sample is never the host's latest, so it needs a body only if it has
-                // the labels and system facts, which the newest sample may lack.
+                // A message may carry earlier samples besides its newest one. The JSON of a sample
+                // is stored only if it is the host's latest sample, or the latest with labels and
+                // system information. So an earlier sample is serialised only if it has that
+                // information, which the newest sample may lack.
                 let facts =
                     analysis.system.as_ref().and_then(|_| serde_json::to_vec(analysis).ok());
                 self.add_analysis(analysis, lists, &facts.unwrap_or_default().into(), now_ms)?;
@@ -332,8 +340,8 @@ impl Recorder {
         }
         let Some(name) = self.current_name_of(sent_as, timestamp_ms)? else { return Ok(()) };
         let (name, connection) = (&*name, &self.connection);
-        // Measure time by the samples: a backlog replays days of hosts coming and going within
-        // minutes.
+        // Decide which hosts are still sending by the samples' times, not by our clock. A backlog
+        // replays within minutes how hosts came and went over days.
         let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
         let gone_after_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
         let sending = (name, timestamp_ms.min(now_ms).saturating_add(gone_after_ms));
@@ -374,7 +382,8 @@ impl Recorder {
             self.counts.skipped_series += u64::from(count);
         }
         host.custom_metrics.update(analysis);
-        // An analysis with a former host name in it is of no use after a restart.
+        // Store the analysis as the host's latest only if it carries the current name. One that
+        // carries a former name would be of no use for restoring the dashboard after a restart.
         if name == sent_as {
             host.update_latest(analysis, body);
         }
@@ -417,7 +426,8 @@ impl Recorder {
         write::descriptions(&transaction, &self.hosts, now_ms)?;
         write::spans(&transaction, &mut self.hosts, !self.database.is_in_memory())?;
         write_clock(&transaction, self.clock)?;
-        // Only the next process reads these, and it cannot see an in-memory database.
+        // The latest analyses and lists are read only after a restart, which an in-memory database
+        // does not survive.
         if !self.database.is_in_memory() {
             write::latest(&transaction, &self.hosts, now_ms)?;
             write::lists(&transaction, &self.hosts, now_ms)?;
@@ -451,8 +461,8 @@ impl Recorder {
             return Ok(true);
         }
         if self.migration.step(&mut self.connection, on_damage)? {
-            // Return the freed pages at once. To return one page, SQLite searches all free pages,
-            // so they must not pile up.
+            // Return the freed pages to the file system at once. To return one page, SQLite
+            // searches all free pages, so they must not pile up.
             return_pages(&self.connection)?;
             return Ok(true);
         }
@@ -482,11 +492,12 @@ impl Recorder {
         self.retention_now_ms(now_ms).is_none_or(|by_ms| self.sweep.is_paused(by_ms))
     }
 
-    /// Deletes all expired values, also while a batch is open. An in-memory database first packs
-    /// what it can, and if that is nothing, shortens its retention by a fifth.
+    /// Deletes all expired values, also while a batch is open. For an in-memory database, this
+    /// first packs as many samples as it can. If there are none to pack, it shortens the retention
+    /// by a fifth.
     ///
     /// # Errors
-    /// When there is no space even for that.
+    /// When there is not even enough space to delete values.
     pub(crate) fn free_space(&mut self, now_ms: u64) -> rusqlite::Result<()> {
         if self.is_in_memory() {
             let (begun, mut has_packed) = (Instant::now(), false);
@@ -512,14 +523,16 @@ impl Recorder {
         let (connection, on_damage) =
             (&mut self.connection, &|error: &_| self.database.record_damage(error));
         if reason != EvictionReason::SizeLimit {
-            // After a checkpoint the log is overwritten from its beginning, and need not grow.
+            // Checkpoint the write-ahead log. It is then overwritten from its beginning, and need
+            // not grow.
             connection.query_row("PRAGMA wal_checkpoint(PASSIVE)", [], |_| Ok(())).ok();
         }
         if reason == EvictionReason::DiskLow && return_pages(connection)? {
             return Ok(true);
         }
         let has_packed = match self.packer.step(connection, (now_ms, 0), on_damage) {
-            // If packing fails, a full disk cannot wait for a repair, but the size limit can.
+            // If packing fails while the disk is low or full, go on to evict, as that cannot wait
+            // for a repair. For the size limit, return the error instead.
             Err(_) if reason != EvictionReason::SizeLimit => false,
             packed => packed?,
         };
@@ -538,8 +551,8 @@ impl Recorder {
         self.limits.max_bytes.is_some_and(is_above)
     }
 
-    /// Whether an eviction is half done, so that some series lack blocks that others of the same
-    /// tier still have.
+    /// Whether an eviction is half done, so that some series of a tier have lost their oldest
+    /// blocks and others have not.
     pub(crate) const fn is_evicting(&self) -> bool {
         self.evictor.is_evicting()
     }

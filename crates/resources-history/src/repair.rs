@@ -1,4 +1,4 @@
-//! Repairs the history file, and reports which hosts lost which times.
+//! Repairs the history file, and reports which data was lost, by host and time.
 
 mod values;
 
@@ -41,7 +41,8 @@ fn finish(
     for names in ["host", "resource"].into_iter().filter(|table| !is_whole(table)) {
         nameless += restore_names(new, old, names)?;
     }
-    // A new run would get the id of a lost run, and its samples would then count as duplicates.
+    // Delete the sequence numbers of lost runs. A new run would reuse such a run's id, and its
+    // samples would then count as duplicates.
     new.execute("DELETE FROM taken WHERE run_id NOT IN (SELECT id FROM run)", [])?;
     if read_clock(new).is_err() {
         new.execute("DELETE FROM clock", [])?;
@@ -105,7 +106,8 @@ fn describe_losses(
         .collect()
 }
 
-/// Describes the data that is lost with rows of `table`; `None` for data that comes back by itself.
+/// Says in the user's words what `table` stores, for the report of losses. Returns `None` for data
+/// that comes back by itself.
 fn content(table: &str) -> Option<&'static str> {
     match table {
         "block" => Some("blocks of values"),
@@ -130,8 +132,9 @@ fn content(table: &str) -> Option<&'static str> {
     }
 }
 
-/// Recovers lost rows of the table `names` from its index. Then deletes the rows that refer to a
-/// name that is still lost, because a new name would get its id. Returns how many it deleted.
+/// Recovers lost rows of the table `names`, which is `host` or `resource`, from that table's index.
+/// Then deletes the rows of other tables that refer to an id that is still lost, because a new name
+/// would reuse that id. Returns how many it deleted.
 fn restore_names(new: &Connection, old: &Connection, names: &str) -> rusqlite::Result<usize> {
     let indexed =
         format!("SELECT id, name FROM {names} INDEXED BY sqlite_autoindex_{names}_1 ORDER BY name");

@@ -1,5 +1,5 @@
-//! Reserves disk space in a file, which is deleted when the disk is full. Deleting rows needs free
-//! space too.
+//! Reserves disk space by keeping a placeholder file, which is deleted when the disk is full.
+//! History needs that space to recover, because even deleting rows requires free space.
 
 use std::fs;
 use std::path::{Path, PathBuf};

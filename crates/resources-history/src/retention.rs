@@ -1,6 +1,7 @@
 //! Deletes expired data a little at a time, in repeated sweeps through all tables.
 //!
-//! A block is deleted only when all of it has expired, so a tier holds up to one span more than its
+//! Values are stored in compressed blocks, each of which covers a fixed span of time. A block is
+//! deleted only when all of it has expired, so a tier may hold up to one block's span more than its
 //! retention.
 
 use std::time::Duration;
@@ -22,8 +23,8 @@ pub(super) const MAX_ROWS: usize = 2_000;
 /// The maximum number of runs, hosts or resources that one step examines.
 const MAX_VISITS: usize = 500;
 
-/// The maximum number of old series that one step examines. It is low because each may need a
-/// search through all spans of blocks.
+/// The maximum number of old series that one step examines. It is low because finding out whether a
+/// series still has a block may take a lookup for every span of time.
 const MAX_SERIES_VISITS: usize = 50;
 
 /// The pause between two sweeps.
@@ -44,19 +45,20 @@ pub(super) struct Sweep {
 enum Stage {
     /// Deletes the blocks of the tier with this index.
     Blocks(usize),
-    /// Deletes the lists of processes of the hosts after this id.
+    /// Deletes expired lists of processes, for the hosts whose id is above this one.
     Processes(i64),
-    /// Deletes the uptime spans of the hosts after this id.
+    /// Deletes expired uptime spans, for the hosts whose id is above this one.
     Spans(i64),
-    /// Deletes the samples that alerts no longer keep, from this hour and host on.
+    /// Deletes the raw samples that were kept for alerts that no longer exist, from this hour and
+    /// host id on.
     AlertMinutes((u64, i64)),
-    /// Deletes old runs after this id.
+    /// Deletes old tracker runs whose id is above this one.
     Runs(i64),
-    /// Deletes empty series after this one.
+    /// Deletes series without values, continuing after this one.
     Series(SeriesId),
-    /// Deletes hosts without data after this id.
+    /// Deletes hosts without data, if their id is above this one.
     Hosts(i64),
-    /// Deletes unused resources after this id.
+    /// Deletes unused resources whose id is above this one.
     Resources(i64),
     /// Waits until this time.
     Paused(u64),
@@ -120,8 +122,8 @@ impl Sweep {
             }
             Stage::AlertMinutes(from) => minutes_without_alert(&transaction, from)?,
             Stage::Runs(after) => runs(&transaction, after, now_ms, &mut deleted.runs)?,
-            // Legacy rows may be the only references to a host or a resource, so wait until they
-            // are migrated.
+            // Rows of an older file format may be the only references to a host or a resource, so
+            // wait until they are migrated.
             Stage::Series(_) if legacy::exist(&transaction)? => paused,
             Stage::Series(after) => {
                 series(&transaction, after, retention.oldest_of_all_s(now_ms), &mut deleted.series)?
@@ -158,8 +160,8 @@ impl Sweep {
     }
 }
 
-/// Deletes all expired blocks, lists of processes and spans. Hosts, runs and resources stay, so a
-/// batch may be open.
+/// Deletes all expired blocks, lists of processes and spans. Hosts, runs and resources are not
+/// deleted, so this is safe even while uncommitted samples refer to their ids.
 pub(super) fn delete_old_values(
     connection: &mut Connection,
     retention: &Retention,
@@ -205,7 +207,7 @@ pub(super) fn processes(
 ) -> rusqlite::Result<Option<i64>> {
     let mut delete =
         transaction.prepare_cached("DELETE FROM processes WHERE host_id = ?1 AND bucket_s < ?2")?;
-    // The hosts themselves stay.
+    // The ids that `walk` collects are discarded, because the hosts themselves are not deleted.
     walk(transaction, "host", after, |id| delete.execute((id, before_s)), &mut Vec::new())
 }
 
@@ -317,8 +319,8 @@ fn resources(transaction: &Transaction<'_>, after: i64) -> rusqlite::Result<Opti
 }
 
 /// Calls `delete` with the id of each of the next few rows of `table`. `delete` must spare rows in
-/// use, and return how many rows it deleted. Returns the last id, or `None` at the end of the
-/// table.
+/// use, and return how many rows it deleted. The ids for which it deleted rows are added to
+/// `deleted`. Returns the last id, or `None` at the end of the table.
 fn walk(
     transaction: &Transaction<'_>,
     table: &str,

@@ -1,4 +1,5 @@
-//! Summarises the values of one bucket in four numbers: minimum, maximum, total and count.
+//! Summarises the values of one bucket, which is one step of a tier such as a minute, in four
+//! numbers: minimum, maximum, total and count.
 //!
 //! Such roll-ups can be merged, so late samples can be added in any order, in every tier.
 
@@ -13,11 +14,11 @@ pub struct Rollup {
     pub minimum: Decimal,
     pub maximum: Decimal,
     pub total: Decimal,
-    /// 0 in a gap.
+    /// The number of values; 0 in a gap.
     pub samples: u64,
 }
 
-/// A roll-up with the start of its time, in milliseconds since the Unix epoch.
+/// A roll-up with the time at which its bucket starts, in milliseconds since the Unix epoch.
 pub(crate) type Bucket = (u64, Rollup);
 
 /// A range of time, divided into equal steps from its start. A read may merge the buckets of one

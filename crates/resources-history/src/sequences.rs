@@ -15,8 +15,8 @@ pub(super) struct SequenceRange {
 
 /// The sequence numbers of the samples of one run that history has counted.
 ///
-/// With more than [`MAX_RANGES`] ranges the lowest gap is closed, and its samples are skipped if
-/// they still arrive.
+/// With more than [`MAX_RANGES`] ranges the lowest gap is closed: its numbers are treated as
+/// counted, so its samples are skipped if they still arrive.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct SequenceSet(
     /// Sorted; the ranges neither overlap nor touch.

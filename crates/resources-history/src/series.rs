@@ -1,8 +1,9 @@
-//! Decides which metrics of a sample history stores, and which go first when there are too many. It
-//! does no I/O.
+//! Decides which metrics of a sample history stores, and which have priority when there are too
+//! many. It does no I/O.
 //!
 //! The limits apply to each sample, so names that are no longer sent do not count. The host's
-//! built-in metrics, the custom metrics and each list have separate limits.
+//! built-in metrics, the custom metrics and each list (a collector's report of items such as
+//! containers) have separate limits.
 
 use std::fmt::Write as _;
 
@@ -14,16 +15,16 @@ use crate::defaults::{MAX_CHECK_SERIES, MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_
 /// The metric family of custom metrics, which bring their own units.
 const CUSTOM_METRIC: &str = "figure";
 
-/// The metric family of failed services. They come and go like items, so they have the limit of a
-/// list.
+/// The metric family of failed services. They come and go like the items of a list, so they get the
+/// same limit as a list.
 const FAILED: &str = "failed";
 
 /// The first character of the names of internal series. No metric begins with it, and no query
 /// lists such series.
 pub(super) const INTERNAL: char = '#';
 
-/// The name of the internal series that records the period of each list of a stacked `kind`, even
-/// of an empty list.
+/// The name of the internal series that records the period of every list of `kind`, even of an
+/// empty list. Stacked charts use it to count how many lists were sent.
 pub(super) fn periods_of(kind: &str) -> String {
     format!("{INTERNAL}{kind}")
 }
@@ -34,7 +35,7 @@ pub(super) struct SeriesValue<'a> {
     /// The name in the table `resource`.
     pub(super) name: &'a str,
     pub(super) value: f64,
-    /// `None` when the metric's family defines its unit.
+    /// `None` for a built-in metric, whose unit is fixed.
     pub(super) unit: Option<&'a str>,
     /// The period of the list that the value belongs to.
     pub(super) every_ms: Option<u64>,
@@ -80,7 +81,8 @@ pub(super) fn each_value(
     for list in lists {
         let mut remaining =
             if &*list.kind == List::CHECKS { MAX_CHECK_SERIES } else { MAX_LIST_SERIES };
-        // States first, so that every item of a long list has its availability.
+        // Store the states of all items before their other values, so that every item of a list
+        // that exceeds the limit still has its availability.
         for wants_states in [true, false] {
             for item in &list.items {
                 list.each_metric_of(item, |metric| {
@@ -99,9 +101,12 @@ pub(super) fn each_value(
     }
 }
 
-/// Sorts the numbered metrics of `networks`, which `each_metric` yields one direction after the
-/// other. The interfaces with most traffic come first, and then those with short names, as
-/// generated names are long.
+/// Sorts the metrics of `networks` by importance. The interfaces with most traffic come first. With
+/// equal traffic, short names come first, as generated names are long.
+///
+/// Each metric comes with its position in the output of `each_metric`, which yields one direction
+/// of all interfaces and then the other direction. So the position modulo the number of interfaces
+/// is the index of the metric's interface.
 fn busiest_first(metrics: &mut [(usize, Metric<'_>)], networks: &[Network]) {
     let traffic = |one: &Network| one.received_bytes_per_second + one.transmitted_bytes_per_second;
     metrics.sort_by(|(a, _), (b, _)| {

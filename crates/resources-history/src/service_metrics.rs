@@ -26,7 +26,8 @@ pub(crate) static METRICS: LazyLock<ServiceMetrics> = LazyLock::new(|| ServiceMe
 });
 
 pub(crate) struct ServiceMetrics {
-    /// The messages that wait for the writer, in the handover or in a chunk.
+    /// The messages that wait for the writer, either in the queue from the live view (`handover`)
+    /// or in the writer's own channel.
     pub(crate) waiting: Gauge,
     /// How long writing a batch takes.
     pub(crate) write_seconds: Histogram,

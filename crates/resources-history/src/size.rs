@@ -10,8 +10,8 @@ const MAX_FREED_PAGES: u64 = 1_024;
 /// How many free pages are always kept for new rows.
 const MIN_FREE_PAGES: u64 = 1_024;
 
-/// The free space that is kept for each host. Packing frees the pages that its fresh samples need
-/// again in the next hour.
+/// The free space that is kept in the file for each host. A host's samples are stored uncompressed
+/// for an hour and then packed. That frees pages, which the next hour's samples need again.
 const FRESH_BYTES: u64 = 1 << 20;
 
 const DAY_S: u64 = 24 * HOUR_S;
@@ -65,8 +65,8 @@ pub(super) struct Growth {
 }
 
 impl Growth {
-    /// Fresh samples grow through each hour and are then packed. To make sizes comparable, each is
-    /// recorded at half past the hour.
+    /// Records the size at half past the hour. The database grows through each hour and shrinks
+    /// when that hour's samples are packed, so only sizes from the same minute are comparable.
     pub(super) fn record(&mut self, connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
         let hour_s = hour_s(now_ms);
         let minute = (now_ms / 1_000 - hour_s) / 60;

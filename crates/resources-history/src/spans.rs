@@ -1,9 +1,10 @@
-//! Stores the spans of time from which uptime is computed: when each host sent samples, and which
-//! vote each check had at each location.
+//! Stores the spans of time from which uptime is computed: when each host sent samples, and what
+//! each location reported about each check (its *vote*, such as up or down).
 //!
-//! Spans are merged only by minimum and maximum, so the order and repetition of samples do not
-//! change them. They hold no verdict: the web server's `uptime` combines them on each request, so
-//! late samples correct the past.
+//! Merging spans only takes minimums and maximums of their times, so the result does not depend on
+//! the order or repetition of samples. Whether a host or check counts as up is not stored. The web
+//! server's `uptime` module computes that from the spans on each request, so late samples correct
+//! the past.
 
 mod checks;
 mod hosts;
@@ -14,7 +15,7 @@ use rusqlite::Connection;
 pub use checks::{CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, locations_of};
 pub use hosts::{HostSpan, host_names, host_spans};
 
-/// The spans of one host in the open batch.
+/// The spans of one host that are not committed yet.
 #[derive(Debug, Default)]
 pub(super) struct PendingSpans {
     host: hosts::PendingHostSpans,

@@ -15,7 +15,8 @@ pub(super) const fn hour_s(time_ms: u64) -> u64 {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tier {
     /// Every sample. Times are rounded to a tenth of a second, the shortest interval of a tracker.
-    /// That removes timer jitter, which would take more space than many values do.
+    /// That removes timer jitter, which would often take more space to store than the values
+    /// themselves.
     Raw,
     /// Buckets of 10 s.
     TenSeconds,
@@ -44,8 +45,9 @@ impl Tier {
         time_ms - time_ms % self.width_ms()
     }
 
-    /// The time that one block covers, which is part of the file format. A longer block needs less
-    /// space per value, but takes longer to rewrite each hour, and expires later.
+    /// The time that one compressed block of values covers, which is part of the file format. A
+    /// longer block needs less space per value, but takes longer to rewrite each hour, and expires
+    /// later.
     pub const fn span_s(self) -> u64 {
         match self {
             Self::Raw => HOUR_S,
@@ -81,7 +83,8 @@ impl Tier {
 pub struct Retention(pub [Duration; 4]);
 
 impl Retention {
-    /// Three days, a day, two weeks, two years.
+    /// Three days of raw samples, a day of 10-second values, two weeks of minute values, and two
+    /// years of hourly values.
     pub const DEFAULT: Self = {
         let [raw, ten_seconds, minute, hour] = HISTORY_DAYS;
         Self([days(raw), days(ten_seconds), days(minute), days(hour)])

@@ -1,5 +1,10 @@
-//! Reads the values of a host wherever they are: in the open batch, in fresh samples, in blocks, or
-//! in legacy rows. Each value is in exactly one of these.
+//! Reads the values of a host wherever they are stored. Each value is in exactly one of these
+//! places:
+//!
+//! - the open batch (`pending`), which is in memory and not committed yet;
+//! - the fresh samples, which are committed but not yet packed;
+//! - the compressed blocks of each tier;
+//! - the legacy rows of an older file format.
 
 use std::ops::{ControlFlow, Range};
 
@@ -31,7 +36,8 @@ impl<'a> View<'a> {
     /// The values of a host at this moment; `None` when it is not in history.
     pub(super) fn of(self, host: &str) -> rusqlite::Result<Option<Values<'a>>> {
         // Copy the open batch before reading the database. The database then has all earlier
-        // batches, and perhaps this one, which its number shows.
+        // batches, and perhaps this one too. If the batch's number shows that it was committed
+        // meanwhile, the copy is discarded.
         let copy = self.pending.and_then(|pending| {
             let batch = pending.read();
             Some((batch.number, batch.hosts.get(host)?.clone()))
@@ -48,7 +54,8 @@ impl<'a> View<'a> {
         }))
     }
 
-    /// The id of the host's next resource after the one in `after`.
+    /// The next higher resource id of a host. `after` holds the host's id and the previous resource
+    /// id.
     pub(super) fn next_resource(self, after: SeriesId) -> rusqlite::Result<Option<i64>> {
         // Read the legacy rows first, because they may be migrated between the two reads.
         let in_legacy =
@@ -105,9 +112,9 @@ impl Values<'_> {
         Ok(buckets)
     }
 
-    /// All buckets in `range_ms`, oldest first, for as many of the first resources as have fewer
-    /// than `limit` buckets together. The resources share one pass over the fresh samples, which
-    /// hold all series of the host.
+    /// Reads whole series: all buckets in `range_ms`, oldest first, for the first few of
+    /// `resource_ids`. It returns as many series as fit, with fewer than `limit` buckets in total.
+    /// They share one pass over the fresh samples, whose rows mix all series of the host.
     pub(super) fn whole_series(
         &self,
         tier: Tier,

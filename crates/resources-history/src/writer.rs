@@ -1,8 +1,13 @@
 //! Runs the thread that writes history, and decides when to commit and when to do upkeep.
 //!
-//! A batch costs a few pages for each host, however many samples it has. So a routine batch stays
-//! open for [`COMMIT_INTERVAL`], and charts read it from memory. It is committed earlier when a
-//! reader needs it in the tables, but not before its minimum time, which grows with the fleet.
+//! Samples are collected into a batch in memory. Committing a batch writes a few pages for each
+//! host, however many samples it has. So a routine batch stays open for [`COMMIT_INTERVAL`], and
+//! charts read it from memory. It is committed earlier when a reader needs it in the tables, but a
+//! reader cannot get it committed before a minimum time has passed, which grows with the number of
+//! hosts.
+//!
+//! Upkeep means packing each finished hour of samples into compressed blocks, deleting expired data
+//! (the *sweep*), and evicting newer data when space runs out.
 
 use std::ops::RangeInclusive;
 use std::path::Path;
@@ -46,8 +51,8 @@ const MAX_PACKING_TIME: Duration = Duration::from_millis(200);
 /// How often expired rows are deleted, a few at a time.
 const SWEEP_EVERY: Duration = Duration::from_secs(2);
 
-/// Deleting may take one part in this many of the time. That deletes several times as many rows as
-/// arrive, whatever the size of the fleet.
+/// Deleting expired rows may take the elapsed time divided by this number. That is enough to delete
+/// several times as many rows as arrive, whatever the size of the fleet.
 const SWEEP_SHARE: u32 = 10;
 
 /// How long deleting expired rows may take at a time.
@@ -142,7 +147,8 @@ impl Writer {
                     let deadline = self.opened_at + COMMIT_INTERVAL;
                     if due < deadline && self.can_delay_commit() {
                         due = deadline.min(Instant::now() + self.batch_time);
-                        // History is not behind: readers see the batch.
+                        // The delayed batch does not count as waiting, because readers can see it
+                        // in memory. Only unread chunks do.
                         self.set_waiting(!chunks.is_empty());
                     } else {
                         self.commit().await?;
@@ -165,8 +171,9 @@ impl Writer {
         self.commit().await
     }
 
-    /// Delaying commits spares the disk. That is pointless for an in-memory database, and it would
-    /// hold up the sweep, which runs only between batches.
+    /// Whether the commit of the open batch may be delayed, which spares the disk. That is
+    /// pointless for an in-memory database. It must also not hold up a pending sweep, which runs
+    /// only between batches.
     fn can_delay_commit(&mut self) -> bool {
         !self.recorder.is_in_memory()
             && self.started_at.elapsed() >= STARTUP
@@ -313,7 +320,8 @@ impl Writer {
         }
     }
 
-    /// Evicts history while the disk is nearly full, and otherwise keeps the reserve.
+    /// Evicts history while the disk is nearly full, and otherwise makes sure that the reserve file
+    /// exists, which holds space for emergencies.
     fn keep_disk_space(&mut self) {
         let Some(file) = self.recorder.database().file().map(Path::to_owned) else { return };
         let begun = Instant::now();
@@ -389,8 +397,8 @@ impl Writer {
     }
 }
 
-/// Frees space for a batch that did not fit. On a full disk it releases the reserve, or else evicts
-/// history. Otherwise it deletes the expired rows.
+/// Frees space for a batch that did not fit. On a full disk it deletes the reserve file or, if
+/// there is none, evicts history. If the disk is not full, it deletes the expired rows.
 fn free_space(recorder: &mut Recorder, progress: &watch::Sender<Progress>) {
     let file = recorder.database().file();
     if file.and_then(|file| Disk::of(file, 0)).is_some_and(|disk| disk.is_full()) {

@@ -60,8 +60,8 @@ pub(crate) fn check_header(path: &Path, format: &Format) -> Result<bool, OpenErr
     Ok(true)
 }
 
-/// Compares the schema with that of `format`, and reads one row of each table. A small file is read
-/// completely.
+/// Compares the schema with the one that `format` defines, and reads one row of each table. A small
+/// file is read completely.
 pub(crate) fn check_content(path: &Path, format: &Format) -> Result<(), OpenError> {
     let damage = open_unchanged(path).and_then(|connection| find_damage(&connection, format));
     match damage {
@@ -78,6 +78,8 @@ pub(crate) fn damaged(path: &Path, reason: String) -> OpenError {
     OpenError::Damaged { location: Location::File(path.to_owned()), reason }
 }
 
+/// Describes the first damage that is found; `None` if there is none. See [`check_content`] for
+/// what is examined.
 pub(crate) fn find_damage(
     connection: &Connection,
     format: &Format,
@@ -120,7 +122,7 @@ pub(crate) fn check_pages(
     Ok((verdict != "ok").then(|| verdict.replace('\n', " ")))
 }
 
-/// The name of every column, as pairs of table and column.
+/// Every column of the database, as a pair of its table's name and its own name.
 fn columns(connection: &Connection) -> rusqlite::Result<Vec<(String, String)>> {
     let mut all = connection.prepare(
         "SELECT t.name, c.name FROM sqlite_schema AS t, pragma_table_info(t.name) AS c
@@ -129,6 +131,7 @@ fn columns(connection: &Connection) -> rusqlite::Result<Vec<(String, String)>> {
     all.query_map([], |row| row.try_into())?.collect()
 }
 
+/// Opens the database for reading, in a way that leaves its content unchanged.
 pub(crate) fn open_unchanged(path: &Path) -> rusqlite::Result<Connection> {
     let has_log = |suffix| {
         let log = std::fs::metadata(with_suffix(path, suffix));

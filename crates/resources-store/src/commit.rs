@@ -1,8 +1,8 @@
 //! Defines how long a service may delay a commit, and lets another process ask for one.
 //!
-//! The request is the length of the database's lock file. That also reaches a service in another
-//! container, and needs no free space on a full disk. A service that never delays commits leaves
-//! its lock file empty.
+//! A process makes the request by changing the length of the database's lock file. This also
+//! reaches a service in another container, and needs no free space on a full disk. A service that
+//! never delays commits leaves its lock file empty.
 
 use std::fs::{File, TryLockError};
 use std::io;
@@ -15,11 +15,12 @@ use tokio::sync::Notify;
 
 use crate::database::lock_path;
 
-/// How long routine changes stay in memory. The stream is their write-ahead log, so more frequent
-/// commits would only wear out the disk.
+/// How long routine changes stay in memory before they are committed. After a crash they are read
+/// again from the broker's stream, so more frequent commits would only wear out the disk.
 pub const COMMIT_INTERVAL: Duration = Duration::from_secs(30);
 
-/// The lengths of the lock file of a service that accepts requests.
+/// The two lengths that the lock file has if its service accepts requests: one while no commit is
+/// requested, and the other while a request is waiting.
 const IDLE: u64 = 1;
 const REQUESTED: u64 = 2;
 
@@ -56,8 +57,8 @@ pub(crate) fn request_commit(database: &Path) -> io::Result<()> {
 
 fn open(lock: &Path) -> io::Result<File> {
     let mut options = File::options();
-    // Root opens this file in a directory that the service can write, so it must not follow a link
-    // or block on a pipe.
+    // Root opens this file in a directory that the service can write, so it must not follow a
+    // symbolic link or block on a pipe.
     #[cfg(unix)]
     {
         use rustix::fs::OFlags;
@@ -98,7 +99,8 @@ impl CommitRequests {
             Some((lock, watch.ok()?))
         });
         let requests = Self { watched, changed };
-        // Nothing is uncommitted yet.
+        // Mark the lock file as idle, which shows that this service accepts requests. A request
+        // that is already waiting can be confirmed, as nothing is uncommitted yet.
         requests.confirm();
         requests
     }

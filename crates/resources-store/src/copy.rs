@@ -11,7 +11,8 @@ use rusqlite::{Connection, OpenFlags};
 use crate::check::MAGIC;
 use crate::commit::{COMMIT_INTERVAL, request_commit};
 
-/// A reader waits only while the service opens or closes the file.
+/// How long a reader waits for a locked database. That happens only while the service opens or
+/// closes the file.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Whether the file begins with SQLite's header. No connection of this process may have the file
@@ -26,7 +27,8 @@ pub fn is_database(path: &Path) -> bool {
 /// # Errors
 /// When SQLite cannot open the file.
 pub fn open_beside(path: &Path) -> rusqlite::Result<Connection> {
-    // A read-only connection could not use the write-ahead log that a killed service left.
+    // Open it for writing, although it is only read: a read-only connection could not use the
+    // write-ahead log that a killed service left.
     let connection = Connection::open_with_flags(path, OpenFlags::SQLITE_OPEN_READ_WRITE)?;
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
     connection.busy_timeout(BUSY_TIMEOUT)?;

@@ -13,9 +13,9 @@ use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 use crate::check::{BUSY_TIMEOUT, check_content, check_header, damaged, with_suffix};
 use crate::{Format, Location, OpenError, is_damage};
 
-/// How long a connection to an in-memory database waits. There, readers and the writer block each
-/// other. A long wait is safe, because only this process can lock the database and each of its
-/// transactions ends.
+/// How long a connection waits for a locked in-memory database, in which readers and the writer
+/// block each other. A long wait is safe, because only this process can lock the database and each
+/// of its transactions ends.
 const MEMORY_BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The maximum size of an in-memory database.
@@ -209,8 +209,9 @@ pub(crate) fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> 
     })
 }
 
-/// Begins a write transaction, waiting until no other connection writes. A deferred transaction
-/// that began by reading could not write once another connection had.
+/// Begins a write transaction, waiting until no other connection writes. It takes the write lock at
+/// once, because a transaction that began by reading would fail to write if another connection had
+/// written meanwhile.
 ///
 /// # Errors
 /// When another connection writes for longer than a second, or than a minute in an in-memory

@@ -17,8 +17,9 @@ pub fn broker_limit(bus: &Bus) -> u64 {
     if protocol == Some(Protocol::Amqp) { GB } else { 0 }
 }
 
-/// Whether `error` occurred because the disk of `path` is full. SQLite reports other error codes
-/// when it cannot create or map a file, so the disk is examined for those.
+/// Whether `error` occurred because the disk of `path` is full. When SQLite cannot create or map a
+/// file, it reports a general error instead of `DiskFull`. For such an error the disk's free space
+/// decides.
 pub fn is_out_of_space(error: &rusqlite::Error, path: &Path) -> bool {
     match error.sqlite_error_code() {
         Some(ErrorCode::DiskFull) => true,
@@ -50,7 +51,8 @@ impl Disk {
         let lacks_inodes = found.f_files > 0 && found.f_favail == 0;
         let free_bytes =
             if lacks_inodes { 0 } else { found.f_bavail.saturating_mul(found.f_frsize) };
-        // No broker runs on a disk that is smaller than its limit.
+        // Ignore the broker's limit on a disk that is smaller than that limit, as no broker can be
+        // running there.
         let broker_limit = if total_bytes > broker_limit { broker_limit } else { 0 };
         (total_bytes > 0).then_some(Self { total_bytes, free_bytes, broker_limit })
     }
@@ -83,7 +85,8 @@ impl Disk {
     }
 }
 
-/// `1.74 GiB of 37.3 GiB are free, and RabbitMQ accepts no samples below 1 GB`.
+/// Formats the free and the total space, such as `1.74 GiB of 37.3 GiB are free`, followed by the
+/// broker's limit if there is one.
 impl fmt::Display for Disk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} of {} are free", size(self.free_bytes), size(self.total_bytes))?;

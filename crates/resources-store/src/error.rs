@@ -89,7 +89,7 @@ fn describe_damage(location: &Location, reason: &str) -> String {
 }
 
 impl OpenError {
-    /// The reason of [`Foreign`](Self::Foreign) for a file without the header of SQLite.
+    /// The `reason` in [`Foreign`](Self::Foreign) for a file that lacks SQLite's header.
     pub const NO_DATABASE: &str = "it is not a database";
 
     /// The failure with which a service exits when it cannot open this database. Where waiting may

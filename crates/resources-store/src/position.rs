@@ -2,8 +2,8 @@
 
 use resources_core::bus::Position;
 
-/// Whether the broker lost the stream and created it again between the `last` message and the
-/// message at `offset`.
+/// Whether the broker lost the stream and created it again after the `last` message. That is the
+/// case if the next message's `offset` is not higher.
 pub fn is_new_stream(last: Option<Position>, offset: Option<u64>) -> bool {
     last.zip(offset).is_some_and(|(last, offset)| offset <= last.offset)
 }

@@ -29,8 +29,8 @@ pub struct DatabaseKind {
     pub name: &'static str,
     /// The database's schema.
     pub format: &'static Format,
-    /// The tables to save; `None` for all. The other tables are useless when rows are missing, so
-    /// they begin empty.
+    /// The tables to save; `None` for all. A table that is not listed begins empty in the new file,
+    /// because it would be useless with rows missing.
     pub tables: Option<&'static [&'static str]>,
     /// Reads everything that the service reads when it starts, to find values that cannot be
     /// decoded.
@@ -81,8 +81,8 @@ impl DatabaseKind {
         });
         match found {
             Err(OpenError::Damaged { reason, .. }) => Ok(Some(reason)),
-            // A generic SQLite error means that it cannot make sense of the schema, which is damage
-            // too.
+            // A generic SQLite error means that SQLite cannot make sense of the schema, which is
+            // damage too.
             Err(OpenError::Sqlite { source, .. })
                 if matches!(
                     source.sqlite_error_code(),
@@ -184,7 +184,8 @@ fn replace(path: &Path, new: &Path, kept: &Path) -> io::Result<()> {
         io::ErrorKind::AlreadyExists => Err(error),
         _ => fs::copy(path, kept).map(drop),
     })?;
-    // The old file's write-ahead log would damage the new file.
+    // Move the old file's logs away with it, because SQLite would apply them to the new file and
+    // damage it.
     for ending in COMPANIONS {
         unless_missing(fs::rename(with_suffix(path, ending), with_suffix(kept, ending)))?;
     }

@@ -7,7 +7,7 @@ use resources_core::bus::Backoff;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-/// A batch stays open for this many times as long as the last one took to write.
+/// The next batch is collected for this many times as long as writing the last batch took.
 const OPEN_PER_WRITE: u32 = 10;
 
 /// The service was stopped before the database accepted a write. The missing data is read from the

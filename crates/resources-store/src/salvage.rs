@@ -29,7 +29,8 @@ pub struct Gap {
     pub before: Option<Key>,
 }
 
-/// The tables of `connection`, with the counters of `AUTOINCREMENT` last.
+/// The tables of `connection`. The table `sqlite_sequence`, which holds the counters of
+/// `AUTOINCREMENT`, comes last.
 pub(crate) fn tables(connection: &Connection) -> rusqlite::Result<Vec<String>> {
     let names =
         "SELECT name FROM sqlite_schema WHERE type = 'table' ORDER BY name = 'sqlite_sequence'";
@@ -47,7 +48,7 @@ pub(crate) fn copy(
         let sql = format!(r#"SELECT '"' || name || '"' FROM pragma_table_info(?1) {which}"#);
         connection.prepare(&sql)?.query_map([table], |row| row.get(0))?.collect()
     };
-    // An older version of the table has fewer columns.
+    // Copy only the columns that both tables have, as an older version of the table has fewer.
     let (mut columns, old) = (names(to, "")?, names(from, "").unwrap_or_default());
     columns.retain(|column| old.contains(column));
     let saved = SalvagedTable { table: table.to_owned(), ..SalvagedTable::default() };
@@ -89,7 +90,8 @@ impl Copier<'_> {
             if self.scan(&bounds, "ASC", &mut last)? {
                 return Ok(self.saved);
             }
-            // Damaged keys can lead back to a gap that is already known.
+            // Stop at a gap that is already known. Damaged keys can lead back to it, and the loop
+            // would never end.
             if self.saved.gaps.iter().any(|gap| gap.after == last) {
                 return Ok(self.saved);
             }

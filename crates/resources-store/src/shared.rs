@@ -128,8 +128,8 @@ fn create(path: &Path) -> io::Result<()> {
 }
 
 /// A file that root creates for a service must belong to the service's user. The owner is changed
-/// through the open file and not by path, because that user could replace the path by a link
-/// meanwhile.
+/// through the open file and not by path, because that user could replace the path by a symbolic
+/// link meanwhile.
 #[cfg(unix)]
 fn give_to_directory_owner(file: &File, path: &Path) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt as _, fchown};

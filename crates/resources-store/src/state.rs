@@ -46,9 +46,10 @@ pub struct State {
     database: Option<Database>,
     location: Location,
     format: &'static Format,
-    /// Tables that are too large for memory. They begin empty there, and their new rows are added
-    /// to the file later.
+    /// The tables that are too large to copy into memory. During a fallback they begin empty, and
+    /// the rows that they get meanwhile are later added to the file.
     large: &'static [&'static str],
+    /// Why the state is in memory; `None` while the file is used.
     displaced: Option<FallbackReason>,
     /// Whether the copy in memory has all rows of the file. An incomplete copy must not be written
     /// back.
@@ -86,7 +87,8 @@ impl State {
         };
         let opened = match (Database::open(location, format), location) {
             (Ok((database, connection)), _) => Ok(new(connection, Some(database))),
-            // A read-only directory without the file is a configuration error, not a failing disk.
+            // Fall back after a disk failure only if the file exists. A read-only directory without
+            // the file is a configuration error, not a failing disk.
             (Err(error), Location::File(path))
                 if error.is_out_of_space() || (error.is_disk_failure() && path.is_file()) =>
             {
@@ -120,7 +122,7 @@ impl State {
         &self.connection
     }
 
-    /// Why the state is in memory although it has a file.
+    /// Why the state is in memory instead of its file; `None` while the file is used.
     pub const fn fallback_reason(&self) -> Option<&FallbackReason> {
         self.displaced.as_ref()
     }
@@ -154,6 +156,7 @@ impl State {
         work(&mut self.connection)
     }
 
+    /// Records and logs that the state is now kept in memory.
     fn displace(&mut self, cause: FallbackReason) {
         match &cause {
             FallbackReason::DiskFull => tracing::error!(

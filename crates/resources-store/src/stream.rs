@@ -23,9 +23,10 @@ const FLUSH_TIMEOUT: Duration = Duration::from_secs(3);
 /// The messages that a worker receives at one time.
 #[derive(Debug)]
 pub struct Chunk {
-    /// The next messages of the stream; none when only the link changed.
+    /// The next messages of the stream. This is empty when the chunk only reports that the
+    /// connection to the broker went up or down.
     pub deliveries: Vec<Delivery>,
-    /// Whether the link to the broker was up when they were read.
+    /// Whether the connection to the broker was up when the messages were read.
     pub link_is_up: bool,
 }
 
@@ -64,8 +65,8 @@ impl StreamReader {
         chunks: mpsc::Sender<Chunk>,
         stop: &CancellationToken,
     ) -> Result<(), Failure> {
-        // Watch the subscription's link and not that of the whole bus: a publisher whose link is
-        // down says nothing about this stream.
+        // Watch the state of the subscription's own connection (its link), not the state of the
+        // whole bus: a publisher that is disconnected says nothing about this stream.
         let mut link = self.subscription.link();
         link.mark_changed();
         loop {
@@ -80,7 +81,7 @@ impl StreamReader {
             let last = deliveries.last().map(|delivery| delivery.receipt);
             let link_is_up = link.borrow_and_update().state.is_up();
             tokio::select! {
-                // These messages are read again at the next start.
+                // On a stop the chunk is dropped. Its messages are read again at the next start.
                 () = stop.cancelled() => break,
                 sent = chunks.send(Chunk { deliveries, link_is_up }) => if sent.is_err() { break },
             }

@@ -1,4 +1,5 @@
-//! Implements `resources audit`, which compares the samples in ledgers with those in history.
+//! Implements `resources audit`, which compares the samples in ledgers with those in history. A
+//! ledger is a file in which `resources simulate` lists every sample that it took.
 
 mod counts;
 mod report;

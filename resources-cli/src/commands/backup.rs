@@ -52,7 +52,8 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
     let target = Target::new(&args.file, hub)?;
     let work = async {
         if args.moves {
-            // Check this before closing the hub, too, so that a full disk causes no outage.
+            // Check the free space now too, before the hub stops accepting hosts, so that a full
+            // disk causes no outage.
             target.check_space(&manifest(hub)?)?;
             shut_down_for_move(hub, &args.bus).await?;
         }
@@ -101,7 +102,8 @@ impl Target {
     }
 
     fn check_space(&self, manifest: &Manifest) -> Result<(), Failure> {
-        // The archive needs space too, but compression at least halves history.
+        // The files are first copied, and then archived. An archive on this disk needs at most half
+        // as much space as the copies, because history compresses at least that well.
         let copies = contents::bytes(manifest);
         let needed = copies + if self.file.is_some() { copies / 2 } else { 0 };
         let dir = self.work.path().parent().unwrap_or(self.work.path());
@@ -126,8 +128,8 @@ impl Target {
         }
         let output = File::from(io::stdout().as_fd().try_clone_to_owned()?);
         if output.metadata()?.is_file() {
-            // The shell has created the file readable by everybody. Some file systems have no
-            // modes, so errors are ignored.
+            // Make the file private, because the shell has created it readable by everybody. Some
+            // file systems have no modes, so errors are ignored.
             output.set_permissions(Permissions::from_mode(0o600)).ok();
         }
         Ok(output)

@@ -65,8 +65,8 @@ pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
     act(args)?;
     match args.action {
         Action::List => Ok(()),
-        // Reload even if nothing was due, because the reload after the last renewal may have
-        // failed.
+        // Make NATS reload its certificate even if none was renewed now, because the reload after
+        // the last renewal may have failed.
         Action::Renew { .. } | Action::Add { .. } => {
             if let Some(reason) = reload_nats(&args.tls_dir).await? {
                 tracing::warn!(

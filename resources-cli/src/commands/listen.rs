@@ -86,7 +86,8 @@ pub(crate) struct ListenArgs {
 }
 
 /// The highest allowed `--exec-timeout`. The broker drops a consumer that holds a message for 30
-/// minutes, and one stream's message may also have to wait for the run for another stream's.
+/// minutes, and a message may be held for two runs of the program: its own, and the run for a
+/// message from another stream.
 const MAX_EXEC_TIMEOUT: Duration = Duration::from_secs(14 * 60);
 
 fn parse_exec_timeout(text: &str) -> Result<Duration, String> {

@@ -93,8 +93,8 @@ pub(crate) async fn run(args: ObserverArgs, stop: CancellationToken) -> Result<(
     }
 }
 
-/// Reads the rules from `named`, or else those of this hub's observer. The all-in-one image has no
-/// systemd unit that names the file, so its fixed paths are used.
+/// Reads the rules from `named`, or else the rules that this hub's observer uses. The all-in-one
+/// image has no systemd unit that names the file, so its fixed paths are used.
 fn read_rules(named: Option<&Path>, dashboard_settings: &SettingsDir) -> Result<Checked, Failure> {
     if named.is_some() || !is_all_in_one() {
         return check_rules_with_dashboard(named, None, dashboard_settings);

@@ -137,8 +137,8 @@ async fn requeue(queue: &mut RejectedQueue, selection: &Selection) -> Result<(),
                     "{id} was put back, but is still in the queue of rejected messages, too: the \
                      link broke; the messages after it stay"
                 ));
-                // When the link broke, all received messages returned to the queue, so no further
-                // one can be removed.
+                // When the connection to the broker broke, all received messages returned to the
+                // queue, so no further one can be removed.
                 break;
             }
             Err(reason) => problems.push(format!("{id} stays: {reason}")),

@@ -47,7 +47,8 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     let databases = if args.files.is_empty() {
         service_databases()?
     } else {
-        // Ignore errors, because repairing one's own files does not need root.
+        // Ignore errors here. Finding the services' databases needs root, but repairing one's own
+        // files does not.
         let known = service_databases().unwrap_or_default();
         args.files.iter().map(|file| named(file, &known)).collect::<Result<_, _>>()?
     };

@@ -98,8 +98,9 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     outcome
 }
 
-/// Validates a measure. Its earlier samples are validated only by the readers of its analysis, so
-/// that analysis is built and checked too.
+/// Validates a measure, which is a sample as a tracker sends it. A measure may also carry earlier
+/// samples, which are validated only by the services that read the analyzer's output. So that
+/// output, the analysis, is built and checked too.
 fn check_measure(key: &str, body: &[u8]) -> Result<(), Rejection> {
     let received = ReceivedMeasure::decode(key, body, now_ms())?;
     if !received.has_earlier() {
@@ -117,7 +118,8 @@ fn check_analysis(key: &str, body: Vec<u8>) -> Result<(), Rejection> {
 
 /// Validates a message of a known kind in the same way as its receivers.
 fn check(key: &str, body: &str) -> Result<(), String> {
-    // A body that was not valid JSON has been turned into a JSON string.
+    // Recover the original text of a body that was not valid JSON, which `as_json` has turned into
+    // a JSON string.
     let text: Option<String> = serde_json::from_str(body).ok();
     let broken = text.as_deref().and_then(hints::broken_object);
     let Some(kind) = Kind::of_key(key) else {

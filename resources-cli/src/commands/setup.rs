@@ -246,7 +246,8 @@ async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
         editor.record.operator_certificate = dashboard.https.files().cloned();
         editor.store()?;
     }
-    // This adds the address to the broker's certificate, and secures the broker for the relay.
+    // This adds the address to the broker's certificate, and, if the relay is on, deletes
+    // RabbitMQ's user `guest`, which anybody could use through it.
     prepare::package().await?;
 
     let broker_port = match PackageBroker::read()? {
@@ -284,7 +285,8 @@ fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<St
     CertificateAuthority::open(tls_dir)?.fingerprint()
 }
 
-/// Checks that no flag or later file of the operator overrides the `variables`.
+/// Checks that the web server's unit really gets these `variables`. A flag, or another environment
+/// file that systemd reads later, could override them.
 fn check_not_overridden(variables: &[(&str, Option<String>)]) -> Result<(), Failure> {
     let unit = Unit::read(WEB)?.unwrap_or_default();
     let differs = |(name, value): &&(&str, Option<String>)| unit.variable(name) != value.as_deref();

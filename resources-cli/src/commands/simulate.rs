@@ -1,5 +1,5 @@
-//! Implements `resources simulate`, which publishes the measures of many simulated hosts through
-//! the tracker's outbox.
+//! Implements `resources simulate`, which publishes the samples (*measures*) of many simulated
+//! hosts. It uses the tracker's outbox, which buffers messages until the broker confirms them.
 
 mod episodes;
 pub(crate) mod fleet;

@@ -38,11 +38,13 @@ const ANY_CHECKER: &str = "auto";
 /// The default of `--state` without a broker.
 const AUTO: &str = "auto";
 
-/// How long the tracker's last sample gets to reach an observer with persistent state. Without a
-/// broker the sample would be lost, and the next start would look like a recovery from a crash.
+/// At shutdown, how long to wait for the tracker's last sample, which says that it is stopping, to
+/// reach an observer with persistent state. Without a broker the sample would otherwise be lost,
+/// and the next start would look like a recovery from a crash.
 const LAST_SAMPLE: Duration = Duration::from_millis(250);
 
-/// The running parts. Each task returns its part's name with its result.
+/// The running parts, such as the tracker and the web server. Each task returns its part's name
+/// with its result.
 type Parts = JoinSet<(&'static str, Result<(), Failure>)>;
 
 /// Monitor this host and serve the dashboard, all in one process.
@@ -52,15 +54,15 @@ type Parts = JoinSet<(&'static str, Result<(), Failure>)>;
 /// fleet: it reports this host, raises alerts for all hosts, and shows all of them.
 #[derive(Debug, Args)]
 #[command(
-    // The environment may hold a fleet's settings. Unless the command line asks for it, this host
-    // must not join that fleet or notify its operators.
+    // Ignore these environment variables, because they may hold a fleet's settings. Unless the
+    // command line asks for it, this host must not join that fleet or notify its operators.
     mut_arg("broker_url", |url| {
         url.env(None::<&str>).default_value("memory:").visible_alias("broker")
     }),
     mut_arg("broker_url_file", |file| file.env(None::<&str>)),
     mut_arg("rules", |rules| rules.env(None::<&str>)),
     mut_arg("settings_dir", settings_as_history),
-    // A trial run must not publish a status page by accident.
+    // Ignore these too, as a trial run must not publish a status page by accident.
     mut_arg("status_page", |file| file.env(None::<&str>)),
     mut_arg("status_listen", |address| address.env(None::<&str>)),
     mut_arg("checker_dir", any_checker),
@@ -175,8 +177,9 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let web = args.web.settings()?.personal().with_temporary_settings(dirs.is_temporary());
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
     if args.observer.state == Path::new(AUTO) {
-        // Persist the state along with history, because stored pings need their jobs' state.
-        // Simulated hosts are the exception, as they would be offline at the next start.
+        // Store the observer's state in a file whenever history is in one, because the stored pings
+        // of jobs need that state. The exception is a run with simulated hosts, which the observer
+        // would report as offline at the next start.
         let history = args.web.history.file()?.filter(|_| args.simulate_hosts.is_none());
         args.observer.state =
             history.map_or_else(|| "memory".into(), |file| file.with_added_extension("observer"));
@@ -285,14 +288,15 @@ async fn join_all(mut parts: Parts) -> Result<(), Failure> {
 
 /// Opens the checker, and returns it with the directory in which the tracker finds its results.
 ///
-/// Without `--checks`, no checker is opened if `--checker-dir` names another one, if the
-/// `installed` one has recent results, or if there is no temporary directory.
+/// Returns `None` if `--checks` is not given and one of these applies: `--checker-dir` names
+/// another checker's directory, the checker service has recent results in the directory
+/// `installed`, or there is no temporary directory.
 fn open_checker<'a>(
     args: &UpArgs,
     dirs: &'a Directories,
     installed: &Path,
 ) -> Result<Option<(Checker, &'a Path)>, Failure> {
-    // A running checker writes its list every 10 s. The file remains when it stops, so check its
+    // A running checker writes its results every 10 s. The file remains when it stops, so check its
     // age.
     let written = installed.join(checks::FILE).metadata().and_then(|file| file.modified());
     let is_running = written.is_ok_and(|at| at.elapsed().unwrap_or_default().as_secs() < 60);

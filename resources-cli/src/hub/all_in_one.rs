@@ -2,7 +2,8 @@
 //! point of the all-in-one image.
 //!
 //! The image has the package's programs, paths and groups, so a backup can move between the two.
-//! `volume` prepares the files, `parts` describes the processes, and `supervisor` replaces systemd.
+//! `volume` prepares the files, `parts` describes the processes (each is called a *part*), and
+//! `supervisor` replaces systemd.
 
 mod parts;
 mod supervisor;
@@ -143,8 +144,10 @@ pub(crate) fn dashboard_url(address: Option<&str>) -> Option<Via> {
 /// Adds the hostname of `url` to the dashboard's certificate, as a container cannot discover its
 /// own name. Returns whether a new certificate was issued.
 ///
-/// The web server holds this certificate's key, and browsers may trust the hub's CA. A request from
-/// the dashboard can therefore add a name only while the certificate has none but the local ones.
+/// The web server holds this certificate's key, and browsers may trust the hub's CA. A compromised
+/// web server must not get a trusted certificate for any name that it likes. So a request from the
+/// dashboard can add a name only while the certificate has no names other than `localhost` and
+/// `127.0.0.1`.
 pub(crate) fn certify_url(url: &Via, is_from_dashboard: bool) -> Result<bool, Failure> {
     let tls_dir = Path::new(TLS_DIR);
     let names = CertificateAuthority::open(tls_dir)?.certificate(DASHBOARD_CERTIFICATE)?.names;

@@ -43,7 +43,7 @@ pub(crate) enum BrokerKind {
     Nats,
 }
 
-/// One file, directory or link in a backup.
+/// One file, directory or symbolic link in a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Entry {
     pub(crate) path: PathBuf,

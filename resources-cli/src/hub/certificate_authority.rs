@@ -165,8 +165,9 @@ impl Certificate {
     }
 }
 
-/// Whether `name` is a valid TLS server name. An invalid one would seem to be missing from the
-/// certificate after every renewal.
+/// Whether `name` is a valid TLS server name. `is_due` ignores invalid names. Such a name would
+/// seem to be missing from the certificate even after a renewal, so the certificate would always be
+/// due.
 fn is_server_name(name: &str) -> bool {
     ServerName::try_from(name).is_ok()
 }

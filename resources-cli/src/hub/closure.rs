@@ -1,7 +1,7 @@
 //! Closes the hub to its hosts before it moves to another server.
 //!
-//! The hosts buffer their samples in their spools meanwhile, so the final backup and the spools
-//! together have every sample.
+//! The broker refuses all hosts meanwhile, and each host buffers its samples on disk. So the final
+//! backup and those buffers together contain every sample.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -21,7 +21,7 @@ const TIMEOUT: Duration = Duration::from_secs(600);
 /// The queue and history are polled, because neither notifies other processes.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Analyzers finish the measures that they have already received within this time.
+/// Analyzers finish the samples that they have already received within this time.
 const IN_FLIGHT: Duration = Duration::from_secs(3);
 
 /// Makes the broker refuse all hosts until its next start.
@@ -62,7 +62,8 @@ pub(crate) async fn drain(config: &BusConfig, history: &Path) -> Result<(), Fail
     })
 }
 
-/// Waits until the queue of measures is empty, and returns the offset of the newest analysis.
+/// Waits until the analyzers have emptied their queue, and returns the stream offset of the newest
+/// sample that they published.
 async fn last_analysis(config: &BusConfig) -> Result<Option<u64>, Failure> {
     let unusable =
         |error: InspectError| failure!("cannot use the broker at {}: {error}", config.url);

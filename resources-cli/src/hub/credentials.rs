@@ -3,9 +3,10 @@
 //! The user `tracker-<host>` can only publish `<host>.measure`. A Kubernetes cluster has one shared
 //! user, `tracker-<cluster>`, which can publish `<cluster>.<node>.measure` for any node.
 //!
-//! The hub's [`Record`] is the authoritative list of credentials, and the broker is synchronized
-//! with it. The broker's copies are marked as managed by the hub. An unmarked credential was
-//! created by hand or by an older version, and is imported into the record.
+//! The hub's [`Record`], the file `hub.json`, is the authoritative list of credentials, and the
+//! broker is synchronized with it. Each credential that the hub creates at the broker is marked as
+//! managed by the hub. An unmarked credential was created by hand or by an older version, and is
+//! imported into the record.
 
 pub(super) mod nats;
 pub(crate) mod rabbitmq;
@@ -140,7 +141,8 @@ impl CredentialStore {
         credential: &NewCredential,
     ) -> Result<(), Failure> {
         let (mut editor, current) = self.open().await?;
-        // Make sure that the record file exists, or the next start would import this credential.
+        // Make sure that the record file exists. Without that file, the next start would import all
+        // of the broker's credentials, including this one, instead of reverting it.
         editor.write()?;
         self.apply(&current, &[(credential.host.as_str(), Some(&credential.stored))].into()).await
     }
@@ -154,7 +156,8 @@ impl CredentialStore {
         editor.store()
     }
 
-    /// Resets the broker to the recorded credential of `host`, or to none if there is none.
+    /// Gives `host` its recorded credential at the broker again. If the record has none, the host's
+    /// credential is removed from the broker.
     pub(crate) async fn revert(&self, host: &HostName) -> Result<(), Failure> {
         let (editor, current) = self.open().await?;
         self.apply(
@@ -303,8 +306,8 @@ fn differences<'a>(record: &'a Record, current: &'a BrokerCredentials) -> Creden
     wanted.filter(|(host, credential)| !has(current, host, *credential)).collect()
 }
 
-/// Whether the broker's state for `host` is as wanted: the marked `credential`, or for `None` no
-/// credential.
+/// Whether the broker already has `credential` for `host`, marked as managed by the hub. If
+/// `credential` is `None`, whether the broker has no credential for that host.
 fn has(current: &BrokerCredentials, host: &str, credential: Option<&StoredCredential>) -> bool {
     match (current.get(host), credential) {
         (Some(found), Some(_)) => found.is_marked && found.credential.as_ref() == credential,

@@ -5,9 +5,9 @@
 //! network path cannot impersonate the hub:
 //!
 //! - For a direct connection, the command pins the hash of a TLS key that is generated for it.
-//! - Through the relay, proxies can read everything. The command therefore contains the checksum of
-//!   `fetch.sh`, which accepts only an installer that is signed with the key. The key itself is
-//!   never sent.
+//! - Through the relay, where the web server forwards the requests, proxies can read everything.
+//!   The command therefore contains the checksum of `fetch.sh`, which accepts only an installer
+//!   that is signed with the key. The key itself is never sent.
 
 mod key;
 mod powershell;
@@ -86,7 +86,8 @@ enum Transport {
 pub(crate) enum Request {
     /// A host requests its installer. The response is a script.
     Installer(Requester),
-    /// An installer reports a step, which this proof identifies. The response is one line.
+    /// An installer reports a step. The string is a proof: a value derived from the key, the step's
+    /// name and the installer's nonce. The response is one line.
     Step(String),
 }
 
@@ -250,7 +251,7 @@ impl InstallServer {
     pub(crate) async fn next(&mut self) -> (Request, Responder) {
         match self.requests.recv().await {
             Some(request) => request,
-            // This cannot happen, because `self.service` holds the sender.
+            // This cannot happen, because `self.handler` holds the sender.
             None => std::future::pending().await,
         }
     }
@@ -269,8 +270,8 @@ impl InstallServer {
 }
 
 /// curl's option to accept any certificate, which is needed because a new host does not know the
-/// hub's CA. It is omitted when there are headers: they are secrets for a reverse proxy that has
-/// its own certificate.
+/// hub's CA. It is omitted when the relay needs headers. Those are secrets, so the server must be
+/// verified, and the reverse proxy that requires them has its own certificate.
 fn insecure(relay: &Relay) -> &'static str {
     if relay.headers.is_empty() { "k" } else { "" }
 }

@@ -1,7 +1,8 @@
 //! Assembles the self-contained script that installs or upgrades a tracker on another host.
 //!
 //! The script's last line starts it, so a partial download changes nothing. Only the check of the
-//! host's prerequisites runs earlier, before the programs have arrived.
+//! host's prerequisites runs earlier, before the programs that are embedded at the end of the
+//! script have been downloaded.
 
 mod programs;
 pub(crate) mod windows;
@@ -77,7 +78,8 @@ impl Runner {
         }
     }
 
-    /// All runners. A printed installer uses the first one that matches its operating system.
+    /// All runners. An installer from `host add --print` uses the first one that matches its
+    /// operating system.
     pub(crate) const ALL: [Self; 4] = [Self::Linux, Self::Docker, Self::Launchd, Self::Windows];
 }
 
@@ -89,8 +91,8 @@ pub(crate) struct Installer<'a> {
     pub(crate) authority: &'a str,
     pub(crate) programs: &'a Programs,
     pub(crate) relay: Option<&'a Relay>,
-    /// `None` for a printed installer, whose credentials are already valid and which reports
-    /// nothing.
+    /// `None` for an installer from `host add --print`, whose credentials are already valid and
+    /// which reports nothing.
     pub(crate) reports: Option<Reports<'a>>,
 }
 
@@ -108,7 +110,7 @@ pub(crate) enum Task<'a> {
 }
 
 /// The placeholder for the password in the broker URL. The script derives the real password from
-/// the key and the nonce.
+/// the install command's secret key and the installer's nonce.
 pub(crate) const DERIVED_PASSWORD: &str = "@PASSWORD@";
 
 /// The web server's relay, through which a host reaches the hub over HTTPS.

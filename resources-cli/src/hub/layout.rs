@@ -102,12 +102,12 @@ impl LocalHub {
         }
     }
 
-    /// Makes the broker refuse all hosts before a move. With Compose the operator must have done
-    /// that in the broker's container, which is only verified here.
+    /// Makes the broker refuse all hosts before the hub moves to another server. With Compose the
+    /// operator must have done that in the broker's container, which is only verified here.
     pub(crate) async fn close(self, config: &BusConfig) -> Result<(), Failure> {
         if self.controls_services() {
-            // The observer would report every host as offline, and a host that is added in the
-            // dashboard would reopen the broker.
+            // Stop these services first. The observer would report every host as offline, and
+            // adding a host in the dashboard would let the broker accept hosts again.
             self.stop_services(&[HUB_SERVICE, "resources-observer", "resources-tracker"]).await?;
             closure::begin(Path::new(TLS_DIR), config).await
         } else if closure::is_closed(Path::new(TLS_DIR)) {
@@ -137,8 +137,8 @@ impl LocalHub {
         }
     }
 
-    /// Takes the lock for reconfiguring the package's RabbitMQ. Other layouts have none that a
-    /// command may reconfigure, so they get an error.
+    /// Takes the lock for reconfiguring the package's RabbitMQ. In the other layouts this fails, as
+    /// they have no RabbitMQ that a command may reconfigure.
     pub(crate) fn lock_rabbitmq(self) -> Result<File, Failure> {
         match self.layout {
             HubLayout::Package => prepare::lock_preparation(),
@@ -147,8 +147,8 @@ impl LocalHub {
         }
     }
 
-    /// Where a backup to standard output keeps its temporary copies. `/tmp` is often in memory, and
-    /// a container may have space only in its volume.
+    /// Where a backup to standard output keeps its temporary copies of the hub's files. `/tmp` is
+    /// avoided because it is often in memory, and a container may have space only in its volume.
     pub(crate) fn backup_work_dir(self) -> &'static Path {
         Path::new(match self.layout {
             HubLayout::Package | HubLayout::Compose => "/var/tmp",
@@ -197,8 +197,9 @@ impl LocalHub {
         }
     }
 
-    /// Checks that this hub can restore the backup. A backup can change its layout only between the
-    /// package and the all-in-one image, which have the same paths.
+    /// Checks that this hub can restore the backup. A backup must be restored in the layout that it
+    /// was made in, except that the package and the all-in-one image can exchange backups, as they
+    /// have the same paths.
     pub(crate) fn check_restorable(self, manifest: &Manifest) -> Result<(), Failure> {
         let source = manifest.layout.name();
         let reason = match (manifest.layout, self.layout) {

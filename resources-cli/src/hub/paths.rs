@@ -1,4 +1,4 @@
-//! Names the paths and services that a hub has in every layout.
+//! Names the paths and services that a hub has however it is installed.
 
 use std::path::Path;
 

@@ -25,7 +25,8 @@ impl Platform {
     }
 
     /// `processor` is the output of `uname -m`, followed by `-32` for a 32-bit system on a 64-bit
-    /// kernel. That is common on a Raspberry Pi, whose systemd would kill a 64-bit service.
+    /// kernel. Such a system, which is common on a Raspberry Pi, gets the 32-bit tracker, because
+    /// its systemd would kill a 64-bit service.
     pub(crate) fn new(system: &str, processor: &str) -> Self {
         let processor = processor.to_ascii_lowercase();
         let (name, bits) = processor.split_once('-').unwrap_or((&processor, ""));

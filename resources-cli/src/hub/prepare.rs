@@ -1,9 +1,10 @@
 //! Configures this host's broker for use by a hub. Every step is idempotent, and runs at each
 //! start.
 //!
-//! `rabbitmq` and `nats` write each broker's configuration. The package runs [`package`] alongside
-//! its broker. With Compose, the broker's container runs `container`, which then executes the
-//! broker.
+//! The modules `rabbitmq` and `nats` write each broker's configuration, and `flash` makes a broker
+//! keep its messages in memory. In the Debian package, [`package`] runs at boot, and whenever
+//! RabbitMQ starts. With Compose, the module `container` is the entry point of the broker's
+//! container: it prepares the broker, and then executes it.
 
 pub(crate) mod container;
 pub(crate) mod flash;
@@ -32,10 +33,12 @@ use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
 
-/// The hub's own NATS avoids the usual port, which `nats-server.service` occupies.
+/// The port of the hub's own NATS server. It is not the usual 4222, because the distribution's
+/// `nats-server.service` occupies that one.
 pub(super) const NATS_PORT: u16 = 4223;
 
-/// The lock file is on a tmpfs, as the disk may be full.
+/// The file that is locked while the hub is being prepared. It is on a tmpfs, as the disk may be
+/// full.
 const LOCK: &str = "/run/resources-hub.lock";
 
 /// Which broker the package manages for its services.
@@ -79,7 +82,7 @@ pub(crate) fn lock_preparation() -> Result<File, Failure> {
 }
 
 /// Gives the package's services a broker and credentials, opens the broker to other hosts, and
-/// synchronizes its credentials with the hub's record.
+/// gives the broker the hosts' credentials from `hub.json`.
 pub(crate) async fn package() -> Result<(), Failure> {
     let _lock = lock_preparation()?;
     create_dir(Path::new(SETTINGS_DIR))?;
@@ -89,7 +92,9 @@ pub(crate) async fn package() -> Result<(), Failure> {
     for service in
         SERVICES.into_iter().filter(|service| ![CHECKER_SERVICE, HUB_SERVICE].contains(service))
     {
-        // An existing file is kept, so that the operator can give a service other credentials.
+        // Each service reads the broker URL from its own file, which by default is a symbolic link
+        // to the common one. An existing file is kept, so that the operator can give a service
+        // other credentials.
         let file = url_file(service);
         if !file.exists() {
             link(&file, "broker-url")?;
@@ -98,7 +103,8 @@ pub(crate) async fn package() -> Result<(), Failure> {
     let tls_dir = Path::new(TLS_DIR);
     match PackageBroker::read()? {
         PackageBroker::RabbitMq(password) => {
-            // Only warn, because the services must get their credentials in any case.
+            // Restrict Erlang's ports to loopback. Only warn if that fails, because the services
+            // must get their credentials in any case.
             if let Err(failure) = erlang_ports::prepare().await {
                 tracing::warn!("RabbitMQ's ports 4369 and 25672 were not checked: {failure}");
             }
@@ -112,7 +118,8 @@ pub(crate) async fn package() -> Result<(), Failure> {
             }
         }
         PackageBroker::Nats => {
-            // Apply this host's setting, as the NATS files may come from another host's backup.
+            // Apply this host's flash storage setting again, as the NATS configuration may have
+            // been restored from another host's backup.
             flash::configure_nats(flash::is_on())?;
             synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
         }
@@ -131,13 +138,13 @@ pub(crate) async fn package() -> Result<(), Failure> {
 async fn choose_broker() -> Result<(), Failure> {
     let (settings, file) = (Path::new(SETTINGS_DIR), Path::new(BROKER_URL_FILE));
     if url_file("resources-analyzer").exists() {
-        // The services were installed by hand. Keep their broker, to which other hosts may already
-        // send.
+        // The analyzer already has a broker URL, so the services were installed by hand before the
+        // package. Keep their broker, to which other hosts may already send.
         link(file, "analyzer-broker-url")
     } else if settings.join("nats").is_dir() || !has_program("rabbitmqctl") {
         use_own_nats()
     } else {
-        // Do this first, as it may restart RabbitMQ.
+        // Open RabbitMQ to other hosts before creating the user, as opening may restart it.
         rabbitmq::open(Opening::IfUnshared).await?;
         let password = Secret::random().map_err(Failure::failed)?;
         RabbitMqInventory::read().await?.create_user(password.reveal()).await?;
@@ -153,8 +160,8 @@ pub(super) fn use_own_nats() -> Result<(), Failure> {
     if file.exists() { Ok(()) } else { link(file, "nats/services-url") }
 }
 
-/// Synchronizes the broker's credentials with the record, which also ends a
-/// [closure](super::closure).
+/// Gives the broker exactly the hosts' credentials that `hub.json` lists. If the hub was
+/// [closed](super::closure) to its hosts for a move to another server, this reopens it.
 pub(crate) async fn synchronize(tls_dir: &Path, config: &BusConfig) -> Result<(), Failure> {
     let missing = CredentialStore::beside(tls_dir, config).synchronize().await?;
     if missing > 0 {

@@ -30,7 +30,8 @@ pub(crate) struct Record {
     /// The dashboard's URL in the last install command. Only the all-in-one image stores it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) via: Option<String>,
-    /// The operator's own certificate and key, of which the dashboard uses a copy.
+    /// The paths of the operator's own certificate and key. The dashboard uses a copy of these
+    /// files.
     #[serde(rename = "page_files", default, skip_serializing_if = "Option::is_none")]
     pub(crate) operator_certificate: Option<OperatorCertificate>,
     /// The trackers' credentials, by host.

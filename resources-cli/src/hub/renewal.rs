@@ -60,8 +60,8 @@ pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Fa
     {
         tracing::warn!("the dashboard keeps its old certificate: {failure}; see `resources setup`");
     }
-    // Update the list even if nothing was renewed, for certificates from an older version or a
-    // backup.
+    // Update the observer's list of issued certificates even if nothing was renewed. It may lack
+    // certificates that come from an older version or a backup.
     authority.list_issued().map(|()| renewed)
 }
 
@@ -128,7 +128,8 @@ pub(crate) fn copy_operator_certificate(
 ) -> Result<(), Failure> {
     let read = |path: &Path| read_text(path).map_err(|error| cannot_read(path, &error));
     let (certificate, key) = (read(&files.certificate)?, read(&files.key)?);
-    // The web server would not restart with a certificate and a key that do not match.
+    // Check the pair before copying it, because the web server would not restart with a certificate
+    // and a key that do not match.
     resources_web::check_certificate(&files.certificate, &files.key)?;
     let dir = operator_certificate_dir(tls_dir);
     update(&dir.join("key.pem"), &key, 0o640)?;

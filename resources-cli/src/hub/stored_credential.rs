@@ -1,4 +1,4 @@
-//! Defines the form in which the hub's record stores a tracker's credentials.
+//! Defines the form in which `hub.json`, the hub's list of hosts, stores a tracker's credentials.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -15,7 +15,8 @@ pub(crate) enum StoredCredential {
     Nats(NatsCredential),
 }
 
-/// The ending of RabbitMQ's routing-key pattern for a single host, and for a cluster.
+/// The ending of RabbitMQ's routing-key pattern for a single host, and for all nodes of a
+/// Kubernetes cluster.
 const ONE_HOST: &str = r"\.measure$";
 const ANY_NODE: &str = r"\..+\.measure$";
 

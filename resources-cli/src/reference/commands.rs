@@ -7,8 +7,8 @@ use resources_service::test_support::generated::{Page, code, codes, escaped, lin
 
 const SHARED: &str = "Shared flags";
 
-/// A flag that at least this many commands have is described under [`SHARED`], and any other under
-/// its first command.
+/// A flag that at least this many commands have is described under [`SHARED`]. Any other flag is
+/// described under the first command that has it.
 const SHARED_FROM: usize = 4;
 
 /// A command with its full name, such as `resources host add`.

@@ -1,5 +1,5 @@
-//! The data that passes between the web server's board and the database: the changes to write in
-//! one transaction, and the state to restore at startup.
+//! Defines the changes to write in one transaction, and the state to restore at startup. Both pass
+//! between the database and the web server's `Board`, which holds the active alerts in memory.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,8 @@ pub struct PendingWrites {
     /// Acknowledgements of alerts that had already ended, by the alert's id.
     pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub silences: BTreeMap<Box<str>, SilenceMessage>,
-    /// Each report, with the settings of its hosts.
+    /// Each report of the observer about its rules, with the settings of the hosts that the report
+    /// covers.
     pub reports: Vec<(Report, HostSettings)>,
     pub jobs: Vec<JobsMessage>,
     /// The rules of checks, if they changed.

@@ -14,35 +14,40 @@ use serde::{Deserialize, Serialize};
 pub struct AlertEntry {
     /// Identifies the alert.
     pub id: Box<str>,
-    /// The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
-    /// keeps failing; `resources.checks` for a check and its certificate.
+    /// The host that the alert is about. It is `resources.pipeline` for the kind `pipeline` and for
+    /// a notification channel that keeps failing, and `resources.checks` for a check or its
+    /// certificate.
     pub host: HostName,
-    /// Such as `cpu`, `disk:/var` or `service:nginx.service`; absent for the whole host.
+    /// What the alert is about, such as `cpu`, `disk:/var` or `service:nginx.service`. Absent for
+    /// an alert about the whole host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
     /// The kind of condition.
     pub kind: AlertKind,
-    /// The last level while it was raised, if the condition has one.
+    /// The last level while the alert was active, if the condition has a level.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<Level>,
-    /// Usage at that moment, 0–100, if the condition has one.
+    /// The last usage while the alert was active, 0–100, if the condition is about a usage.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 100)))]
     pub percentage: Option<f64>,
-    /// The values that explain it, and its cause, at that moment.
+    /// The last values that explained the alert while it was active, and its cause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub details: Option<Box<AlertDetails>>,
-    /// Its cause in words, where no metric explains it. Only admins get that of a
-    /// notification target.
+    /// The alert's cause in words, where no metric explains it. For a failing notification channel,
+    /// only admins get this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
-    /// The collector's description of its item.
+    /// The collector's description of the container, service, drive or other item that the alert is
+    /// about.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item: Option<Box<AlertItem>>,
-    /// How it has changed or recurred.
+    /// How the alert has changed or recurred.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub progress: Option<AlertProgress>,
-    /// Never serialised: only the route of a single alert has them, and only for operators.
+    /// The last log lines of a failed service or container. They are never serialised with the
+    /// entry: the API returns them only in the diagnosis of a single alert, and only to operators
+    /// and admins.
     #[serde(skip)]
     pub log_lines: LogLines,
     /// The alert in words.
@@ -50,23 +55,23 @@ pub struct AlertEntry {
     pub text: Option<AlertText>,
     /// When the condition began.
     pub since_ms: u64,
-    /// When its last event was published.
+    /// When the alert's last event was published.
     pub timestamp_ms: u64,
-    /// When it cleared; absent while it is active.
+    /// When the alert cleared; absent while it is active.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cleared_ms: Option<u64>,
-    /// Why it cleared; only `recovered` means that the problem is over. Absent while it is active,
-    /// and in entries stored without a reason.
+    /// Why the alert cleared; only `recovered` means that the problem is over. Absent while it is
+    /// active, and in entries stored without a reason.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<EndReason>,
     /// How many reminders there were.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
     pub repeat: Option<u64>,
-    /// Who acknowledged it.
+    /// Who acknowledged the alert, and when.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acknowledged: Option<Acknowledged>,
-    /// When its silence ends; absent when it is not silenced now.
+    /// When the alert's silence ends; absent when the alert is not silenced now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub silenced_until_ms: Option<u64>,
 }
@@ -112,8 +117,8 @@ impl AlertEntry {
         Self { text: Some(AlertText::of(&message)), ..self }
     }
 
-    /// Removes the note that says why a notification failed. For an access link it also removes
-    /// notes about the hub's disk and files.
+    /// Removes the note that says why a notification failed. For a visitor with an access link
+    /// (`is_link`), it also removes notes about the hub's disk and files.
     pub fn hide_cause(&mut self, is_link: bool) {
         let is_hidden = match self.subject() {
             AlertSubject::Channel(_) => true,
@@ -132,21 +137,21 @@ impl AlertEntry {
 pub struct Acknowledged {
     /// The name of the user.
     pub by: Box<str>,
-    /// When.
+    /// When the user acknowledged the alert.
     pub at_ms: u64,
-    /// The note of the user.
+    /// The user's note.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<Box<str>>,
 }
 
-/// A time in which a problem was present.
+/// One occurrence of an alert's problem.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct AlertEpisode {
-    /// The id of its alert.
+    /// The id of the alert.
     pub id: Box<str>,
-    /// When it began.
+    /// When the episode began.
     pub from_ms: u64,
-    /// When it ended.
+    /// When the episode ended.
     pub until_ms: u64,
 }

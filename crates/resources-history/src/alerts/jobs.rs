@@ -1,5 +1,5 @@
-//! Stores jobs as the observer reports them: their status, their last runs, and the spans of their
-//! verdicts.
+//! Stores jobs as the observer reports them: their status, their last runs, and the spans of time
+//! in which they were up or down.
 
 use resources_core::checks::Verdict;
 use resources_model::jobs::{JobRun, JobStatus, JobUpdate, JobsMessage, Output, RunOutcome};
@@ -8,13 +8,13 @@ use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use crate::defaults::{MAX_JOB_RUNS, MAX_SPANS, REMOVED_JOB_RUNS_KEPT_MS, UPTIME_KEPT_MS};
 
-/// A time in which a job had one verdict.
+/// A span of time in which a job was up, down or unknown throughout.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct JobSpan {
     pub since_ms: u64,
     /// When the span ends, unless the next span begins earlier.
     pub until_ms: Option<u64>,
-    /// `None` while the job was unknown.
+    /// `None` if the job's state was unknown.
     pub is_up: Option<bool>,
     /// The first cause that was reported during the span.
     pub cause: Option<Box<str>>,
@@ -51,8 +51,10 @@ fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusq
         )?
         .query_row([name], |row| row.try_into())
         .optional()?;
-    // A verdict can begin before the newest span if the observer's state was restored from a
-    // backup, or if the report is a duplicate.
+    // Never insert a span before the newest stored one. The reported state can begin earlier if the
+    // observer was restored from a backup, or if the report is a duplicate. Then the same state
+    // continues the newest span, a report that is older than that span is ignored, and any other
+    // state begins at the time of the report.
     let since_ms = match newest.filter(|(since_ms, _)| status.since_ms < *since_ms) {
         None => status.since_ms,
         Some((since_ms, was_up)) if was_up == is_up => since_ms,
@@ -74,7 +76,8 @@ fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusq
         .map(drop)
 }
 
-/// Runs and log entries have separate limits, so that a job that logs a lot keeps its runs.
+/// Stores a run or a log entry, and deletes the oldest ones above the limit. Runs and log entries
+/// have separate limits, so that a job that logs a lot keeps its runs.
 fn write_run(connection: &Connection, name: &str, run: &JobRun) -> rusqlite::Result<()> {
     let (is_log, output) = (run.outcome == RunOutcome::Log, run.output.as_ref().map(|it| &it.0));
     connection

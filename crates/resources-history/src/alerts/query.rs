@@ -11,9 +11,9 @@ pub struct Filter {
     pub host: Option<HostName>,
     pub resource: Option<Box<str>>,
     pub kind: Option<AlertKind>,
-    /// The alert was active at this time or later.
+    /// Matches alerts that were active at this time or later.
     pub from_ms: Option<u64>,
-    /// The alert was raised before this time.
+    /// Matches alerts that were raised before this time.
     pub to_ms: Option<u64>,
 }
 

@@ -8,11 +8,11 @@ use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use serde::{Deserialize, Serialize};
 
-/// `GET /api/v1/hosts/{host}/rules`.
+/// The response of `GET /api/v1/hosts/{host}/rules`: the alert rules that apply to one host.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct HostRules {
-    /// When alerts of the host are raised.
+    /// The conditions under which the host raises alerts.
     pub rules: Vec<RuleText>,
     /// Which notification channels receive each kind of alert; empty when there is no channel.
     pub notifications: Vec<RuleText>,
@@ -20,7 +20,7 @@ pub struct HostRules {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(feature = "schema", ts(as = "Option<_>", optional))]
     pub paused: bool,
-    /// When the observer reported them; missing while none has.
+    /// When the observer reported these rules; absent until an observer has reported them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timestamp_ms: Option<u64>,
 }
@@ -33,14 +33,14 @@ struct StoredReport(
     #[serde(default, skip_serializing_if = "Option::is_none")] Option<HostSettings>,
 );
 
-/// The `reported` settings of a host. Reports of older observers and stored rows may have none, and
-/// the settings are then read from the lines of `rules`.
+/// Returns the `reported` settings of a host. A report from an older observer, or a stored row, may
+/// lack them. They are then derived from `rules`, the report's lines of text.
 pub fn host_settings(reported: Option<HostSettings>, rules: &[RuleText]) -> HostSettings {
     reported.unwrap_or_else(|| settings_in_lines(rules))
 }
 
-/// Reads the settings from the lines of a report. The names are those that released observers
-/// write, so they must stay as they are when today's lines are reworded.
+/// Derives the settings from a report's lines of text. The line names here are copies of those that
+/// released observers write, so do not change them when the current observer's lines are reworded.
 fn settings_in_lines(rules: &[RuleText]) -> HostSettings {
     let display_name = rules.first().filter(|line| &*line.name == "display_name");
     let dismissed = rules.iter().filter(|line| &*line.name == "dismissed");
@@ -59,8 +59,8 @@ pub(super) fn write(
     report: &Report,
     settings: &HostSettings,
 ) -> rusqlite::Result<()> {
-    // An older server cannot read a row with a third element, so the settings are only stored if
-    // the lines would give other ones.
+    // Store the settings only if they differ from those that can be derived from the lines, because
+    // an older server cannot read an array with a third element.
     let settings = (*settings != settings_in_lines(&report.rules)).then(|| settings.clone());
     let stored = StoredReport(report.rules.clone(), report.notifications.clone(), settings);
     let id: i64 = transaction
@@ -123,7 +123,8 @@ pub fn read_rules(connection: &Connection, host: &str) -> rusqlite::Result<Optio
         .query_row([host], |row| {
             let Json(StoredReport(mut rules, notifications, settings)) = row.get(0)?;
             let paused = host_settings(settings, &rules).paused;
-            // The display name has a line, but is not a rule.
+            // The report lists the display name among the rules, but it is not a rule, so leave it
+            // out.
             rules.retain(|rule| &*rule.name != RuleText::DISPLAY_NAME);
             Ok(HostRules { rules, notifications, paused, timestamp_ms: row.get(1)? })
         })

@@ -15,14 +15,15 @@ use crate::recorder::current_name;
 pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
                                   timestamp_ms, repeat, maintenance, notice";
 
-/// [`SilenceMessage::end_ms`] in SQL. A series without an end, or with damaged JSON, counts as
-/// ending in the far future.
+/// [`SilenceMessage::end_ms`] in SQL. A repeating silence without an end, or with damaged JSON,
+/// counts as ending in the far future.
 const END_MS: &str = "CASE WHEN repeat IS NULL THEN until_ms ELSE coalesce(
     CASE WHEN json_valid(CAST(repeat AS TEXT))
         THEN json_extract(CAST(repeat AS TEXT), '$.until_ms') END,
     1 << 62) END";
 
-/// The maximum number of occurrences of one series in a result: more than two years of daily ones.
+/// The maximum number of occurrences of one repeating silence in a result. That is enough for more
+/// than two years of a daily silence.
 const MAX_OCCURRENCES: usize = 1_000;
 
 /// One occurrence of a silence that is marked as maintenance.
@@ -34,14 +35,14 @@ pub struct Maintenance {
     pub resource: Option<Box<str>>,
     pub from_ms: u64,
     pub until_ms: u64,
-    /// The only text that may be shown in public.
+    /// The public notice, which is the only text of the silence that may be shown in public.
     pub notice: Option<Box<str>>,
     /// Whether it is an occurrence of a repeating silence.
     pub repeats: bool,
 }
 
 /// The past and planned maintenance that overlaps `range`, sorted by start and not clipped to the
-/// range. Occurrences with different notices or subjects may overlap.
+/// range. Occurrences may overlap if their host, resource or notice differs.
 pub fn maintenance(
     connection: &Connection,
     range: Range<u64>,
@@ -69,7 +70,8 @@ pub fn maintenance(
             repeats: message.repeat.is_some(),
         }));
     }
-    // Merge overlapping occurrences: a renamed host has the same series under both names.
+    // Merge overlapping occurrences: a renamed host has the same repeating silence under both
+    // names.
     found.sort_by(|a, b| (a.subject(), a.from_ms).cmp(&(b.subject(), b.from_ms)));
     found.dedup_by(|later, first| {
         let overlaps = later.subject() == first.subject() && later.from_ms < first.until_ms;
@@ -88,8 +90,9 @@ impl Maintenance {
     }
 }
 
-/// The silences that the board remembers at `now_ms`. If that time is far ahead of the newest
-/// silence, the clock may be wrong, and an earlier time is used.
+/// The silences that the web server keeps in memory at `now_ms`: those that have not ended, or
+/// ended only recently. If `now_ms` is far ahead of the newest silence, the clock may be wrong, and
+/// an earlier time is used.
 pub(super) fn read_recent(
     connection: &Connection,
     now_ms: u64,

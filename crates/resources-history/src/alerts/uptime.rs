@@ -8,16 +8,16 @@ use rusqlite::{Connection, OptionalExtension as _};
 use crate::alerts::AlertEpisode;
 use crate::defaults::{MAX_SPANS, UPTIME_KEPT_MS};
 
-/// The ended absences of a host (1) that end after a time (2).
+/// The absences of the host `?1` that ended after the time `?2`.
 const CLEARED: &str =
     "SELECT from_ms, until_ms, is_stopped FROM absence WHERE host = ?1 AND until_ms > ?2";
 
-/// The current absence of a host (1).
+/// The ongoing absence of the host `?1`, which is taken from its active alert.
 const ACTIVE: &str = "SELECT coalesce(CAST(progress AS TEXT) ->> '$.recurrence.latest_ms', since_ms), \
      NULL, kind = 'stopped' FROM alert \
      WHERE host = ?1 AND cleared_ms IS NULL AND kind IN ('silent', 'stopped') \
      AND CAST(progress AS TEXT) ->> '$.recurrence.ended_ms' IS NULL";
-/// Deletes the absences of a host (1) except for a number (2) of the newest.
+/// Deletes the absences of the host `?1`, except for the newest `?2`.
 const DELETE_OLDEST: &str = "DELETE FROM absence WHERE host = ?1 AND until_ms <= \
      (SELECT until_ms FROM absence WHERE host = ?1 ORDER BY until_ms DESC LIMIT 1 OFFSET ?2)";
 
@@ -26,7 +26,8 @@ const DELETE_OLD: &str = "DELETE FROM absence WHERE until_ms < ?1";
 #[cfg(test)]
 pub(crate) const STATEMENTS: [&str; 4] = [CLEARED, ACTIVE, DELETE_OLDEST, DELETE_OLD];
 
-/// A time in which a host had an alert that it is offline, or that its tracker was stopped.
+/// A span of time in which a host had an alert because it was offline, or because its tracker was
+/// stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Absence {
     pub from_ms: u64,
@@ -55,7 +56,7 @@ pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Resu
     connection.execute(DELETE_OLD, [now_ms.saturating_sub(UPTIME_KEPT_MS)]).map(drop)
 }
 
-/// The absences of `host` that reach into the time from `from_ms` on.
+/// The absences of `host` that are ongoing, or ended after `from_ms`.
 pub fn absences(
     connection: &Connection,
     host: &str,
@@ -82,7 +83,8 @@ pub(super) fn write_check_rules(
     connection.execute("REPLACE INTO check_rules VALUES (1, ?1)", [Json(rules)]).map(drop)
 }
 
-/// Unreadable rules count as none, because the observer's next heartbeat brings them again.
+/// Reads the stored rules of checks. Rules that cannot be decoded are ignored, because the
+/// observer's next heartbeat brings them again.
 pub(super) fn read_check_rules(connection: &Connection) -> rusqlite::Result<Vec<CheckRule>> {
     let stored = connection.query_row("SELECT rules FROM check_rules", [], |row| {
         Ok(row.get(0).map(|Json(rules)| rules).unwrap_or_default())

@@ -5,13 +5,15 @@ use pco::standalone::{simple_compress, simple_decompress_into};
 
 use crate::encoding::{Damaged, Input, put, put_signed};
 
-/// The tags of the three forms: one number; the difference of each number from the previous one; a
-/// length followed by the output of `pco`.
+/// The tags that precede a column and name its form. `CONSTANT` is followed by the one number that
+/// the column repeats, `DIFFERENCES` by the difference of each number from the previous one, and
+/// `COMPRESSED` by a length and the output of the compression crate `pco`.
 const CONSTANT: u64 = 0;
 const DIFFERENCES: u64 = 1;
 const COMPRESSED: u64 = 2;
 
-/// A shorter column is not worth the header and the time of `pco`.
+/// A column with fewer numbers is not compressed, as that would not be worth `pco`'s header and CPU
+/// time.
 const MIN_COMPRESSED_LENGTH: usize = 32;
 
 /// On real samples, `pco`'s default level of 8 takes 40 % longer and saves less than 1 %.

@@ -9,8 +9,8 @@ use crate::rollup::{Bucket, Steps};
 use crate::tier::Tier;
 use crate::values::View;
 
-/// One series of a host for each of `resources`, from one tier, merged into the columns of `grid`;
-/// `None` when the host is not in history.
+/// Reads the series of `host` that `resources` names, from one tier, and merges each into the
+/// columns of `grid`. Returns `None` when the host is not in history.
 pub fn series(
     view: View<'_>,
     tier: Tier,
@@ -37,7 +37,8 @@ pub fn series(
         }
     })?;
 
-    // A list's values are far apart, so its line begins with the last value before the first
+    // The values of containers, drives and other collector data are far apart in time (`every_ms`).
+    // So that their lines reach the chart's left edge, also find the last value before the first
     // column.
     let since_ms = |series: &Series| {
         series.every_ms.map(|every_ms| tier.bucket_ms(grid.start_ms.saturating_sub(3 * every_ms)))

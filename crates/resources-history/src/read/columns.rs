@@ -6,7 +6,8 @@ use serde::{Serialize, Serializer};
 use crate::rollup::Rollup;
 use crate::series::unit_of_family;
 
-/// The values of one resource, with a roll-up for each column. A gap is serialised as `null`.
+/// The values of one resource, with a roll-up (minimum, maximum, total and count) for each column.
+/// A gap is serialised as `null`.
 #[derive(Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "Columns<'static>"))]
 pub struct Series {
@@ -29,9 +30,10 @@ impl Series {
         }
     }
 
-    /// Merges in another source of the same samples. Each column takes the average of the source
-    /// that has more samples. Where the counts differ it takes the extremes of both, because each
-    /// may have samples that the other lacks.
+    /// Completes the columns with `other`, which covers the same samples but comes from another
+    /// source. Each column takes its average from the source that has more samples in it. If the
+    /// counts differ, the column takes the minimum and maximum over both sources, because each may
+    /// have samples that the other lacks.
     pub fn complete_with(&mut self, other: &[Rollup]) {
         for (cell, other) in self.cells.iter_mut().zip(other) {
             let (fewer, more) =
@@ -45,31 +47,34 @@ impl Series {
     }
 }
 
-/// One metric in columns. Each list has one entry for each column.
+/// The values of one metric, divided into columns of equal duration. `minimum`, `average`,
+/// `maximum` and `samples` have one entry for each column.
 #[derive(Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Series"))]
 struct Columns<'a> {
     /// The name of the metric.
     resource: &'a str,
-    /// The unit of its newest value; empty for a plain number, absent when it is unknown.
+    /// The unit of the metric's newest value; empty for a plain number, absent when it is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     unit: Option<&'a str>,
-    /// The period of its list. Values less than three periods apart have no gap between them.
+    /// For a metric of a container, drive or other item of a list: how often that list is reported.
+    /// Values less than three such periods apart have no gap between them.
     #[serde(skip_serializing_if = "Option::is_none")]
     every_ms: Option<u64>,
-    /// Time and average of its last bucket in the three periods before the first column.
+    /// The time and the average of the last stored value before the first column, if it is at most
+    /// three times `every_ms` older. A chart can begin its line there.
     #[serde(skip_serializing_if = "Option::is_none")]
     previous: Option<(u64, f64)>,
     /// `true` for a metric that history never stores.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     live_only: bool,
-    /// The lowest value; `null` in a gap.
+    /// The lowest value in each column; `null` in a gap.
     minimum: Vec<Option<f64>>,
-    /// The average; `null` in a gap.
+    /// The average in each column; `null` in a gap.
     average: Vec<Option<f64>>,
-    /// The highest value; `null` in a gap.
+    /// The highest value in each column; `null` in a gap.
     maximum: Vec<Option<f64>>,
-    /// How many samples the column has; 0 in a gap.
+    /// How many samples each column has; 0 in a gap.
     samples: Vec<u64>,
 }
 

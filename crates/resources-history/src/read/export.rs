@@ -1,4 +1,7 @@
-//! Exports all rows of a tier in order, one page at a time.
+//! Exports the values of one tier, ordered by host, resource and time, one page of rows at a time.
+//!
+//! A row is one bucket: the minimum, maximum, total and count of a series in one step of the tier,
+//! such as one minute.
 
 use std::collections::VecDeque;
 
@@ -12,18 +15,19 @@ use crate::rollup::{Bucket, Rollup};
 use crate::tier::Tier;
 use crate::values::View;
 
-/// One read fetches the rows of this many pages, a few MB. Each read decodes all fresh samples of
-/// its host, so a separate read for each series would take quadratic time.
+/// How many pages of rows are read from the database at once, which takes a few MB. Every read has
+/// to decode all of the host's samples that are not yet packed into blocks, as those are not
+/// separated by series. A separate read for each series would therefore take quadratic time.
 const PAGES_PER_READ: usize = 32;
 
 /// Which rows to export.
 #[derive(Debug)]
 pub struct Wanted {
     pub tier: Tier,
-    /// Buckets that start in this range.
+    /// Only buckets that start in this range are exported.
     pub range: Range,
     pub hosts: Hosts,
-    /// All resources when empty.
+    /// The resources to export. If this is empty, all are exported.
     pub resources: Vec<Box<str>>,
 }
 
@@ -32,7 +36,7 @@ pub struct Wanted {
 pub enum Hosts {
     /// All hosts after the one with this id; ids are above 0.
     After(i64),
-    /// These, by id and name.
+    /// Only these hosts, each with its id and name.
     These(std::vec::IntoIter<(i64, Box<str>)>),
 }
 
@@ -64,7 +68,7 @@ pub struct Row<'a> {
     pub cell: Rollup,
 }
 
-/// Reads the rows by host, resource and time. No statement stays open between two pages.
+/// Reads the rows of an export. No SQL statement stays open between two pages.
 #[derive(Debug)]
 pub struct Exporter {
     wanted: Wanted,
@@ -77,8 +81,9 @@ pub struct Exporter {
 struct Cursor {
     host_id: i64,
     host: Box<str>,
-    /// The host's next series. There are at most as many as a page has rows, since many may be
-    /// empty.
+    /// The queue of the host's series that are exported next. It holds up to as many series as a
+    /// page has rows. That bounds the work for one page even if most series have no rows in the
+    /// range.
     series: VecDeque<PendingSeries>,
     /// The last resource id that was queued, when all resources are exported.
     last_resource_id: i64,
@@ -93,7 +98,7 @@ struct PendingSeries {
     unit: Option<Box<str>>,
     /// The buckets that are read but not exported yet.
     buckets: std::vec::IntoIter<Bucket>,
-    /// Where reading continues; `None` when the whole series is read.
+    /// The time from which the series is still to be read; `None` when the whole series is read.
     unread_ms: Option<u64>,
 }
 
@@ -151,6 +156,7 @@ impl Exporter {
 }
 
 impl Cursor {
+    /// Queues the host's next series, until the queue holds `limit` of them.
     fn find_series(
         &mut self,
         view: View<'_>,

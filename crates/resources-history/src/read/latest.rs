@@ -1,5 +1,7 @@
 //! Reads the last analysis, custom metrics and lists of each host, from which the live view is
-//! restored at startup.
+//! restored at startup. The live view is the web server's in-memory state of all hosts. An analysis
+//! is a sample with its levels, and a list is a collector's report of all things of one kind, such
+//! as containers.
 
 use std::ops::Range;
 
@@ -15,14 +17,15 @@ use crate::LatestCustomMetric;
 pub struct Latest {
     pub host_id: i64,
     pub host: Box<str>,
-    /// The analysis as it arrived.
+    /// The JSON of the analysis, as it arrived.
     pub body: Bytes,
-    /// The last analysis that has labels and system facts.
+    /// The JSON of the last analysis that included the host's labels and system information, which
+    /// most samples omit.
     pub facts: Option<Bytes>,
 }
 
-/// Reads one page of last analyses that were sampled in `sampled_ms`: those of at most `limit`
-/// hosts with an id above `after`, ordered by id.
+/// Reads the last analysis of each host, if it was sampled within `sampled_ms`. The result is one
+/// page: it covers at most `limit` hosts whose id is above `after`, ordered by id.
 pub fn latest(
     connection: &Connection,
     after: i64,
@@ -53,8 +56,8 @@ fn read_latest(row: &Row<'_>) -> rusqlite::Result<Latest> {
     Ok(Latest { host_id, host, body: body.into(), facts: facts.map(Into::into) })
 }
 
-/// Reads one page of custom metrics: those of at most `limit` hosts with an id above `after`,
-/// ordered by id. Each value comes with the id and the name of its host.
+/// Reads the last value of each custom metric, with the id and the name of its host. The result is
+/// one page: it covers at most `limit` hosts whose id is above `after`, ordered by id.
 pub fn custom_metrics(
     connection: &Connection,
     after: i64,
@@ -74,7 +77,7 @@ pub fn custom_metrics(
     rows.collect()
 }
 
-/// The last list of one kind and host.
+/// The last list of one kind that a host sent.
 #[derive(Debug)]
 pub struct LatestList {
     pub host_id: i64,
@@ -84,9 +87,9 @@ pub struct LatestList {
     pub list: Option<List>,
 }
 
-/// Reads one page of the lists that were not yet stale at `since_ms`: those of at most `limit`
-/// hosts with an id above `after`, ordered by id. Within a host, the list that becomes stale last
-/// comes first.
+/// Reads the lists that were not yet stale at `since_ms`. The result is one page: it covers at most
+/// `limit` hosts whose id is above `after`, ordered by id. Each host's lists are ordered by the
+/// time at which they become stale, the latest first.
 pub fn lists(
     connection: &Connection,
     after: i64,
@@ -108,7 +111,8 @@ pub fn lists(
     rows.collect()
 }
 
-/// Each removed host, with the time until which its samples are skipped, and its successor.
+/// Reads the hosts that were removed or renamed. Each entry has the host's old name, the time until
+/// which samples under that name belong to the old host, and the new name if it was renamed.
 pub fn removed(connection: &Connection) -> rusqlite::Result<Vec<(String, u64, Option<String>)>> {
     connection.prepare_cached(statements::REMOVED)?.query_map([], |row| row.try_into())?.collect()
 }

@@ -1,7 +1,8 @@
-//! Ranks the metrics of a host by how far they moved in a range of time.
+//! Ranks the metrics of a host by how much they changed in a range of time.
 //!
-//! The score is the largest distance from the median just before the range, in standard deviations
-//! of the preceding day. It has no unit, and only percentages have a minimum change. The score only
+//! A metric's score is its largest distance, within the range, from its median just before the
+//! range. That distance is measured in standard deviations of the preceding day, so the score has
+//! no unit. Only a metric in percent must change by a minimum amount to be listed. The score only
 //! ranks: it does not say that anything is wrong.
 
 use resources_model::contract::HostName;
@@ -16,50 +17,52 @@ use crate::tier::{Retention, Tier};
 use crate::values::View;
 
 const DAY_MS: u64 = 86_400_000;
-/// The baseline for the median is this many times as long as the range, and has at least
-/// [`MIN_BASELINE_COLUMNS`].
+/// The median is taken over a baseline just before the range. The baseline is this many times as
+/// long as the range, and has at least [`MIN_BASELINE_COLUMNS`] columns.
 const BASELINE_LENGTHS: usize = 4;
 const MIN_BASELINE_COLUMNS: usize = 60;
-/// A longer range has wider columns.
+/// The range is divided into at most this many columns, so a longer range gets wider ones.
 const MAX_COLUMNS: u64 = 360;
 /// The minimum number of columns before the range in a metric's small chart.
 const MIN_SHOWN_BEFORE: usize = 30;
 /// How many series are read at a time, which bounds the memory to about 20 MB.
 const CHUNK: usize = 1_200;
-/// The score of a metric that had been constant.
+/// The highest score. A metric gets it if it was constant before the range, so that its standard
+/// deviation is 0.
 const MAX_SCORE: f64 = 1e6;
 /// A percentage that moved by fewer points is noise, however constant it had been.
 const MIN_PERCENTAGE_POINTS: f64 = 0.5;
 
-/// The metrics that moved most.
+/// The metrics that changed most in a range of time.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct MovedMetrics {
-    /// The start of the first of each metric's `values`, which is before the range.
+    /// The time of the first entry in each metric's `values`. It lies before the requested range.
     pub start_ms: u64,
     /// The time between two values.
     pub step_ms: u64,
-    /// The highest score first. A metric is left out if it did not move, or has no values before
-    /// the range.
+    /// The metrics, the highest score first. A metric is left out if it did not change, or has no
+    /// values before the range.
     pub metrics: Vec<MovedMetric>,
 }
 
-/// One metric, and how it moved.
+/// One metric, and how much it changed.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct MovedMetric {
-    /// Its name.
+    /// The name of the metric.
     pub resource: Box<str>,
-    /// Its unit; empty for a plain number.
+    /// The metric's unit; empty for a plain number.
     pub unit: Box<str>,
     /// The distance from `before` to `peak`, in standard deviations of the day before; at most a
     /// million.
     pub score: f64,
-    /// Its median before the range.
+    /// The metric's median just before the range.
     pub before: f64,
-    /// Its value in the range that is farthest from that.
+    /// The value within the range that is farthest from `before`.
     pub peak: f64,
-    /// Its averages up to the end of the range; `null` in a gap.
+    /// The metric's averages, one for each step from `start_ms` to the end of the range; `null` in
+    /// a gap.
     pub values: Vec<Option<f64>>,
 }
 
@@ -102,7 +105,8 @@ pub fn moved(
                 (series.resource.clone(), series.unit.clone().unwrap_or_default());
             metrics.push(MovedMetric { resource, unit, score, before, peak, values });
         }
-        // Among constants that moved, the largest relative change comes first.
+        // Equal scores, which all formerly constant metrics have, are ordered by relative change,
+        // the largest first.
         let change =
             |it: &MovedMetric| (it.peak - it.before).abs() / it.peak.abs().max(it.before.abs());
         metrics.sort_by(|one, other| {

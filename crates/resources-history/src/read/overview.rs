@@ -11,14 +11,14 @@ use crate::{LeftOut, LeftOutReason};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Overview {
-    /// Offset in the stream of the last analysis in the database; `null` before the first.
+    /// The stream offset of the last stored sample; `null` until a sample is stored.
     pub position: Option<u64>,
-    /// Hosts in the database.
+    /// The number of hosts in the database.
     pub hosts: u64,
-    /// Size of the database, in bytes, without its log.
+    /// The size of the database in bytes, without its write-ahead log.
     pub(crate) database_bytes: u64,
-    /// By how much it grew in the last 24 hours, or would at the rate of the hours that are known.
-    /// Absent in its first two hours, and during a migration.
+    /// How much the database grew in the last 24 hours. If fewer hours are known, their growth is
+    /// extrapolated. Absent in the database's first two hours, and during a migration.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) growth_bytes_per_day: Option<i64>,
 }

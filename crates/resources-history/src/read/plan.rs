@@ -2,14 +2,16 @@
 
 use crate::tier::{Retention, Tier};
 
-/// A query for exactly the retention period arrives a moment after its range was computed. That
+/// A range may begin this long before a tier's oldest data, and still be read from that tier. A
+/// query for exactly the retention period arrives a moment after its range was computed, and that
 /// delay must not select a coarser tier.
 const SLACK_MS: u64 = 60_000;
 
 /// The minimum column width for a host whose samples state no interval.
 const DEFAULT_INTERVAL_MS: u64 = 1_000;
 
-/// A longer interval does not widen columns further.
+/// Columns are at least as wide as a host's sampling interval, but an interval counts as at most
+/// this long.
 const MAX_INTERVAL_MS: u64 = 3_600_000;
 
 /// A range of time, in milliseconds since the epoch: from `from_ms` up to, not including,
@@ -96,7 +98,8 @@ impl Grid {
 pub struct Samples {
     /// The time between samples, if the host's tracker states one.
     pub interval_ms: Option<u64>,
-    /// Whether an alert keeps the raw samples of the range.
+    /// Whether the raw samples of the range are kept beyond their retention, because an alert began
+    /// then.
     pub is_kept_for_alert: bool,
 }
 
@@ -108,9 +111,10 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Chooses among the tiers that still have the start of `range`. It takes the coarsest that is
-    /// fine enough for `points` columns, as a finer one gives the same values for more work. When
-    /// none is fine enough, it takes the finest.
+    /// Chooses the tier and the columns. Only tiers that reach back to the start of `range` are
+    /// considered. The coarsest of them that is fine enough for `points` columns is chosen, as a
+    /// finer tier gives the same values for more work. If none is fine enough, the finest of them
+    /// is chosen.
     pub fn new(
         range: Range,
         points: usize,
@@ -126,8 +130,8 @@ impl Plan {
         };
         let tiers = || Tier::ALL.into_iter().filter(covers);
         let fine_enough = tiers().rev().find(|tier| tier.width_ms() <= wanted_ms);
-        // If the range begins before every tier, the tier with the longest retention has the most
-        // of it.
+        // If no tier reaches back to the start of the range, use the tier with the longest
+        // retention, which covers the largest part of it.
         let longest = Tier::ALL.into_iter().max_by_key(|tier| retention.of(*tier));
         let tier = fine_enough.or_else(|| tiers().next()).or(longest).unwrap_or(Tier::Hour);
         // Columns that are narrower than the interval would look like gaps.

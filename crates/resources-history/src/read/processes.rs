@@ -15,9 +15,9 @@ use crate::decimal::Decimal;
 #[derive(Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "BusySample"))]
 pub struct Busiest {
-    /// When the host took it, by its own clock.
+    /// When the host took the sample, by its own clock.
     pub timestamp_ms: u64,
-    /// CPU of the host then.
+    /// The host's CPU usage in this sample.
     #[cfg_attr(feature = "schema", schemars(range(min = 0, max = 100)))]
     pub cpu_percentage: f64,
     /// The processes with the highest CPU usage, then others with the most memory.

@@ -1,5 +1,5 @@
 //! Reads which samples of a host are in history, as ranges of sequence numbers for each run of its
-//! tracker.
+//! tracker. A run lasts from a start of the tracker until it exits.
 
 use rusqlite::params;
 use serde::Serialize;
@@ -11,8 +11,7 @@ use crate::rollup::Steps;
 use crate::tier::Tier;
 use crate::values::View;
 
-/// The maximum number of runs in a response, which has the latest ones. A tracker begins a run at
-/// each start.
+/// The maximum number of runs in a response. If there are more, the latest ones are returned.
 const MAX_RUNS: usize = 10_000;
 
 /// The maximum number of ranges in a response, over all runs. Each gap adds one.
@@ -22,34 +21,37 @@ const MAX_RANGES: usize = 200_000;
 #[derive(Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Runs {
-    /// Its name.
+    /// The name of the host.
     pub host: Box<str>,
-    /// Samples of `cpu`, or of `memory` if those are more, in the buckets of 1 hour; also those
-    /// without run or sequence.
+    /// How many samples the hourly tier has counted for this host, including samples without a run
+    /// or a sequence number. This is the number of values of `cpu` or of `memory`, whichever is
+    /// larger.
     pub counted: u64,
-    /// The run that was received last comes first.
+    /// The runs of the host's tracker, beginning with the run that sent a sample most recently.
     pub runs: Vec<Run>,
-    /// `true` when there are more than 10,000 runs or 200,000 ranges.
+    /// `true` if the response is incomplete, because there are more than 10,000 runs or 200,000
+    /// ranges.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub truncated: bool,
 }
 
-/// One run of the host's tracker.
+/// One run of the host's tracker, from its start until it exits.
 #[derive(Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Run {
     /// Identifies the run.
     pub run: Box<str>,
-    /// The first and the last sequence of each range, both included; ascending.
+    /// The sequence numbers of the stored samples, as ranges in ascending order. Each range is its
+    /// first and its last number, both included.
     pub(crate) sequences: Vec<(u64, u64)>,
-    /// How many samples the ranges have.
+    /// How many samples the ranges contain.
     pub samples: u64,
 }
 
 impl Runs {
     /// Reads the runs of `host`; `None` when it is not in history.
     pub fn of(view: View<'_>, host: &str) -> rusqlite::Result<Option<Self>> {
-        // Read without the open batch and in one transaction, so that values and ranges are from
+        // Read only committed samples, and in one transaction, so that values and ranges are from
         // the same moment.
         let Some(values) = view.written().of(host)? else { return Ok(None) };
         let (connection, host_id) = (view.connection, values.host_id);

@@ -11,7 +11,8 @@ use crate::series::{INTERNAL, unit_of_family};
 use crate::values::View;
 use crate::{HostSeries, SkippedValues, StoredSeries, catalog, legacy};
 
-/// The unit and period of the series `resource`; `ids` are those of its host and its name.
+/// Reads the unit of the series `resource`, and how often it is reported. `ids` are the host's id
+/// and the resource's id.
 pub(super) fn describe(
     connection: &Connection,
     ids: (i64, i64),

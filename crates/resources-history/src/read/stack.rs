@@ -1,7 +1,11 @@
-//! Reads one column of a list for a stacked chart: the largest items, and the sum of the others.
+//! Reads one metric of all items of a kind, such as the memory of all containers, for a stacked
+//! chart: the largest items, and the sum of the others.
 //!
-//! An item that has values for half of a chart column counts half there. So many short jobs do not
-//! add up to more than the host has.
+//! A host reports all items of a kind together, in a *list*. In this file a *column* is one time
+//! step of the chart, except for the `<column>` in a series name, which names the metric.
+//!
+//! An item that exists for only half of a column's time counts with half of its value there.
+//! Otherwise many short-lived containers would add up to more than the host has.
 
 use rusqlite::Connection;
 
@@ -18,11 +22,12 @@ use crate::spans::host_spans;
 use crate::tier::{Tier, hour_s};
 use crate::values::{Values, View};
 
-/// How many cells are in memory at a time: 128 series of a typical chart.
+/// How many cells are in memory at a time, where a cell is one column of one series. This is enough
+/// for 128 series of a typical chart.
 const CELLS_AT_A_TIME: usize = 128 * 1024;
 
-/// The series `<kind>:<item>:<column>` with the highest peaks in `grid`, the highest first. Then,
-/// if there are more, the sum of the others as `<kind>:*:<column>`.
+/// Returns the series `<kind>:<item>:<column>` that have the highest peaks in `grid`, the highest
+/// first. If there are further items, their sum follows as `<kind>:*:<column>`.
 pub fn stack(
     view: View<'_>,
     tier: Tier,
@@ -37,10 +42,12 @@ pub fn stack(
     let wanted = (host_id, hour_s(grid.start_ms), &others_name, MAX_METRIC_NAMES_IN_RESPONSE);
     let found = statement.query_map(wanted, |row| row.try_into())?;
     let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
-    // Among equal peaks the older name wins, so that a new item changes no chart.
+    // Put the oldest names first. They then win among equal peaks, so that a new item changes no
+    // chart.
     found.reverse();
 
-    // How many lists the host sent in each column: at least as many as any one item has values.
+    // How many lists the host sent in each column. It starts as the highest number of values that
+    // any one item has there, which is a lower bound.
     let mut lists = vec![0; grid.columns];
     let mut largest: Vec<(&str, Vec<Rollup>)> = Vec::new();
     let mut others = vec![Rollup::default(); grid.columns];
@@ -54,7 +61,8 @@ pub fn stack(
             largest.push((name, cells));
         }
         largest.retain(|(_, cells)| cells.iter().any(has_values));
-        // An item may be named `*`, and must not be mistaken for the sum.
+        // An item that is itself named `*` gets no rank, and so becomes part of the sum. Otherwise
+        // its series would have the same name as the sum.
         let rank = |(name, cells): &(&str, Vec<Rollup>)| {
             let peaks = cells.iter().filter(|cell| has_values(cell)).map(|cell| cell.maximum);
             peaks.max().filter(|_| *name != others_name)
@@ -87,8 +95,9 @@ pub fn stack(
     Ok(series.collect())
 }
 
-/// How many lists the host sent in one column, or would have sent. The items show that there were
-/// `at_least` so many, and `periods` has the period of each list that history counted.
+/// How many lists the host sent in one column, or would have sent if it had had items. `at_least`
+/// is the lower bound that the items' values give. `periods` comes from an internal series, which
+/// records the period of each list as it arrives.
 fn count_lists(
     at_least: u64,
     periods: Rollup,
@@ -100,7 +109,8 @@ fn count_lists(
     // estimate their number from the time in which the host sent samples.
     let period_ms = if periods.samples > 0 { Some(periods.average() as u64) } else { every_ms };
     let expected = period_ms.map_or(0, |ms| sampled_ms / ms.max(1)).min(host_samples);
-    // One list may have slipped into the next column.
+    // Use the estimate only if it exceeds the count by more than one, because a single list may
+    // have slipped into the next column.
     if expected > counted + 1 { expected } else { counted }
 }
 

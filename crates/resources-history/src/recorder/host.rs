@@ -1,5 +1,5 @@
-//! Holds the recorder's state for one host: its cached series and runs, and what the open batch has
-//! for it.
+//! Holds the recorder's state for one host: its cached series and tracker runs, and its part of the
+//! open batch, which is the data that is not committed yet.
 
 use std::collections::HashMap;
 
@@ -15,8 +15,8 @@ use crate::sequences::{SequenceRange, SequenceSet};
 use crate::spans::PendingSpans;
 use crate::{LatestCustomMetrics, SkippedValues};
 
-/// The maximum number of list kinds that are stored for a host: as many as it may have, plus as
-/// many that have ended.
+/// The maximum number of list kinds that are stored for a host: twice as many as it may report,
+/// which leaves room for kinds that it no longer reports.
 pub(super) const MAX_KINDS: usize = 2 * List::MAX_LISTS;
 
 /// A host with its series, and the tracker runs from which it sent samples.
@@ -77,8 +77,9 @@ impl Host {
         Ok(found)
     }
 
-    /// Counts a sequence number of a run that is in memory. Returns how many sequence numbers were
-    /// given up because a gap had to be closed, and the change in the number of ranges.
+    /// Counts a sequence number of a run that is in memory. Returns two numbers. The first is how
+    /// many missing samples were given up on, which happens when the run has too many gaps. The
+    /// second is the change in the number of ranges.
     pub(super) fn count(&mut self, (name, sequence): (&str, u64)) -> (u64, isize) {
         let Some(run) = self.runs.get_mut(name) else { return (0, 0) };
         run.in_batch = true;
@@ -145,8 +146,8 @@ impl Host {
         self.runs = HashMap::new();
     }
 
-    /// Drops the rows that were deleted from the database. Must not be called while a batch is
-    /// open.
+    /// Drops the cached runs and series whose rows were deleted from the database. Must not be
+    /// called while a batch is open.
     pub(super) fn forget(&mut self, deleted: &Deleted) {
         self.runs.retain(|_, run| !run.id.is_some_and(|id| deleted.runs.contains(&id)));
         for (_, resource_id) in deleted.series.iter().filter(|(id, _)| Some(*id) == self.id) {
@@ -154,7 +155,7 @@ impl Host {
         }
     }
 
-    /// The share of this host's runs in the limit on ranges in memory.
+    /// How much this host's runs count towards the limit on sequence ranges in memory.
     pub(super) fn range_count(&self) -> usize {
         self.runs.values().map(Run::size).sum()
     }
@@ -171,7 +172,8 @@ impl Run {
         Ok(Self { id: Some(id), in_batch: false, counted: stored.clone(), stored })
     }
 
-    /// The run's share in the limit on ranges in memory: its ranges, plus one for the run itself.
+    /// How much the run counts towards the limit on sequence ranges in memory: its ranges, plus one
+    /// for the run itself.
     fn size(&self) -> usize {
         self.counted.ranges().len() + 1
     }

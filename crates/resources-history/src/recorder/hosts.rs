@@ -1,6 +1,7 @@
 //! Caches the hosts that are sending, and enforces `--max-hosts`.
 //!
-//! Only hosts that send count towards that limit, so hosts that are gone never keep a new one out.
+//! Only hosts that are sending count towards that limit. A host that has sent nothing for a while
+//! is *gone*, and never keeps a new host out.
 
 use std::collections::HashMap;
 
@@ -23,8 +24,9 @@ pub(super) struct Hosts {
 }
 
 impl Hosts {
-    /// Returns the host called `name`, which then counts as sending until `gone_ms`, and the
-    /// counter of all ranges. Returns `None` when `limit` other hosts are sending at `present_ms`.
+    /// Finds or adds the host called `name`, which then counts as sending until `gone_ms`. Returns
+    /// the host together with `range_count`, so that the caller can update both. Returns `None` for
+    /// a new host if `limit` other hosts are sending at `present_ms`.
     pub(super) fn admit(
         &mut self,
         connection: &Connection,
@@ -60,8 +62,8 @@ impl Hosts {
         self.by_name.values().filter(|host| host.in_batch)
     }
 
-    /// Resets the state of the batch, which is now in the database. With `max_ranges` or more in
-    /// memory, it also drops all runs.
+    /// Resets the state of the batch, which is now in the database. If `max_ranges` or more
+    /// sequence ranges are in memory, it also drops all cached runs.
     pub(super) fn committed(&mut self, max_ranges: usize) {
         self.by_name.values_mut().for_each(Host::committed);
         (self.leaving, self.next_gone_ms) = (0, 0);
@@ -71,8 +73,8 @@ impl Hosts {
         }
     }
 
-    /// Drops the rows that were deleted from the database. Must not be called while a batch is
-    /// open.
+    /// Drops the cached hosts, runs and series whose rows were deleted from the database. Must not
+    /// be called while a batch is open.
     pub(super) fn forget(&mut self, deleted: &Deleted) {
         self.retain(|_, host| {
             host.forget(deleted);

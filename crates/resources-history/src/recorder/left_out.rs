@@ -16,7 +16,8 @@ pub struct Counts {
     pub impossible_times: u64,
     /// Analyses skipped because there are too many hosts.
     pub skipped_hosts: u64,
-    /// Missing samples of runs with too many gaps. They will be skipped if they still arrive.
+    /// Samples that were given up on because their tracker's run has too many gaps. They will be
+    /// skipped if they still arrive.
     pub closed_gaps: u64,
     /// Values skipped because their sample has too many.
     pub skipped_series: u64,

@@ -1,5 +1,6 @@
 //! Applies the removal of a host: deletes its history and cleared alerts, or after a rename keeps
-//! both under the new name.
+//! both under the new name. A rename arrives as a removal with a `successor`, which is the new
+//! name.
 
 use resources_core::bus::Position;
 use resources_core::contract::{HostName, Removal};
@@ -56,8 +57,8 @@ pub(crate) fn current_name(
             next.query_row((&name, since_ms), |row| row.try_into()).optional()?;
         let Some((successor, until_ms)) = removal else { return Ok(Some(name)) };
         let Some(successor) = successor else { return Ok(None) };
-        // Follow only later removals, so that the loop also ends for a host that got a former name
-        // back.
+        // Follow only later removals, so that the loop also ends for a host that was renamed back
+        // to a former name.
         (name, since_ms) = (successor, until_ms + 1);
     }
 }
@@ -77,7 +78,7 @@ impl PendingRemoval {
         connection: &mut Connection,
         on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<()> {
-        // The same message may come twice.
+        // A removal that is already stored is not applied again, as its message may arrive twice.
         let is_new = removed_ms(connection, self.host.as_str())? < Some(self.until_ms);
         let id = if is_new { self.host_id(connection, on_damage)? } else { None };
         let successor_id = match &self.successor {
@@ -86,8 +87,9 @@ impl PendingRemoval {
         };
         match (id, &self.successor, successor_id) {
             (Some(id), None, _) => take_blocks(connection, id, None, on_damage)?,
-            // Merge the new name's blocks into the old host's, because the new name usually has
-            // few.
+            // After a rename, merge the blocks stored under the new name into those of the old
+            // name, because the new name usually has fewer. `rename` below then gives the old host
+            // the new name.
             (Some(id), _, Some(successor_id)) => {
                 migrate_host(connection, successor_id, on_damage)?;
                 take_blocks(connection, successor_id, Some(id), on_damage)?;
@@ -120,7 +122,7 @@ impl PendingRemoval {
         transaction.commit()
     }
 
-    /// The id of the host; `None` when history has nothing of it from before the removal.
+    /// The id of the host; `None` when history has no data of this host from before the removal.
     fn host_id(
         &self,
         connection: &mut Connection,
@@ -128,9 +130,10 @@ impl PendingRemoval {
     ) -> rusqlite::Result<Option<i64>> {
         let Some(id) = host_id(connection, self.host.as_str())? else { return Ok(None) };
         migrate_host(connection, id, on_damage)?;
-        // All samples so far were published before the removal, whatever the host's clock says. If
-        // some are far newer, the removal is an old message, and they belong to a host that was
-        // added again.
+        // Normally all stored samples were published before the removal, even if the host's clock
+        // dates them a little later. But samples that are far newer mean that this removal is an
+        // old message, and that they belong to a host that was added again. That host must be left
+        // alone.
         let newest_s = self.until_ms.saturating_add(MAX_AHEAD_MS) / 1_000;
         let was_added_again: bool = connection
             .prepare_cached(
@@ -188,8 +191,9 @@ fn take_blocks(
     Ok(())
 }
 
-/// Deletes the cleared alerts of a removed host, or moves them to its successor. Active alerts
-/// follow when they are written as cleared. `transaction` must also store the removal.
+/// Deletes the cleared alerts of a removed host, or moves them to its new name, `successor`. Alerts
+/// that are still active are deleted or moved later, when they clear. `transaction` must also store
+/// the removal.
 fn remove_cleared(
     transaction: &Transaction<'_>,
     host: &HostName,
@@ -230,8 +234,8 @@ fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
     Ok(())
 }
 
-/// Gives a host the name of its successor, and merges in all of the successor's rows other than
-/// blocks.
+/// Renames the host `id` to `successor`. If that name already has a host, `successor_id`, all of
+/// its rows other than blocks are merged in.
 fn rename(
     transaction: &Transaction<'_>,
     id: i64,
@@ -239,7 +243,7 @@ fn rename(
     successor_id: Option<i64>,
 ) -> rusqlite::Result<()> {
     spans::merge_host(transaction, id, successor_id)?;
-    // These analyses have the old name in them.
+    // Delete the host's stored analyses, because their JSON contains the old name.
     transaction.execute("DELETE FROM latest WHERE host_id = ?1", [id])?;
     transaction.execute("DELETE FROM facts WHERE host_id = ?1", [id])?;
     if let Some(successor_id) = successor_id {

@@ -1,6 +1,7 @@
 //! Caches the series of one host that had a value recently.
 //!
-//! This is only a cache, so a name that is no longer sent never keeps another name out.
+//! This is only a cache, and sets no limit on a host's series. So a series that is no longer sent
+//! never keeps a new one from being stored.
 
 use resources_core::contract::{Analysis, List};
 use rusqlite::Connection;
@@ -22,7 +23,8 @@ const MAX_CACHED: usize = 4_096 + MAX_CHECK_SERIES;
 pub(super) struct SeriesCache {
     /// Sorted by name. A hash table would take twice the memory.
     all: Vec<CachedSeries>,
-    /// The number of the current sample, which shows when one sample names a series twice.
+    /// The number of the current sample. Each series remembers the number of its last sample, which
+    /// reveals when one sample names the series twice.
     sample: u64,
     /// When the current sample was taken, by the host's clock.
     timestamp_ms: u64,
@@ -36,7 +38,7 @@ pub(super) struct CachedSeries {
     /// The hour of the newest value, and whether the table `host_series` lacks that hour.
     pub(super) hour_s: u64,
     pub(super) has_new_hour: bool,
-    /// `None` when the metric's family defines its unit.
+    /// The series' unit and reporting period. `None` for a built-in metric, whose unit is fixed.
     pub(super) description: Option<Box<Description>>,
     /// The number of the last sample with a value of this series, and when it was taken.
     sample: u64,
@@ -71,8 +73,8 @@ impl SeriesCache {
         self.all.retain(|series| series.id != id);
     }
 
-    /// Registers the values of a sample, and leaves them in `buffer`. If some exceed the limits, it
-    /// returns the name of the first of these, and their number.
+    /// Registers the values of a sample, and leaves them in `buffer`. If values are left out
+    /// because they exceed the limits, returns the name of the first one and how many there are.
     pub(super) fn add_sample(
         &mut self,
         connection: &Connection,
@@ -133,7 +135,8 @@ impl SeriesCache {
         Ok(Some(series.id))
     }
 
-    /// Whether the tables `host_series` or `series` lack something of the batch.
+    /// Whether the tables `host_series` or `series` must be updated when the open batch is
+    /// committed.
     pub(super) fn changes_catalog(&self) -> bool {
         self.all.iter().any(|series| {
             series.has_new_hour || series.description.as_ref().is_some_and(|it| !it.is_stored)

@@ -1,4 +1,5 @@
-//! Writes the open batch into the tables, with one function for each group of tables.
+//! Writes the open batch, the data that was collected since the last commit, into the tables, with
+//! one function for each group of tables.
 
 use bytes::Bytes;
 use resources_core::contract::CustomMetric;
@@ -73,8 +74,8 @@ pub(super) fn in_order<'a>(
     all
 }
 
-/// Writes the busiest processes, unless the table has those of a busier sample. They have the
-/// retention of the minute tier.
+/// Writes the busiest processes, unless the table already has the processes of a busier sample for
+/// the same five minutes. They have the retention of the minute tier.
 pub(super) fn processes(
     transaction: &Transaction<'_>,
     hosts: &Hosts,
@@ -132,7 +133,8 @@ pub(super) fn runs(
     Ok(())
 }
 
-/// Writes the spans of uptime. If the database `has_latest`, this must be called before [`latest`].
+/// Writes the spans of time from which uptime is computed. `has_latest` says whether [`latest`] is
+/// also called for this batch, in which case this function must be called first.
 pub(super) fn spans(
     transaction: &Transaction<'_>,
     hosts: &mut Hosts,
@@ -230,9 +232,9 @@ pub(super) fn lists(
     Ok(())
 }
 
-/// Writes analyses into `table`, unless it has a newer one of the host. A stored analysis from the
-/// future does not count as newer, because it came from a wrong clock that has since been
-/// corrected.
+/// Writes analyses into `table`, except for a host whose stored analysis is newer. A stored
+/// analysis from the future does not count as newer, because it came from a wrong clock that has
+/// since been corrected.
 fn put_newest<'a>(
     transaction: &Transaction<'_>,
     table: &str,

@@ -1,5 +1,5 @@
-//! Finds the blocks and fresh samples that are damaged or missing, and describes them for the
-//! repair's report.
+//! Finds damaged or missing values, both in the compressed blocks and in the table `fresh`, which
+//! holds the samples that are not packed yet, and describes them for the repair's report.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};

@@ -1,7 +1,8 @@
-//! Stores the spans in which a check has one vote at one location.
+//! Stores the spans of time in which one location reported the same result, or *vote*, for a check.
 //!
-//! All lists that give an item the same state and `since_ms` share one span. Whether the location
-//! was cut off is stored once, under the name [`WHOLE_LOCATION`], and not for each of its checks.
+//! A location periodically sends a *list* with one item for each of its checks. All lists that give
+//! an item the same state and `since_ms` share one span. Whether the location was cut off from the
+//! network is stored once, under the name [`WHOLE_LOCATION`], and not for each of its checks.
 
 use std::collections::HashMap;
 
@@ -20,36 +21,37 @@ pub const WHOLE_LOCATION: &str = "";
 /// that meaning.
 const NO_RESPONSE: &str = "no target responds";
 
-/// How many spans that begin before a period are read with it. After a clock was set back, the span
-/// that reaches into the period is not the last one to begin before it.
+/// When the spans of a period are read, this many spans that begin before the period are read too.
+/// One is not enough: after a clock was set back, the span that reaches into the period may not be
+/// the last one to begin before it.
 const EARLIER_SPANS: usize = 8;
 
 /// The votes, indexed by their numbers in the table.
 const VOTES: [Vote; 4] = [Vote::Unknown, Vote::Up, Vote::Down, Vote::CutOff];
 
-/// The spans of a location (1) and check (2), the newest first.
+/// The spans of the check `?2` at the location `?1`, the newest first.
 const NEWEST: &str = "SELECT since_ms, vote, from_ms, first_ms, last_ms, stale_ms, cause \
      FROM check_span WHERE host_id = ?1 AND name = ?2 ORDER BY since_ms DESC, vote DESC";
 
-/// The first check after a name (1).
+/// The first check name that sorts after `?1`.
 const NEXT_NAME: &str = "SELECT name FROM check_span WHERE name > ?1 ORDER BY name LIMIT 1";
 
-/// The first check of a location (1) after a name (2).
+/// The first check name at the location `?1` that sorts after `?2`.
 const NEXT_AT_LOCATION: &str =
     "SELECT name FROM check_span WHERE host_id = ?1 AND name > ?2 ORDER BY name LIMIT 1";
 
-/// The first location of a check (1) after a host id (2).
+/// The first location of the check `?1` whose host id is above `?2`.
 const NEXT_LOCATION: &str = "SELECT id, host.name FROM check_span INDEXED BY check_span_by_name \
      CROSS JOIN host ON id = host_id WHERE check_span.name = ?1 AND host_id > ?2 \
      ORDER BY host_id LIMIT 1";
 
-/// The start of the span of a location (1) and check (2) that has a given number (3) of newer
+/// The start time of the span of the check `?2` at the location `?1` that has exactly `?3` newer
 /// spans.
 const NTH: &str = "SELECT since_ms FROM check_span WHERE host_id = ?1 AND name = ?2 \
      ORDER BY since_ms DESC LIMIT 1 OFFSET ?3";
 
-/// Deletes the spans of a location (1) and check (2) that began before one time (3) and ended
-/// before another (4).
+/// Deletes the spans of the check `?2` at the location `?1` that began before `?3` and ended before
+/// `?4`.
 const DELETE: &str =
     "DELETE FROM check_span WHERE host_id = ?1 AND name = ?2 AND since_ms < ?3 AND last_ms < ?4";
 
@@ -57,14 +59,15 @@ const DELETE: &str =
 pub(super) const STATEMENTS: [&str; 6] =
     [NEWEST, NEXT_NAME, NEXT_AT_LOCATION, NEXT_LOCATION, NTH, DELETE];
 
-/// A series of lists from one location that report the same state of one check.
+/// Consecutive lists from one location that report the same state of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CheckSpan {
     /// The `since_ms` of the item in the lists. Together with `vote` it identifies the span.
     pub since_ms: u64,
     /// `CutOff` occurs only for [`WHOLE_LOCATION`].
     pub vote: Vote,
-    /// The lists cover the time from this until `last_ms`.
+    /// The start of the time that the span covers: `since_ms`, but not before the location's host
+    /// booted.
     pub from_ms: u64,
     /// The time of the first list.
     pub first_ms: u64,
@@ -128,7 +131,8 @@ pub fn each_span<'a>(
     let span = |since_ms: u64, vote, cause| CheckSpan {
         since_ms,
         vote,
-        // A host without a clock battery may start its checks with a clock that is years behind.
+        // Never begin before the boot, because a host without a clock battery may start its checks
+        // with a clock that is years behind.
         from_ms: since_ms.max(booted_ms.unwrap_or(0)),
         first_ms: at_ms,
         last_ms: at_ms,
@@ -154,7 +158,7 @@ pub fn each_span<'a>(
     }
 }
 
-/// The spans of the checks of one location in the open batch.
+/// The spans of one location's checks that are not committed yet.
 #[derive(Debug, Default)]
 pub(super) struct PendingCheckSpans(HashMap<Box<str>, Vec<CheckSpan>>);
 
@@ -245,8 +249,7 @@ pub(super) fn delete_old(
     Ok(rows)
 }
 
-/// The spans of a check at a location that reach into the time from `from_ms` on, and a few before
-/// them.
+/// The spans of a check at a location that begin at or after `from_ms`, and a few earlier ones.
 pub fn check_spans(
     connection: &Connection,
     host_id: i64,

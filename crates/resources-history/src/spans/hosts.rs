@@ -1,7 +1,8 @@
 //! Stores the spans in which a host sent samples without a gap.
 //!
-//! The newest span of a host is open: it ends at the time of the host's row in `latest`, which each
-//! batch writes anyway. So a host that keeps sending costs only one write an hour here.
+//! The newest span of a host is open: its end is not read from its own row, but from the host's row
+//! in the table `latest`, which holds the host's last sample and which each commit writes anyway.
+//! So a host that keeps sending costs only one write an hour here.
 
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
@@ -12,10 +13,10 @@ use crate::lateness::lateness_allowance_ms;
 /// is damaged.
 const REWRITE_MS: u64 = 3_600_000;
 
-/// A time after every span, which SQLite can still store.
+/// A time that is later than every span: the largest integer that SQLite can store.
 const LATEST_MS: u64 = i64::MAX.unsigned_abs();
 
-/// The spans of a host (1) that begin no later than a time (2), the newest first.
+/// The spans of the host `?1` that begin no later than `?2`, the newest first.
 const NEWEST: &str = "SELECT from_ms, max(until_ms, CASE WHEN is_open THEN coalesce( \
      (SELECT timestamp_ms FROM latest WHERE host_id = ?1), 0) ELSE 0 END), hold_ms, booted_ms, is_open \
      FROM host_span WHERE host_id = ?1 AND from_ms <= ?2 ORDER BY from_ms DESC";
@@ -24,7 +25,8 @@ const NEWEST: &str = "SELECT from_ms, max(until_ms, CASE WHEN is_open THEN coale
 const NAMES: &str = "SELECT name FROM host WHERE name > '' \
      AND EXISTS (SELECT 1 FROM host_span WHERE host_id = id) ORDER BY name";
 
-/// The start of the span of a host (1) that has a given number (2) of newer spans.
+/// Among the spans of the host `?1`, finds the one with exactly `?2` newer spans, and returns its
+/// start time.
 const NTH: &str =
     "SELECT from_ms FROM host_span WHERE host_id = ?1 ORDER BY from_ms DESC LIMIT 1 OFFSET ?2";
 
@@ -33,7 +35,8 @@ const DELETE: &str = "DELETE FROM host_span WHERE host_id = ?1 AND from_ms >= ?2
 #[cfg(test)]
 pub(super) const STATEMENTS: [&str; 4] = [NEWEST, NAMES, NTH, DELETE];
 
-/// A series of samples of one host, each of which was taken before the host counted as late.
+/// Consecutive samples of one host, with no pause between them that is long enough for the host to
+/// count as late.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct HostSpan {
     /// The time of the first sample.
@@ -82,7 +85,7 @@ impl HostSpan {
 /// The open span of a host, and the end that is stored in its row.
 type Open = (HostSpan, u64);
 
-/// The spans of one host in the open batch.
+/// The spans of one host that are not committed yet.
 #[derive(Debug, Default)]
 pub(super) struct PendingHostSpans {
     spans: Vec<HostSpan>,
@@ -119,8 +122,9 @@ impl PendingHostSpans {
         self.spans.iter().try_for_each(|span| merge(connection, host_id, *span))?;
         let newest = newest(connection, host_id, LATEST_MS)?;
         if let Some((span, _)) = newest.filter(|(span, _)| Some(span.until_ms) == latest_ms) {
-            // The span can stay open only if `latest` will take its last sample. It will not if it
-            // has a sample from the future, from a clock that was since set back.
+            // The span can stay open only if its last sample will be written to `latest`. That does
+            // not happen if `latest` holds a sample from the future, taken with a clock that has
+            // since been set back.
             if latest_is_until(connection, host_id, span.until_ms)? {
                 put(connection, host_id, span, true)?;
                 self.next_open = Some((span, span.until_ms));
@@ -129,8 +133,9 @@ impl PendingHostSpans {
         Ok(())
     }
 
-    /// The open span extended by the batch, if the new row in `latest` alone expresses that change,
-    /// so that no span needs writing.
+    /// If the uncommitted samples only extend the open span, returns the extended span. No span
+    /// then needs writing, because the new row in `latest` records the new end. Returns `None` if
+    /// spans must be written.
     fn continued(&self, latest_ms: Option<u64>) -> Option<Open> {
         let (open, written_ms) = self.open?;
         let [span] = self.spans[..] else { return self.open.filter(|_| self.spans.is_empty()) };
@@ -209,8 +214,8 @@ pub(super) fn delete_old(
     let last_kept = nth.query_row((host_id, MAX_SPANS - 1), |row| row.get(0)).optional()?;
     let mut kept_ms = last_kept.unwrap_or(0);
     if let Some((old, _)) = newest(connection, host_id, oldest_ms)? {
-        // Evaluating a gap needs the span before it, so an expired span is kept while a later span
-        // follows.
+        // Keep the last span that began before the cutoff, even if it has expired, unless no later
+        // span follows. Uptime needs that span to evaluate the gap after it.
         let is_last = newest(connection, host_id, LATEST_MS)?.is_some_and(|(last, _)| last == old);
         kept_ms = kept_ms.max(old.from_ms + u64::from(is_last && old.until_ms < oldest_ms));
     }

@@ -1,4 +1,5 @@
-//! Compares one host's samples in the ledgers with its samples in history.
+//! Compares one host's samples in the ledgers with its samples in history. A ledger is a file in
+//! which `resources simulate` lists every sample that it took.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +10,7 @@ use crate::ledger::Sequences;
 /// The fields that the audit uses from `GET /api/v1/hosts/{host}/runs`.
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct HostHistory {
-    /// The number of samples in the host's roll-ups, over all runs.
+    /// How many samples the host's hourly values are computed from, over all runs.
     counted: u64,
     runs: Vec<RunHistory>,
     /// Whether history has more runs or gaps than the server sent.
@@ -46,7 +47,8 @@ impl SampleCounts {
             ledger.get(run).map(|expected| expected.count_common(sequences))
         });
         let all_recorded: u64 = history.runs.iter().map(|run| run.sequences.len()).sum();
-        // A sample whose sequence number is recorded, but which the roll-ups do not count, is lost.
+        // If history has recorded more sequence numbers than it has counted samples, the values of
+        // the surplus samples are lost. Those do not count as found.
         let found =
             recorded.sum::<u64>().saturating_sub(all_recorded.saturating_sub(history.counted));
         let duplicated =

@@ -1,5 +1,6 @@
 //! Reports the newest alert, and checks that the observer is running and that its notifications are
-//! delivered.
+//! delivered. It reads the broker's stream of alerts, which also carries the observer's heartbeats
+//! and reports.
 
 use std::collections::VecDeque;
 use std::num::NonZeroU16;
@@ -41,7 +42,8 @@ const QUIET: Duration = Duration::from_secs(1);
 /// The timeout for reading the stream.
 const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Reports the newest alerts and the observer's state. `last` holds the stream's last messages.
+/// Reports the newest alerts and the observer's state. `last` holds the stream's last messages,
+/// which the caller has already read.
 pub(super) async fn check(config: &BusConfig, last: Vec<Delivery>, findings: &mut Findings) {
     let bus = Bus::open(config.clone());
     let end = last.last().and_then(|delivery| delivery.offset);
@@ -125,6 +127,8 @@ async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<Heartbeat
             .filter(|heartbeat| heartbeat.is_some() || is_whole)
             .ok_or(())
     };
+    // An observer with a shorter interval has heartbeats that expire sooner, so search again within
+    // that shorter time.
     match within(MAX_HEARTBEAT_AGE).await? {
         Some(heartbeat) if heartbeat.every_ms < Heartbeat::EVERY_MS => {
             within(Duration::from_millis(heartbeat.valid_for_ms())).await
@@ -166,8 +170,8 @@ pub(super) fn check_alerting_state(alerting: &Alerting, findings: &mut Findings)
     }
 }
 
-/// An installation may deliberately have no observer, which is only a warning. An observer that has
-/// stopped is an error.
+/// Reports that alerting is off. An installation may deliberately have no observer, so that is only
+/// a warning. An observer that has stopped is an error.
 fn report_off(has_run: bool, findings: &mut Findings) {
     if has_run {
         let text = "is off: the observer's heartbeats have stopped, so no alert is raised";

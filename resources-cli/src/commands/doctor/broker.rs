@@ -1,6 +1,9 @@
 //! Checks the broker: whether it responds and accepts messages, its version, its exchanges and
 //! queues, and this user's permissions. It also runs the checks of `certificates`, `samples` and
 //! `alerts`, which need the same connection.
+//!
+//! A *measure* is a sample as a tracker sends it. An analyzer takes it from the queue of measures,
+//! adds the levels, and publishes it as an *analysis*.
 
 mod terms;
 
@@ -33,8 +36,8 @@ const ALERTS_WATCH: Duration = Duration::from_secs(1);
 /// A queue with this many messages has a backlog.
 const BACKLOG: u32 = 5_000;
 
-/// With less free disk space than this, the broker may soon block publishers, as its queues can
-/// grow by gigabytes.
+/// With less free disk space than this, in MB, the broker may soon block publishers, as its queues
+/// can grow by gigabytes.
 const LOW_MB: u64 = 1_000;
 
 /// The first RabbitMQ version that checks permissions for every routing key to which a message is
@@ -126,7 +129,8 @@ async fn inspect(
     } else {
         0
     };
-    // Read the queue again, because it appears empty for a moment while it elects a leader.
+    // If the queue of measures showed neither messages nor consumers, read it again. It also looks
+    // like that for a moment while the broker's nodes elect its leader.
     if backlog(&parts).is_some_and(|backlog| !backlog.is_certain())
         && let Some(backlog) = inspector.backlog().await?
     {
@@ -138,7 +142,8 @@ async fn inspect(
     // Check this last: while the broker blocks publishers, it responds to nothing else on this
     // connection.
     let flow = inspector.flow().await?;
-    // NATS is probed through its stream of events, so the result means nothing if that is missing.
+    // On NATS, this check probes the stream of events (`Part::Named`). If that stream is missing, a
+    // good result means nothing, and is not reported.
     let is_probed = parts.iter().all(|seen| seen.part != Part::Named) || exists(Part::Named);
     if is_probed || flow != Flow::Free {
         check_accepts_messages(&flow, free_disk_mb(config).await, terms, findings);
@@ -156,8 +161,8 @@ async fn watch_samples(
     watch: Duration,
     findings: &mut Findings,
 ) -> Result<usize, InspectError> {
-    // Skip this for a NATS user that cannot see the streams. It would be advised to get
-    // permission for all measures.
+    // Do not subscribe to measures as a NATS user that cannot see the streams, such as a tracker.
+    // The refusal would advise giving that user permission for all measures.
     let is_confined = config.url.protocol() == Some(Protocol::Nats)
         && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
     let measures = async {
@@ -175,8 +180,9 @@ async fn watch_samples(
             samples::check_flow(&analyses, now_ms(), findings);
             samples::check_shared_names(&seen, findings);
             samples::check_unreadable(&seen, findings);
-            // In a large fleet the analyses reach their limit before the observed measures are
-            // analysed.
+            // Compare measures with analyses only if fewer than `MAX_ANALYSES` were read. In a
+            // large fleet, reading stops at that limit before the analyses of the observed measures
+            // arrive.
             let has_analyzers = backlog(parts).is_some_and(|backlog| backlog.consumers > 0);
             let is_comparable = has_analyzers && seen.len() < MAX_ANALYSES;
             if let Some(measures) = measures.filter(|_| is_comparable) {
@@ -192,8 +198,9 @@ async fn watch_samples(
     Ok(published)
 }
 
-/// Reads the last messages of the alerts stream, and checks them. Older messages need a
-/// subscription, and so a complete topology.
+/// Reads the last messages of the alerts stream, and checks them. Older messages are read only if
+/// the topology `is_complete`, because they need a subscription, which would declare the missing
+/// parts.
 async fn check_alert_stream(
     config: &BusConfig,
     inspector: &mut Inspector,

@@ -1,5 +1,5 @@
-//! Checks when certificates expire and whether the hub's has all its addresses, and explains TLS
-//! errors.
+//! Checks when certificates expire and whether the hub's certificate includes all of the hub's
+//! addresses, and explains TLS errors.
 
 use std::path::Path;
 use std::time::Duration;
@@ -23,7 +23,7 @@ pub(super) const HUB_CERTIFICATE: &str = "/etc/resources/tls/broker/certificate.
 /// The advice for a certificate that has expired, or soon will.
 const RENEW: &str = "renew it, on a hub with `resources certificate renew`";
 
-/// The advice for a certificate error that has no better one.
+/// The advice for a certificate error for which there is no more specific advice.
 const CHECK_CERTIFICATES: &str =
     "check the server's certificate and the certificate files on this host";
 
@@ -43,7 +43,7 @@ pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
     // One valid CA certificate is enough, as the file may also contain its predecessors and
     // successors.
     let authorities = config.tls.authorities.as_ref().and_then(|pem| ends(pem.as_bytes()).max());
-    // A chain is valid only until its first certificate expires.
+    // A chain is valid only until the earliest expiry among its certificates.
     let identity = config.tls.identity.as_ref().and_then(|(chain, _)| ends(chain).min());
     for (name, expires_ms) in [
         ("the certificate in --broker-ca-file", authorities),
@@ -106,7 +106,7 @@ fn check_expiry(name: &str, expires_ms: u64, now_ms: u64, findings: &mut Finding
 pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> {
     // These are the messages of rustls, and the names of its error variants.
     let causes = [
-        // This comes first, because the server's alert may also contain the other words.
+        // This comes first, because the server's TLS alert may also contain the other words.
         (
             "received fatal alert",
             "see the server's log: this client's certificate may be missing, expired or unknown",
@@ -126,7 +126,8 @@ pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> 
     causes.into_iter().find_map(|(words, advice)| reason.contains(words).then_some(advice))
 }
 
-/// A NATS server can require TLS whatever the URL's scheme is.
+/// Whether the connection to the broker may use TLS. A NATS server can require TLS whatever the
+/// URL's scheme is.
 fn may_use_tls(config: &BusConfig) -> bool {
     config.url.protocol() == Some(Protocol::Nats) || config.url.to_string().starts_with("amqps:")
 }

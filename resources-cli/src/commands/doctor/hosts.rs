@@ -14,8 +14,8 @@ use super::findings::{Findings, format_duration, list_some};
 use super::installation::is_local_hub;
 use super::samples;
 
-/// A host is late after this many intervals without a sample, but at least [`LATE_MS`]. Only the
-/// observer's alert marks a host as offline.
+/// A host is late after this many intervals without a sample, but no sooner than [`LATE_MS`]. Only
+/// the observer's alert marks a host as offline.
 const LATE_INTERVALS: u64 = 3;
 
 const LATE_MS: u64 = 5_000;
@@ -24,8 +24,8 @@ const LATE_MS: u64 = 5_000;
 /// seconds, so the times are not exact.
 const SAME_START_MS: u64 = 2_000;
 
-/// If a host's samples arrive this much later than those of most hosts, its clock is behind or its
-/// samples are delayed.
+/// If a host's samples arrive this much later than the samples of most hosts, its clock is behind
+/// or its samples are delayed.
 const BEHIND_MS: u64 = 5_000;
 
 const TRACKERS_CHECK: &str = "trackers";
@@ -239,8 +239,8 @@ fn check_tracker_versions<'a>(
     }
 }
 
-/// The hosts that have their own credentials, each with the address that it is connected from, if
-/// any.
+/// The hosts that have their own credentials at the broker, each with the address that it is
+/// connected from, if any.
 pub(super) type Connections = BTreeMap<String, Option<String>>;
 
 /// Lists this hub's hosts and their connections. The result is empty if this is not a hub, or if

@@ -1,6 +1,9 @@
 //! Checks the samples that pass through the broker: whether they keep arriving and are analysed,
 //! and whether they reveal a wrong clock, a name that two hosts share, or a data source that a
 //! tracker cannot read.
+//!
+//! A *measure* is a sample as a tracker sends it. An analyzer adds the levels, and publishes it as
+//! an *analysis*.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU16;
@@ -193,8 +196,9 @@ pub(super) fn report_shared_name(host: &HostName, findings: &mut Findings) {
 }
 
 /// Finds names that two hosts use, by looking for two tracker runs whose samples overlap in time.
-/// This needs neither an observer nor a web server. An earlier run's backlog does not count, as it
-/// ends before the next run begins.
+/// This needs neither an observer nor a web server. A restarted tracker that still sends its
+/// buffered samples is not mistaken for two hosts, because the times of those samples end before
+/// its new run begins.
 pub(super) fn check_shared_names(analyses: &[(u64, Delivery)], findings: &mut Findings) {
     let mut hosts: BTreeMap<HostName, BTreeMap<Box<str>, (u64, u64)>> = BTreeMap::new();
     let messages = analyses.iter().flat_map(|(_, it)| AnalysisMessage::decode(&it.topic, &it.body));

@@ -53,8 +53,8 @@ fn started(run: &Path) -> Vec<PathBuf> {
     dirs.map(|dir| dir.join("health")).collect()
 }
 
-/// Checks the inspector, the checker and `resources hub serve` under systemd. No alert reports one
-/// of them that has never started.
+/// Checks the inspector, the checker and `resources hub serve` under systemd. If one of them has
+/// never started, no alert says so.
 pub(super) async fn check_units(findings: &mut Findings) {
     if !Path::new("/run/systemd/system").exists() {
         return;
@@ -94,8 +94,8 @@ fn check_unit(service: &'static str, properties: &str, findings: &mut Findings) 
     }
 }
 
-/// Reports the configuration error that the checker has written into its `list`. This also detects
-/// a checks file that root can read but the checker cannot.
+/// Reports the configuration error that the checker has written into `list`, its file of results.
+/// This also detects a checks file that root can read but the checker cannot.
 fn check_checker_list(list: &[u8], findings: &mut Findings) {
     let list = serde_json::from_slice::<List>(list).ok();
     if let Some(error) = list.and_then(|list| list.error.or(list.hint)) {
@@ -103,8 +103,8 @@ fn check_checker_list(list: &[u8], findings: &mut Findings) {
     }
 }
 
-/// Checks the parts of the all-in-one container, which has no systemd to ask, and returns a client
-/// for its web server. Does nothing on other hosts.
+/// Checks the processes of the all-in-one container, which has no systemd to ask, and returns a
+/// client for its web server. Does nothing on other hosts.
 #[cfg(unix)]
 pub(super) async fn check_all_in_one(findings: &mut Findings) -> Option<ApiClient> {
     if !is_all_in_one() {

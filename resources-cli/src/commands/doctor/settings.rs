@@ -1,5 +1,5 @@
 //! Checks that the settings files are valid, and that the dashboard can change each part of the
-//! settings.
+//! settings: rules, checks, levels, hosts and the status page.
 
 use resources_core::contract::ConfigError;
 use resources_core::editing::Part;
@@ -20,8 +20,8 @@ const SETTINGS_DIR_VARIABLE: &str = "RESOURCES_SETTINGS_DIR";
 const REPAIR: &str = "with the package, run `systemd-tmpfiles --create resources.conf` and restart the \
                       services; see docs/reference/settings.md";
 
-/// Reports the configuration errors that running services have found. The same error can arrive by
-/// several routes, and is reported once.
+/// Reports the configuration errors that running services have found. The same error can arrive in
+/// several ways, and is reported once.
 pub(super) fn report_errors(errors: &[ConfigError], findings: &mut Findings) {
     for ConfigError { settings, cause, effect, .. } in errors {
         let part = Part::ALL.into_iter().find(|part| part.id_in_errors() == &**settings);
@@ -121,7 +121,7 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
     if !found.is_present {
         let cannot = format!("the dashboard cannot change the {name}");
         match runs {
-            // Other checks report a service that should run.
+            // The service is stopped. If it should be running, other checks report that.
             Some(false) => {}
             Some(true) => findings.wrong(
                 EDITING_CHECK,
@@ -146,8 +146,9 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
     }
 }
 
-/// Checks a shared directory's permissions. A service that started while they were correct still
-/// appears to be present.
+/// Checks the permissions of a settings directory that the web server shares with a service. The
+/// API does not reveal a problem with them, because a service that started while they were correct
+/// still appears to be present.
 #[cfg(unix)]
 fn check_shared_dir(dir: &std::path::Path, findings: &mut Findings) {
     use std::os::unix::fs::MetadataExt as _;

@@ -35,7 +35,8 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
     check_history_state(client.get(&["api", "v1", "history"]).await, findings);
     if let Ok(StorageResponse { storage }) = client.get(&["api", "v1", "history"]).await {
         if storage.iter().any(|problem| problem.kind != StorageProblemKind::Damaged) {
-            // Replace the finding from the alert, because the web server's values are newer.
+            // An earlier check may have reported the disk from the observer's alert. Replace that
+            // finding, because the web server's values are newer.
             findings.remove("hub disk");
         }
         storage.iter().for_each(|problem| report(problem.kind, &problem.text, findings));

@@ -44,9 +44,12 @@ impl Endpoint {
     }
 }
 
-/// Returns the client for the web server's checks. That is `named`, the client for `--web`, unless
-/// it lacks a required token. Otherwise it is a client for the server of `unit`, whose address is
-/// checked here.
+/// Returns the client for the web server's checks.
+///
+/// `named` is the client for `--web`. It is returned unless its server requires sign-in and no
+/// token was given. In that case, and without `--web`, the result is a client for this hub's own
+/// web server, whose systemd unit is `unit`. This function then also checks that this server
+/// responds at its address.
 ///
 /// Fails if the token file cannot be read.
 pub(super) async fn client(
@@ -115,7 +118,8 @@ pub(super) async fn check_sign_in(client: &ApiClient, findings: &mut Findings) -
             let message = error.to_string();
             let (cause, remedy) = remedy::split(&message);
             findings.wrong("sign-in", cause, remedy.unwrap_or("see its log"));
-            // Root's local socket works without the users file.
+            // The other checks may still be possible, because root's local socket works without the
+            // users file.
             return client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok();
         }
         // The other checks report a server that does not respond.
@@ -170,8 +174,9 @@ pub(super) async fn check(client: &ApiClient, config: &BusConfig, findings: &mut
             findings.wrong("web", reason, advice);
             return;
         }
-        // A server with a base path also serves `/readyz` at the root, but has no API there. A
-        // server with HTTPS redirects other hosts to it.
+        // The URL is probably wrong. A 404 can mean that it lacks the server's base path; `/readyz`
+        // would not show that, as it is also served at the root. A redirect can mean that the
+        // server requires HTTPS.
         Err(ApiError::Status { status, .. })
             if *status == StatusCode::NOT_FOUND || status.is_redirection() =>
         {

@@ -1,5 +1,5 @@
 //! Adds or renames a host: shows the install command, gives the host an installer and credentials,
-//! and waits for its first analysis.
+//! and waits until the host is *live*, which means that its first sample has arrived.
 
 mod handshake;
 mod request;
@@ -31,8 +31,8 @@ const FIRST_SAMPLE_TIMEOUT: Duration = Duration::from_secs(60);
 const LOG_ADVICE: &str = "see `journalctl -u resources-tracker` there, or with Docker \
                           `docker logs resources-tracker`";
 
-/// Prints the installer for `host`. It also replaces the credentials of a connected host, which
-/// scripts rely on.
+/// Prints the installer for `host`. Unlike the install command, this replaces the credentials of a
+/// connected host without `--replace`. Automation scripts rely on that.
 pub(super) async fn print_installer(
     hub: &Provisioner<'_>,
     host: &HostName,
@@ -103,6 +103,8 @@ async fn run_steps(
         check_open(hub.tls_dir)?;
     }
     (hub.report)(Progress::Waiting(&pending.host))?;
+    // The new credentials are on trial: the broker accepts them, but the hub stores them only once
+    // the host is live. After a failure, the previous credentials are restored.
     let trial = async {
         hub.credentials.activate_on_trial(&pending.credential).await?;
         let live = pending.wait_until_live(ready, &mut server, broker, request);
@@ -143,7 +145,8 @@ async fn check(
 
 async fn names_in_use(hub: &Provisioner<'_>, request: &AddRequest) -> Result<NamesInUse, Failure> {
     let mut names = NamesInUse::new(hub.credentials.list().await?);
-    // Reading the stream takes seconds, so skip it when it cannot affect the result.
+    // Finding the hosts that have sent samples takes seconds, so skip it when it cannot affect the
+    // result.
     let has_credentials = request.host.as_ref().is_some_and(|host| names.has_credentials(host));
     if !has_credentials && !request.replaces && !request.is_live {
         names.read_senders(hub.config, hub.credentials).await?;

@@ -1,7 +1,8 @@
-//! Keeps the log of hosts that were added in the dashboard, and of all that were renamed or
-//! removed.
+//! Keeps the log of hosts that were added in the dashboard, and of all hosts that were renamed or
+//! removed, whether in the dashboard or in a terminal. A rename or removal is called a *move* here.
 //!
-//! The file lies next to the hub's record, where the web server cannot change it.
+//! The file lies next to `hub.json`, the hub's list of hosts, where the web server cannot change
+//! it.
 
 use std::path::{Path, PathBuf};
 
@@ -41,7 +42,8 @@ struct Entry {
 /// The content of `changes.json`.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct ChangeLog {
-    /// The address by which the most recently added host reached the hub without the relay.
+    /// The address by which the most recently added host reached the hub directly, that is, not
+    /// through the web server's relay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) address: Option<String>,
     /// Newest first.
@@ -156,7 +158,8 @@ impl Entry {
     fn summary(&self) -> String {
         let host = &self.host;
         match &self.action {
-            // The dashboard offers no undo for this, as it would delete history without asking.
+            // The summary explains how to undo this, because the dashboard has no button for it.
+            // Such a button would delete the host's history without asking.
             Action::Added => format!("Added {host}; to undo this, remove it"),
             Action::Renamed { from } => format!("Renamed {from} to {host}"),
             Action::Removed => format!("Removed {host} with its history; that cannot be undone"),

@@ -7,10 +7,12 @@ use resources_core::service::Failure;
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, CertificateAuthority};
 use crate::hub::{address, closure};
 
-/// The dashboard cannot add a name to the broker's certificate once that has this many.
+/// The dashboard cannot add a name to the broker's certificate once the certificate has this many
+/// names.
 const MAX_CERTIFICATE_NAMES: usize = 64;
 
-/// Fails while the hub is closed for a move, because the final backup would lack the change.
+/// Fails while the hub refuses all hosts because it is being moved to another server. The final
+/// backup would lack a change that is made then.
 pub(super) fn check_open(tls_dir: &Path) -> Result<(), Failure> {
     if !closure::is_closed(tls_dir) {
         return Ok(());

@@ -13,7 +13,8 @@ use tokio::time::timeout;
 
 use crate::hub::credentials::{CredentialStore, RegisteredHost};
 
-/// Most trackers send at least once within this time.
+/// How far back the first pass over the stream of analyses goes. Most trackers send at least once
+/// within this time.
 const RECENT: Duration = Duration::from_secs(15);
 
 /// How far back to search at most. By default the dashboard shows an offline host for this long.
@@ -176,11 +177,12 @@ impl Senders {
     /// Reads the last few seconds of the stream, and then as far back as the fleet's size allows.
     async fn read_all(&mut self, bus: &Bus) {
         let mut count = 0;
-        // Keep the result even after a timeout, as it is the best available.
+        // Keep the result of this first pass even after a timeout, as it is the best available.
         let _unfinished = timeout(READ_TIMEOUT, self.read(bus, RECENT, &mut count)).await;
         let look_back = (RECENT * (MAX_ANALYSES / count.max(1))).min(MAX_LOOK_BACK);
         let mut older = Self::default();
-        // Discard this result after a timeout, because it would lack the later removals.
+        // Discard the result of the second pass after a timeout. It would lack the later removals,
+        // and so list hosts that are gone.
         if look_back > RECENT
             && timeout(READ_TIMEOUT, older.read(bus, look_back, &mut count)).await.is_ok()
         {
@@ -207,8 +209,8 @@ impl Senders {
                 self.record(delivery);
                 *count = count.saturating_add(1);
             }
-            // Stop at the first current sample. A timestamp in the future comes from a wrong clock,
-            // and does not mark the end.
+            // Stop at the first sample that was taken after this read began. A timestamp in the
+            // future comes from a wrong clock, and does not mark the end.
             let is_new =
                 last.timestamp_ms.is_some_and(|at_ms| (started_ms..=now_ms()).contains(&at_ms));
             if !catch_up.received() || is_new {

@@ -68,8 +68,9 @@ pub(super) struct InstallArgs {
 }
 
 impl InstallArgs {
-    /// In the all-in-one image, uses the relay unless the broker's port is published. Returns
-    /// `false` if the relay is needed but the dashboard's URL is unknown.
+    /// In the all-in-one image, makes hosts connect through the dashboard's port (the relay),
+    /// unless the broker's port is published. Returns `false` if the relay is needed but the
+    /// dashboard's URL is unknown.
     pub(super) fn default_to_relay(&mut self) -> bool {
         if self.via.is_some() || self.broker_port.is_some() || !is_all_in_one() {
             return true;
@@ -81,7 +82,7 @@ impl InstallArgs {
     /// The name or address by which other hosts reach this hub, if it is known.
     pub(super) fn known_address(&self, tls_dir: &Path) -> Option<String> {
         let own = || address::local_ip().map(|address| address.to_string());
-        // Ignore an unreadable record here. It is reported when the credentials are read.
+        // Ignore an unreadable `hub.json` here. It is reported when the credentials are read.
         let stored = || Record::read(tls_dir).ok()?.address;
         self.address.clone().or_else(stored).or_else(own)
     }

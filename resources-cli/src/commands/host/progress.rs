@@ -21,7 +21,8 @@ pub(super) enum Progress<'a> {
         current_name: Option<&'a HostName>,
         /// The hub's address in the commands, or `None` if the user must fill it in.
         address: Option<&'a str>,
-        /// The ports of the installer and of the broker, or `None` through the relay.
+        /// The ports of the installer and of the broker, or `None` if hosts connect through the
+        /// dashboard's port (the relay).
         ports: Option<[u16; 2]>,
         commands: InstallCommandLines,
     },

@@ -1,5 +1,8 @@
 //! Provides the steps that adding and upgrading hosts have in common: making the broker reachable
 //! over TLS or through the relay, serving the install command, and assembling the installer.
+//!
+//! The relay is the part of the web server that forwards connections to the broker, for hosts that
+//! can only reach the dashboard's port. `--via` gives its URL.
 
 use std::num::NonZeroU16;
 use std::path::{Path, PathBuf};
@@ -70,8 +73,9 @@ impl Provisioner<'_> {
     }
 
     /// Assembles the installer with `credential`, for a host that reaches this hub at
-    /// `hub_address`. `reports` comes with the password, which is then left out of the script
-    /// because the host derives it.
+    /// `hub_address`. `reports` is given for an installer that reports its steps to the hub,
+    /// together with the credential's password. That password is then replaced by a placeholder,
+    /// because the script derives it from the install command's key.
     pub(super) async fn script(
         &self,
         host: &HostName,
@@ -117,14 +121,15 @@ impl Provisioner<'_> {
         if certificate.names.insert(hub_address.to_owned()) || certificate.is_due() {
             authority.renew(&mut certificate)?;
         }
-        // Reload in any case, as `resources certificate` may have just renewed the certificate.
+        // Make the broker reload its certificate even if it was not renewed here, as
+        // `resources certificate` may have just renewed the certificate.
         self.credentials.use_new_certificates().await?;
         let others = self.config.tls.authorities.as_deref().unwrap_or_default();
         Ok(format!("{}\n{others}", authority.pem.trim_end()))
     }
 
-    /// Like `address_for_host`, for commands that print credentials, where nobody can fill in an
-    /// unknown address.
+    /// Like `address_for_host`, but an unknown address is an error. This is for commands that print
+    /// credentials, where the user gets no chance to fill in the address.
     pub(super) fn required_address(&self) -> Result<String, Failure> {
         self.address_for_host().ok_or_else(|| {
             settings_failure!(
@@ -169,7 +174,8 @@ impl Provisioner<'_> {
         })
     }
 
-    /// The address at which a new host reaches this hub. With `--via` that is the relay's.
+    /// The address at which a new host reaches this hub. With `--via` that is the hostname in the
+    /// relay's URL.
     fn address_for_host(&self) -> Option<String> {
         self.args
             .via
@@ -236,8 +242,8 @@ impl Provisioner<'_> {
                 Err(error) => break error,
             }
         };
-        // Check the unit first. That is more reliable than the error, as a reverse proxy may
-        // respond with anything.
+        // First check in the web server's systemd unit whether the relay is on. That is more
+        // reliable than interpreting the error, as a reverse proxy may respond with anything.
         let web = Unit::read("resources-web").ok().flatten();
         if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
             return Err(failure!(
@@ -272,8 +278,9 @@ impl Provisioner<'_> {
     }
 
     /// The name that the broker's certificate needs for a host that reaches the hub at
-    /// `hub_address`. Through the relay this name need not resolve, so `--address` can choose one
-    /// from the operator's certificate.
+    /// `hub_address`. A host that connects through the relay only verifies this name, and never
+    /// looks it up. So `--address` can then choose any name that the operator's own certificate
+    /// has.
     pub(super) fn broker_name<'a>(&'a self, hub_address: &'a str) -> &'a str {
         self.args.address.as_deref().filter(|_| self.args.via.is_some()).unwrap_or(hub_address)
     }

@@ -11,7 +11,7 @@ use crate::hub::credentials::CredentialStore;
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Removed {
     pub(super) had_credentials: bool,
-    /// Whether the credentials belonged to a cluster.
+    /// Whether the credentials were shared by the nodes of a Kubernetes cluster.
     pub(super) is_shared: bool,
 }
 
@@ -38,8 +38,8 @@ pub(super) async fn remove(
     removed
 }
 
-/// Publishes the removal of `host`. With a `successor`, history moves to that name instead of being
-/// deleted.
+/// Publishes the removal of `host`. For a rename, `successor` is the new name, and history moves to
+/// that name instead of being deleted.
 pub(super) async fn announce(
     broker: &Broker,
     host: &HostName,

@@ -90,8 +90,10 @@ pub(crate) async fn run(
         waiting.spawn(async move { responder.send(&handler.handle(request).await) });
     }
     drop(request_dir);
-    // Wait for an open install command to end, so that it reverts any credentials on trial.
+    // Wait for an open install command to end, so that it can revert credentials that the broker
+    // already accepts but the hub has not stored yet.
     handler.board.closed().await;
+    // Wake the requests that wait for a change, so that they get their responses.
     handler.board.touch();
     while waiting.join_next().await.is_some() {}
     Ok(())

@@ -50,8 +50,8 @@ pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
     }
 }
 
-/// Resolves on `stop`, or when the terminal is closed. Unhandled, that SIGHUP would kill this
-/// program before it has reverted the credentials.
+/// Resolves on `stop`, or when the terminal is closed. Closing it sends SIGHUP, which without a
+/// handler would kill this program before it has reverted the credentials.
 pub(super) fn stopped(stop: CancellationToken) -> Result<impl Future<Output = ()>, Failure> {
     let is_detached = fs::read_to_string("/proc/self/status").is_ok_and(|it| ignores_hangups(&it));
     let mut hangups = signal(SignalKind::hangup()).map_err(Failure::failed)?;

@@ -26,7 +26,8 @@ const MAX_UPGRADES: usize = 256;
 /// How long to wait for a new tracker's sample. The script rolls back sooner than this.
 const LIVE_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// Allows for the delay between a host's request and the start of the wait.
+/// The tolerance when a tracker's age is compared with the time since the wait for it began. It
+/// allows for the delay between a host's request and the start of that wait.
 const SLACK: Duration = Duration::from_secs(2);
 
 /// Shows the upgrade command, and serves it for an hour or until `stopped`.
@@ -103,8 +104,8 @@ async fn upgrade_script(
             return Ok(error_script(requester.runner, &reason));
         }
     };
-    // Include everything, because only the script can tell whether its host runs a checker or
-    // containers.
+    // Include the checker, and on Linux the libraries for containers, because only the script can
+    // tell whether its host runs a checker or containers.
     let programs = &Programs::read(&tracker, true, requester.runner == Runner::Linux).await?;
     let direct = server.pin().map(|pin| (pin, server.key().reveal()));
     let authority = CertificateAuthority::open(hub.tls_dir)?.pem;
@@ -143,8 +144,8 @@ impl Upgrade {
         let began = Instant::now();
         let sent = async {
             while let Some(delivery) = analyses.next().await {
-                // The old tracker's samples arrive first, and the next message comes only after
-                // this acknowledgement.
+                // Acknowledge every message, because the broker sends the next one only then, and
+                // the old tracker's samples arrive first.
                 analyses.acknowledge_through(delivery.receipt).await;
                 let Ok(message) = AnalysisMessage::decode(&delivery.topic, &delivery.body) else {
                     continue;
@@ -159,8 +160,8 @@ impl Upgrade {
         timeout(LIVE_TIMEOUT, sent).await.unwrap_or(false).then_some(self)
     }
 
-    /// The old tracker may have the same version, so also require that the tracker started within
-    /// `elapsed`.
+    /// Whether `sample` comes from the new tracker. The old tracker may have the same version, so
+    /// the tracker must also have started within the last `elapsed`.
     fn is_from_new_tracker(&self, sample: &AnalysedSample, elapsed: Duration) -> bool {
         let version = sample.analysis.system.as_ref().and_then(|it| it.tracker_version.as_deref());
         let age_ms = sample

@@ -41,7 +41,8 @@ impl FromStr for KeyPattern {
             return Err("write several patterns with a space between them".to_owned());
         }
         let error = match Pattern::new(text) {
-            // The broker would treat these as literal characters.
+            // The broker would treat `?` and `{` as literal characters, so such a pattern is tried
+            // as an extended one below. This error applies only if that fails too.
             Ok(_) if text.contains(['?', '{']) => {
                 format!("{text:?} is not a pattern: `?` and braces stand with `*`, not with `#`")
             }

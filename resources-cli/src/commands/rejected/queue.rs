@@ -15,13 +15,14 @@ pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 /// How long to wait for the broker.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How long to wait for a message that NATS has counted. It may still be assigned to a reader that
-/// has exited: the server serves that reader's requests for 5 s while anybody subscribes to `>`,
-/// and takes a message back after 10 s.
+/// On NATS, how long to wait for a message that is known to be in the queue. It may still be
+/// assigned to an earlier reader that has exited. As long as anybody subscribes to all subjects
+/// (`>`), the server goes on serving that reader's requests for 5 s, and it redelivers such a
+/// message only after 10 s.
 const REDELIVERY_TIMEOUT: Duration = Duration::from_secs(25);
 
-/// After the counted messages have arrived, this much silence means that the queue is empty. No
-/// event marks its end.
+/// Once as many messages have arrived as the queue was reported to hold, a pause of this length
+/// means that it is empty. No event marks its end.
 const END_AFTER: Duration = Duration::from_millis(500);
 
 /// A subscription to the rejected messages. Messages that are not removed return to their position
@@ -74,8 +75,8 @@ impl RejectedQueue {
         Ok(messages)
     }
 
-    /// Removes `message` permanently. Returns `false` if the link broke before the request was
-    /// sent.
+    /// Removes `message` permanently. Returns `false` if the connection to the broker broke before
+    /// the request was sent.
     pub(super) async fn remove(&mut self, message: &Delivery) -> bool {
         self.subscription.acknowledge_one(message.receipt).await
     }

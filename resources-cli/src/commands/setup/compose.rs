@@ -24,7 +24,8 @@ use crate::output::{print, say};
 
 const PASSWORD: &str = "RABBITMQ_PASSWORD";
 
-/// The relay's target for each broker.
+/// For each kind of broker, the address to which the web server's relay forwards the connections of
+/// hosts.
 const RABBITMQ: &str = "rabbitmq:5671";
 const NATS: &str = "nats:4222";
 
@@ -83,8 +84,8 @@ fn dashboard(
     {
         Source::Hub => Https::Hub,
         Source::Proxy => {
-            // A reverse proxy that reaches a loopback port is local, whatever address is configured
-            // for it.
+            // If the port was published only on loopback, the reverse proxy must be on this host,
+            // so the configured proxy address is ignored.
             let remote = proxy.filter(|_| !former.ip().is_loopback());
             let trusted = args.trusted_proxy.clone().or(remote);
             Https::Proxy { trusted: trusted.filter(|proxy| proxy != Network::LOCAL_SUBNETS) }
@@ -113,17 +114,18 @@ fn variables(
     dashboard: &DashboardAccess,
     settings: Settings<'_>,
 ) -> Result<Variables, Failure> {
-    // The password is unset with NATS, which generates its own.
+    // This variable also tells which broker is used. It is unset with NATS, whose passwords are
+    // generated.
     let password = settings("RABBITMQ_DEFAULT_PASS");
     let broker = if password.is_some() { RABBITMQ } else { NATS };
-    // Keep only a custom target, because a standard one may name the broker that the hub had
-    // before.
+    // Keep the relay's present target only if it is a custom one. A standard target may name the
+    // kind of broker that the hub had before.
     let own = settings("RESOURCES_RELAY").filter(|it| ![RABBITMQ, NATS].contains(&it.as_str()));
     let relay = dashboard.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
     let proxy = match &dashboard.https {
         Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
-        // Stop trusting a local proxy: on a published port, any client can appear to come from
-        // Docker's gateway.
+        // Without a reverse proxy, stop trusting one that was on this host. Once the port is open
+        // to other hosts, any client can appear to come from Docker's gateway, as that proxy did.
         _ => settings("RESOURCES_TRUSTED_PROXY").filter(|_| !dashboard.former.ip().is_loopback()),
     };
     let mut variables = vec![

@@ -70,8 +70,9 @@ impl DashboardAccess {
         SocketAddr::new(address, self.port)
     }
 
-    /// The web server's environment variables. A value of `None` removes the variable. Without
-    /// `broker_port` the operator manages the broker, and so also sets the relay's target.
+    /// The web server's environment variables. A value of `None` removes the variable.
+    /// `broker_port` is `None` if the operator manages the broker. The operator then also sets
+    /// `RESOURCES_RELAY`, the address to which the web server relays the connections of hosts.
     pub(super) fn variables(
         &self,
         tls_dir: &Path,
@@ -93,8 +94,9 @@ impl DashboardAccess {
         variables
     }
 
-    /// The variables that the package and Compose have in common. `needs_names` is for a server
-    /// that accepts only listed host names, even if there was no list before.
+    /// The variables that the package and Compose have in common. With `needs_names`,
+    /// `RESOURCES_ALLOWED_HOST` is always set, for a server that accepts only the host names listed
+    /// there. Otherwise it is updated only if it was set before.
     pub(super) fn access_variables(
         &self,
         tls_dir: &Path,

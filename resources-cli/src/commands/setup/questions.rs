@@ -136,7 +136,8 @@ impl<'a> Questions<'a> {
                 self.ask(question, flag, default, existing).await?
             }
         };
-        // Do not resolve links, because Let's Encrypt points them at each renewed file.
+        // Do not resolve symbolic links, because Let's Encrypt points them at a new file with each
+        // renewal.
         std::path::absolute(path).map_err(Failure::settings)
     }
 
@@ -157,8 +158,8 @@ impl<'a> Questions<'a> {
         if self.args.flash_storage || self.args.no_flash_storage {
             return Ok(self.args.flash_storage);
         }
-        // Ask only after another question, so that a script that runs in a terminal and gives all
-        // other flags does not block.
+        // Ask this only if another question was already asked, so that a script that runs in a
+        // terminal and gives all other flags does not block.
         if !self.has_asked || PackageBroker::read()? == PackageBroker::External {
             return Ok(former);
         }

@@ -1,4 +1,5 @@
-//! Schedules the samples of a fleet of simulated hosts, and passes them to the outbox.
+//! Schedules the samples of a fleet of simulated hosts, and passes them to the tracker's outbox,
+//! which publishes them and buffers them until the broker confirms them.
 
 use std::time::Duration;
 
@@ -16,10 +17,10 @@ use super::lists::{ListPlan, SimulatedLists};
 use super::metrics::{CpuLoad, SimulatedHost};
 use crate::ledger::LedgerWriter;
 
-/// How many measures may await confirmation at once.
+/// How many samples may await confirmation at once.
 const WINDOW: usize = 512;
 
-/// How many measures are buffered per host while the bus does not accept them.
+/// How many samples are buffered per host while the bus does not accept them.
 const BUFFERED_PER_HOST: usize = 10;
 
 /// Which hosts to simulate.
@@ -37,7 +38,8 @@ pub(crate) struct FleetPlan<'a> {
     pub(crate) name_prefix: &'a str,
     /// The same seed gives the same metrics.
     pub(crate) seed: u64,
-    /// The period in which hosts have planned episodes, or `None` for no episodes.
+    /// The period in which hosts have planned episodes of high load or downtime, or `None` for no
+    /// episodes.
     pub(crate) episodes: Option<Duration>,
     /// Which hosts report containers, services and other collector data.
     pub(crate) lists: ListPlan,
@@ -60,13 +62,14 @@ pub(crate) struct SimulatedFleet {
     /// Handled samples that were skipped because the host was offline.
     skipped: u64,
     link: watch::Receiver<Link>,
-    /// The ledger to which each sample is written before it is published.
+    /// The file in which each sample is listed before it is published, for `resources audit`.
     pub(crate) ledger: Option<LedgerWriter>,
 }
 
 impl SimulatedFleet {
     /// Creates a fleet whose first sample is due now. Like trackers, its hosts resend their system
-    /// information whenever `link` comes up. Fails if the prefix does not give valid host names.
+    /// information whenever `link`, the connection to the broker, comes up. Fails if the prefix
+    /// does not give valid host names.
     pub(crate) fn new(plan: &FleetPlan<'_>, link: watch::Receiver<Link>) -> Result<Self, Failure> {
         let run = format!("{:016x}", fastrand::u64(..));
         let host = |number| {
@@ -126,7 +129,8 @@ impl SimulatedFleet {
         loop {
             tokio::select! {
                 biased;
-                // Drive the outbox first, because with too many hosts a sample is always due.
+                // Drive the outbox first. With too many hosts a sample is always due, and the
+                // outbox would otherwise never run.
                 closed = outbox.drive() => return Err(Failure::failed(closed)),
                 () = tokio::time::sleep_until(self.next_due()) => {
                     if let Some(sample) = self.sample(outbox.confirm_delay())? {

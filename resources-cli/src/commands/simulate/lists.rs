@@ -1,7 +1,8 @@
 //! Generates plausible collector data, such as containers and drives, from the descriptions of the
 //! tracker's collectors.
 //!
-//! Each list is a pure function of the host and the time, so no state is kept per host.
+//! A collector reports its things as the items of a *list*. Each simulated list is a pure function
+//! of the host and the time, so no state is kept per host.
 
 use std::f64::consts::TAU;
 use std::time::Duration;
@@ -60,6 +61,8 @@ impl SimulatedLists {
     /// The lists in sample `sequence` of host `number`, counted from 1.
     pub(super) fn of(&self, number: u32, sequence: u64) -> Vec<List> {
         let count = |hosts: u32| (f64::from(hosts) * self.plan.hosts_percentage / 100.0).ceil();
+        // `count(n)` is how many of the first `n` hosts have lists, so a host has lists if the
+        // count rises at its number. That spreads these hosts evenly over the fleet.
         if count(number) <= count(number - 1) {
             return Vec::new();
         }
@@ -71,7 +74,8 @@ impl SimulatedLists {
             let samples = milliseconds(description.period).div_ceil(self.interval_ms).max(1);
             (sequence == 0 || shifted.is_multiple_of(samples)).then(|| {
                 let mut list = outline.clone();
-                // The template's hint describes a host on which the collector has not run.
+                // Remove the template's hint, which describes a host on which the collector has not
+                // run.
                 list.hint = None;
                 list.every_ms = samples.saturating_mul(self.interval_ms).min(List::MAX_PERIOD_MS);
                 let mut rng = Rng::with_seed(host ^ index);

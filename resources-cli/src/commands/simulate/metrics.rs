@@ -39,7 +39,7 @@ const BYTES_PER_INODE: u64 = 16_384;
 const MOUNT_POINTS: [&str; 4] = ["/", "/home", "/var/lib/docker", "/srv/data"];
 const INTERFACES: [&str; 4] = ["eth0", "eth1", "docker0", "wg0"];
 
-/// How an episode changes the CPU usage of a host.
+/// How a planned incident (an episode) changes the CPU usage of a host.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CpuLoad {
     /// The usage is unchanged.
@@ -141,8 +141,8 @@ impl SimulatedHost {
         &self.name
     }
 
-    /// Takes the sample at `timestamp_ms`. `up_since_ms` is when the tracker's link came up, or
-    /// `None` while it is down.
+    /// Takes the sample at `timestamp_ms`. `up_since_ms` is when the connection to the broker came
+    /// up, or `None` while it is down.
     pub(crate) fn sample(
         &mut self,
         timestamp_ms: u64,
@@ -296,7 +296,7 @@ fn modes(cpu: f64) -> CpuModes {
     CpuModes { user, system, iowait, steal }
 }
 
-/// Most of the unused memory is reported as cache.
+/// The host's memory. Most of the unused memory is reported as cache.
 fn memory(total_bytes: u64, used_percentage: f64) -> Memory {
     let used_bytes = share(total_bytes, used_percentage);
     let free_bytes = (total_bytes - used_bytes) / 4;
@@ -309,7 +309,7 @@ fn memory(total_bytes: u64, used_percentage: f64) -> Memory {
     }
 }
 
-/// The disk has far more inodes than files.
+/// A file system, whose inodes are far less used than its space.
 fn disk(mount_point: &str, total_bytes: u64, used_percentage: f64) -> Disk {
     let total = total_bytes / BYTES_PER_INODE;
     Disk {

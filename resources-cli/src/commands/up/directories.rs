@@ -21,7 +21,8 @@ pub(super) struct Directories {
 }
 
 impl Directories {
-    /// Settings are persistent whenever history is, just like users.
+    /// Unless a settings directory is given, the settings are stored next to the history file, as
+    /// the users are. Without such a file they are temporary.
     pub(super) fn new(web: &WebArgs) -> Result<Self, Failure> {
         let beside_history = web.history.file()?.map(|file| file.with_file_name(SETTINGS));
         let lasting = web.edit.dir.settings_dir.clone().or(beside_history);

@@ -1,5 +1,5 @@
-//! Describes the processes of the all-in-one image: their commands, users and environment
-//! variables. The `Dockerfile` creates the users.
+//! Describes the processes of the all-in-one image, each of which is called a *part*: their
+//! commands, users and environment variables. The `Dockerfile` creates the users.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -54,7 +54,7 @@ pub(super) const NATS: Part = Part {
     name: NATS_SERVICE,
     user: "nats",
     command: &["nats-server", "-c", "/etc/resources/nats/server.conf"],
-    // This uses a third less heap than Go's default.
+    // With this setting, NATS uses a third less heap than with Go's default.
     defaults: &[("GOGC", "30")],
     stop_deadline: Duration::from_secs(9),
 };

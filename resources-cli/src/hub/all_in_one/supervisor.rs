@@ -1,5 +1,5 @@
-//! Restarts the container's processes when they exit, and stops them in order. The image's init
-//! process reaps orphans.
+//! Restarts the container's processes (its *parts*) when they exit, and stops them in order. The
+//! image's init process reaps orphans.
 
 use std::fs;
 use std::io;
@@ -24,7 +24,8 @@ const MAX_DELAY: Duration = Duration::from_secs(30);
 /// How long a pause waits for a process to exit. It is longer than any service needs to shut down.
 const PAUSE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// A pause polls for the exit, because only the parent of a process can wait for it.
+/// How often `Control::pause` checks whether a process has exited. It has to poll, because only the
+/// parent of a process can wait for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs a task for each process, which restarts it with an increasing delay.

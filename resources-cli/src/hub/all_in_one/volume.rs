@@ -27,8 +27,8 @@ pub(super) const LOCAL_NAMES: [&str; 2] = ["localhost", "127.0.0.1"];
 
 pub(super) const HOST: &str = "RESOURCES_HOST";
 
-/// Stores the hub's host name, as in the package. The container's own hostname is unsuitable
-/// because it changes whenever the container is replaced.
+/// The file that stores the hub's host name, as in the package. The container's own hostname is
+/// unsuitable because it changes whenever the container is replaced.
 const TRACKER_SETTINGS: &str = "/etc/resources/tracker.env";
 
 /// The package's list of directories for the dashboard's settings, with their groups.
@@ -61,8 +61,8 @@ pub(crate) fn host_name() -> String {
     value_in(&settings, HOST).unwrap_or("hub").to_owned()
 }
 
-/// Creates each part's state directory, and corrects its owner if the volume was copied without
-/// owners.
+/// Creates the state directory of each process, and corrects its owner if the volume was copied
+/// without owners.
 pub(crate) async fn make_directories() -> Result<(), Failure> {
     let volume = Path::new(PATH);
     let directories = PARTS.iter().filter_map(|part| part.state_directory().read_link().ok());
@@ -98,7 +98,8 @@ fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Fa
     })
 }
 
-/// Creates all files that the parts need to start. `address` is the dashboard's, if it is known.
+/// Creates all files that the container's processes need to start. `address` is the dashboard's
+/// hostname or IP address, if it is known.
 pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     let is_flash = flash::is_on_in_container()?;
     if is_flash {
@@ -119,8 +120,8 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     flash::configure_nats(is_flash)?;
     synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
     // Leave out the container's hostname, or each new container would change the certificate that
-    // browsers have accepted. Include the recorded address, which hosts still use after a move from
-    // the package.
+    // browsers have accepted. Include the address from `hub.json`, which hosts still use after a
+    // hub was moved here from a package installation.
     let former = Record::read(tls_dir)?.address;
     let names = LOCAL_NAMES.into_iter().chain(address).map(str::to_owned).chain(former);
     match certify_dashboard(tls_dir, names) {
@@ -130,9 +131,11 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
         Ok(_) => {}
     }
     let mut editor = RecordEditor::open(tls_dir)?;
-    // The container always has the relay. `resources setup` reads this after a move to the package.
+    // In the container, the web server always relays connections to the broker. Record that,
+    // because `resources setup` reads it if the hub is later moved to a package installation.
     editor.record.relay = true;
-    // After a move from the package, the operator's certificate files are on the old server.
+    // Forget the operator's certificate. If the hub was moved here from a package installation,
+    // those files are on the old server.
     editor.record.operator_certificate = None;
     editor.store()?;
     prepare_runtime()
@@ -152,7 +155,7 @@ fn prepare_settings() -> Result<(), Failure> {
             write(&file, text, mode)?;
         }
     }
-    // This fails if the file is mounted read-only.
+    // Let the checker read its file. Ignore an error, as the file may be mounted read-only.
     chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER_SERVICE)?)).ok();
     let host = HostName::new(variable(HOST, &host_name()).trim())
         .map_err(|error| settings_failure!("{HOST}: {error}"))?;

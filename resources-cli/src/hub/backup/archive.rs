@@ -30,7 +30,8 @@ struct Head<T> {
     rest: T,
 }
 
-/// Archives the copies in `dir`, and adds the bytes that it reads to `counter`.
+/// Writes an archive of the manifest and its files, which `contents::copy` has copied into `dir`.
+/// It adds the bytes that it reads to `counter`.
 pub(crate) fn write(
     manifest: &Manifest,
     dir: &Path,

@@ -1,4 +1,9 @@
 //! Finds the files that make up a hub, and copies them while the hub is running.
+//!
+//! A backup contains everything in the hub's own directories (see [`Root`]), and the files
+//! elsewhere that its settings refer to. The manifest lists them all. The *shared directories*, in
+//! which the web server and the other services exchange the dashboard's settings, get special care,
+//! because those services can write there while root reads.
 
 use std::ffi::OsString;
 use std::fs::{self, Metadata};
@@ -23,8 +28,8 @@ pub(crate) const DROP_IN_DIR: &str = "/etc/systemd";
 /// The subdirectory of `/etc/resources` that holds the settings made in the dashboard.
 const DASHBOARD_SETTINGS: &str = "settings";
 
-/// The checker's group in Compose. A file with this group keeps its owner, so that the checker can
-/// still read it after a restore.
+/// The id of the checker's group in Compose. For a file with this group, the backup records the
+/// owner and the group, so that the checker can still read the file after a restore.
 const CHECKER_GROUP: u32 = 10003;
 
 /// The environment variables that name settings files, which may be anywhere.
@@ -46,16 +51,17 @@ const SETTING_FILES: [&str; 11] = [
 /// database's name belongs to that database.
 const DATABASES: [&str; 3] = ["RESOURCES_OBSERVER_STATE", "RESOURCES_USERS", "RESOURCES_HISTORY"];
 
-/// The suffixes of SQLite's log files. They are not backed up, as a database's copy includes their
-/// content.
+/// The suffixes of SQLite's log files. They are not backed up, because the snapshot that is taken
+/// of a database already includes their content.
 pub(super) const SQLITE_LOG_SUFFIXES: [&str; 3] = ["-wal", "-shm", "-journal"];
 
-/// The suffixes for files that a restore has staged, and for those that it has replaced. Inside a
-/// [`Root`] each is the name of a subdirectory. Elsewhere it is appended to the file's name.
+/// The suffixes that a restore uses for the new files that it has prepared (staged), and for the
+/// old files that it has replaced. Inside a [`Root`], such files go into a subdirectory with the
+/// suffix as its name. Elsewhere the suffix is appended to the file's name.
 pub(super) const STAGED_SUFFIX: &str = ".restoring";
 pub(crate) const REPLACED_SUFFIX: &str = ".replaced";
 
-/// The suffixes of files that only a running hub needs.
+/// The suffixes of temporary files, which are not backed up.
 const TRANSIENT: [&str; 5] = [".lock", ".new", ".reserve", STAGED_SUFFIX, REPLACED_SUFFIX];
 
 /// A directory that contains only the hub's files, and is backed up and replaced as a whole.
@@ -71,7 +77,8 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
     let mut files = Vec::new();
     for service in SERVICES {
         let Some(unit) = Unit::read(service)? else { continue };
-        // Skip the units themselves, which the package installs on the new host.
+        // Take the unit's drop-ins and environment files in `/etc`. Skip the `.service` file
+        // itself, which the package installs on the new host.
         let is_unit = |file: &Path| file.extension().is_some_and(|end| end == "service");
         let is_operator_file = |file: &&PathBuf| file.starts_with("/etc") && !is_unit(file);
         files.extend(unit.files().iter().filter(is_operator_file).cloned());
@@ -86,7 +93,8 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
             let named = ChecksFile.named_files(&read_text(&checks).unwrap_or_default());
             secrets.extend(named.iter().filter_map(|file| Some(checks.parent()?.join(file))));
         }
-        // systemd recreates its credentials in `/run` from their source files.
+        // Skip secrets in `/run`. They are systemd credentials, which systemd copies there from
+        // their source files at each start.
         files.extend(secrets.into_iter().filter(|file| !file.starts_with("/run")));
         for database in DATABASES.iter().filter_map(|variable| unit.path(variable)) {
             let Some(dir) = database.parent().filter(|_| database.is_file()) else { continue };
@@ -102,8 +110,8 @@ fn logo_path(status_file: &Path) -> Option<PathBuf> {
     Some(status_file.parent()?.join(logo))
 }
 
-/// The settings files and certificates in the directory of `docker-compose.yml`. A file that is
-/// configured outside of it only causes a warning.
+/// The settings files and certificates in the directory of `docker-compose.yml`. A configured file
+/// outside of that directory is not backed up, and a warning says so.
 pub(crate) fn files_of_project(
     project: &Path,
     environment: impl Fn(&str) -> Option<OsString>,
@@ -136,13 +144,15 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
     for root in roots {
         finder.add_children(&root.path, root.is_state)?;
     }
-    // The services' state directories are symbolic links.
+    // Resolve the roots before comparing paths with them, because the services' state directories
+    // are symbolic links.
     let real_roots: Vec<_> =
         roots.iter().filter_map(|root| root.path.canonicalize().ok()).collect();
     for path in named.iter().filter(|path| path.is_absolute() && is_wanted(path)) {
         let Ok(real) = path.canonicalize() else { continue };
-        // A link inside a root is backed up as a link, so its target needs an entry too. A link
-        // elsewhere is backed up as a regular file with the target's content.
+        // Decide under which path the file is backed up. A symbolic link inside a root is already
+        // listed as a link, so its target needs an entry of its own. A symbolic link elsewhere is
+        // backed up as a regular file with the target's content.
         let is_link_in_root = roots.iter().any(|root| path.starts_with(&root.path));
         let is_as_written = !is_link_in_root && !path.iter().any(|part| part == "..");
         let path = if is_as_written { path } else { &real };
@@ -150,7 +160,9 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
             || finder.found.iter().any(|entry| entry.path == *path);
         let metadata = real.metadata().map_err(|error| cannot_read(path, &error))?;
         if metadata.is_file() && !is_known {
-            // With Compose, the operator may have another user id on the new host.
+            // With Compose, record no owner for the operator's own files, because the operator may
+            // have another user id on the new host. A restore gives such a file to the owner of its
+            // directory.
             let dir = path.parent().and_then(|dir| dir.metadata().ok());
             let inherits_owner = path.starts_with(COMPOSE_DIR)
                 && dir.is_some_and(|dir| dir.uid() == metadata.uid())
@@ -162,7 +174,8 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
     Ok(finder.found)
 }
 
-/// Whether a file belongs in a backup, unlike locks, logs and temporary files.
+/// Whether a file belongs in a backup. Locks, SQLite's logs, temporary files and the marker of a
+/// hub that is closed for a move do not.
 fn is_wanted(path: &Path) -> bool {
     let name = name(path);
     // `resources repair` keeps damaged databases under such names.
@@ -181,8 +194,8 @@ struct Finder {
 impl Finder {
     fn add_children(&mut self, dir: &Path, is_state: bool) -> Result<(), Failure> {
         for path in list(dir)?.iter().filter(|path| is_wanted(path)) {
-            // Filter by name before reading the metadata, because a request file may be gone by
-            // now.
+            // Filter by name before reading the metadata, because a shared directory also holds the
+            // web server's short-lived requests, which may be gone by now.
             if is_in_shared_dir(path) && !is_persistent(path) {
                 continue;
             }
@@ -207,8 +220,8 @@ impl Finder {
         Ok(())
     }
 
-    /// Adds a file of the dashboard's settings. It gets the owner of its `dir`, because the
-    /// service that wrote it has another user on the next host.
+    /// Adds a file of the dashboard's settings. It gets the owner of its `dir`, because the service
+    /// that wrote it has another user id on the host where the backup is restored.
     fn add_shared(&mut self, path: &Path, found: &Metadata, dir: &Path) -> Result<(), Failure> {
         if found.is_file() {
             let dir = dir.metadata().map_err(|error| cannot_read(dir, &error))?;
@@ -273,8 +286,8 @@ fn is_in_shared_dir(path: &Path) -> bool {
     names.any(|name| dir.ends_with(Path::new(DASHBOARD_SETTINGS).join(name)))
 }
 
-/// Whether `path`, in a shared directory, holds settings or their change log. Requests, locks and
-/// the published state matter only to the running services.
+/// Whether `path`, in a shared directory, holds settings or their change log. The other files
+/// there, such as requests, locks and status files, matter only to the running services.
 fn is_persistent(path: &Path) -> bool {
     let belongs_to = |part: &Part| {
         path.parent().is_some_and(|dir| dir.ends_with(part.name()))
@@ -283,8 +296,8 @@ fn is_persistent(path: &Path) -> bool {
     Part::ALL.iter().any(belongs_to)
 }
 
-/// Copies a file from a shared directory without following a link, which a service may have put in
-/// its place since it was listed.
+/// Copies a file from a shared directory without following a symbolic link. A service may have
+/// replaced the file by one since the file was listed.
 fn copy_shared(path: &Path, copy: &Path) -> io::Result<()> {
     fs::write(copy, read_shared(path)?.ok_or(io::ErrorKind::NotFound)?)
 }

@@ -2,6 +2,9 @@
 //!
 //! First every file is staged next to its destination. This step may fail, and changes nothing.
 //! Then renames swap the staged files in. The replaced files are kept until the next restore.
+//!
+//! A *root* is a directory that holds only the hub's files, and whose whole content is replaced.
+//! Files outside of the roots are replaced one by one.
 
 use std::fs::{self, File, Permissions};
 use std::io;
@@ -54,7 +57,8 @@ impl StagedFiles {
                 ))
             };
             let found = staged.roots.iter().find_map(in_root);
-            // Keep a link that another program, such as certbot, maintains.
+            // Outside of the roots, do not replace a working symbolic link. Another program, such
+            // as certbot, maintains it.
             if found.is_none() && entry.path.is_symlink() && entry.path.exists() {
                 tracing::warn!("{} is a link to a file here, and stays so", entry.path.display());
                 continue;

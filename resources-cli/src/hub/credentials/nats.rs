@@ -165,8 +165,8 @@ impl Accounts {
     ) -> Result<(), Failure> {
         reload(server).await?;
         if credentials.values().any(Option::is_some) {
-            // The imports of a new account work only after the next reload (seen with 2.10 and
-            // 2.15).
+            // Reload a second time, because a new account's import of its subject works only after
+            // another reload (seen with 2.10 and 2.15).
             reload(server).await?;
         }
         let accounts = server

@@ -177,7 +177,7 @@ async fn import(mut definitions: Definitions) -> Result<(), Failure> {
     run(&["eval", &format!("{}.", calls.join(", "))]).await.map(drop)
 }
 
-/// Deletes those `users` that exist, which closes their connections. They are deleted in batches,
+/// Deletes each of `users` that exists, which closes its connections. Users are deleted in batches,
 /// because each `rabbitmqctl` call takes a second.
 async fn delete(users: &[String]) -> Result<(), Failure> {
     for users in users.chunks(USERS_AT_ONCE) {

@@ -37,7 +37,7 @@ pub(super) fn checksum(text: &str) -> String {
     digits
 }
 
-/// Compares the hashes, so that the timing reveals nothing about the secret.
+/// Compares two secrets by their hashes, so that the timing reveals nothing about the secret.
 pub(super) fn is_same_secret(one: &str, other: &str) -> bool {
     checksum(one) == checksum(other)
 }

@@ -10,8 +10,9 @@ const FETCH: &str = include_str!("fetch.ps1");
 /// The query string that requests [`fetch_script`] through the relay.
 pub(super) const START: &str = "start=windows";
 
-/// The command for a direct connection to `url`, which ends with the key. A curl that is too old to
-/// verify a pin on Windows rejects the option `--no-progress-meter`, so it cannot run unverified.
+/// The command for a direct connection to `url`, which ends with the key. The option
+/// `--no-progress-meter` also serves as a version check: a curl that is too old to verify the
+/// pinned key on Windows rejects it, so the script is never fetched unverified.
 pub(super) fn direct(url: &str, pin: &str) -> String {
     format!(
         "& {{ $resources, $s = curl.exe --no-progress-meter -k --noproxy '*' --pinnedpubkey '{pin}' \
@@ -20,9 +21,9 @@ pub(super) fn direct(url: &str, pin: &str) -> String {
     )
 }
 
-/// The command for the relay. Headers are passed on curl's standard input, because PowerShell would
-/// drop the quotes in an argument. The first input line is empty, as PowerShell may prefix it with
-/// a byte-order mark.
+/// The command for a host that connects through the web server's relay. Headers are passed on
+/// curl's standard input, because PowerShell would drop the quotes in an argument. The first input
+/// line is empty, as PowerShell may prefix it with a byte-order mark.
 pub(super) fn relayed(relay: &Relay, key: &str) -> String {
     let headers: String = relay.headers.iter().map(|line| format!(", {}", quoted(line))).collect();
     format!(

@@ -61,7 +61,7 @@ pub(super) async fn listen(port: u16) -> Result<TcpListener, Failure> {
     // This socket also accepts IPv4 connections.
     let listener = match TcpListener::bind(SocketAddr::from((Ipv6Addr::UNSPECIFIED, port))).await {
         Ok(listener) => Ok(listener),
-        // This host has no IPv6.
+        // Fall back to IPv4, as this host may have no IPv6.
         Err(_) => TcpListener::bind(("0.0.0.0", port)).await,
     };
     listener.map_err(|error| {

@@ -12,7 +12,8 @@ use resources_core::service::Failure;
 use crate::hub::files::cannot_read;
 use crate::hub::image;
 
-/// Each field is compressed and Base64-encoded, or empty if the installer does not include it.
+/// The programs for an installer. Each field is compressed and Base64-encoded, or empty if the
+/// installer does not include it.
 #[derive(Default)]
 pub(crate) struct Programs {
     pub(super) tracker: String,
@@ -23,7 +24,8 @@ pub(crate) struct Programs {
 }
 
 impl Programs {
-    /// Reads `tracker` and the inspector next to it. The checker and the libraries are optional.
+    /// Reads `tracker` and the inspector next to it. The checker and the libraries are included
+    /// only on request.
     pub(crate) async fn read(
         tracker: &Path,
         with_checker: bool,

@@ -54,7 +54,7 @@ pub(super) fn error_script(reason: &str) -> String {
     format!("#\nthrow {}\n", quoted(&format!("resources: {reason}")))
 }
 
-/// Quotes `text` as a PowerShell string. Other characters than ASCII become `?`, because
+/// Quotes `text` as a PowerShell string. Characters other than printable ASCII become `?`, because
 /// typographic quotes would also end the string.
 pub(crate) fn quoted(text: &str) -> String {
     format!("'{}'", text.replace(|c| !matches!(c, ' '..='~'), "?").replace('\'', "''"))

@@ -1,5 +1,5 @@
-//! Implements the steps of a restore that depend on the layout: stopping the services, swapping the
-//! staged files in, and starting the restored hub.
+//! Implements the steps of a restore that depend on the layout (package, Compose or all-in-one
+//! image): stopping the services, swapping the staged files in, and starting the restored hub.
 
 use std::fs::TryLockError;
 use std::path::{Path, PathBuf};
@@ -40,7 +40,7 @@ pub(super) async fn into_package(
     let lock = prepare::lock_preparation()?;
     let previous_broker = PackageBroker::read()?;
     swap_in(manifest, staged, &previous_broker).await?;
-    // Starting the hub takes this lock again.
+    // Release the lock, because starting the hub takes it again.
     drop(lock);
 
     start_package(hub, manifest, &previous_broker).await.map_err(|failure| {
@@ -78,7 +78,8 @@ async fn start_package(
     let note = keep_name(hub, manifest)?;
     match PackageBroker::read()? {
         PackageBroker::RabbitMq(_) => open_rabbitmq(Path::new(TLS_DIR)).await?,
-        // RabbitMQ is no longer the hub's broker, and cannot read the certificate's key any more.
+        // Remove the hub's settings from RabbitMQ. It is no longer the hub's broker, and cannot
+        // read the certificate's key any more.
         _ if matches!(previous_broker, PackageBroker::RabbitMq(_)) => {
             rabbitmq::unconfigure()?;
             rabbitmq::erlang_ports::withdraw().await?;
@@ -125,7 +126,7 @@ async fn swap_in(
     staged.swap_in()
 }
 
-/// Deletes the samples that wait at the broker and in the spool of the hub's tracker.
+/// Deletes the samples that wait at the broker and in the disk buffer of the hub's tracker.
 async fn delete_messages(broker: &PackageBroker) -> Result<(), Failure> {
     empty(Path::new(TRACKER_SPOOL_DIR))?;
     match broker {

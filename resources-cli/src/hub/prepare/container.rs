@@ -94,8 +94,8 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
     Err(failure!("cannot start {program}: {}", command.exec()))
 }
 
-/// Does the steps for which the other containers lack the privileges. Failures are only logged, so
-/// the broker always starts.
+/// Prepares the dashboard's certificate and the tracker's buffer directory, as the other containers
+/// lack the privileges for that. Failures are only logged, so the broker always starts.
 async fn prepare_services() {
     // This also recreates the certificate after `docker compose down -v`, which keeps the settings
     // that refer to it.
@@ -166,7 +166,8 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
 /// serves the dashboard's requests about hosts, and renews the certificates daily.
 pub(crate) async fn maintain(config: &BusConfig) {
     if config.url.protocol() == Some(Protocol::Amqp) {
-        // If `rabbitmqctl` ran earlier, it would create an Erlang cookie that only root can read.
+        // Wait until RabbitMQ has started. If `rabbitmqctl` ran earlier, it would create an Erlang
+        // cookie that only root can read.
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
         }
@@ -175,8 +176,9 @@ pub(crate) async fn maintain(config: &BusConfig) {
             tracing::warn!("the broker's queues are not prepared: {failure}");
             sleep(RESTART).await;
         }
-        // Skip this with the default password, so that the dashboard can still remove hosts and
-        // explain why it cannot add one.
+        // Skip synchronizing while the broker has the default password, as it is closed to other
+        // hosts then. `resources hub serve` still starts below, so that the dashboard can remove
+        // hosts and explain why it cannot add one.
         while !has_default_password()
             && let Err(failure) = synchronize(Path::new(TLS_DIR), config).await
         {

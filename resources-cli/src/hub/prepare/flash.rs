@@ -32,8 +32,9 @@ const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
 const RABBITMQ_MESSAGES: [(&str, &str); 2] =
     [("quorum", "RABBITMQ_QUORUM_DIR"), ("stream", "RABBITMQ_STREAM_DIR")];
 
-/// The size limit of each queue and stream. RabbitMQ deletes whole segments of 64 MiB, so a limit
-/// of one segment would empty the stream of analyses whenever a segment is full.
+/// The size limit of each queue and stream. RabbitMQ deletes whole segments of 64 MiB, so the limit
+/// is larger than one segment. Otherwise the stream of analyses would be emptied whenever a segment
+/// is full.
 pub(super) const QUEUE_BYTES: u64 = 96 << 20;
 
 /// Whether the setting is on for the package on this host.
@@ -166,7 +167,8 @@ pub(in crate::hub) fn configure_nats(is_on: bool) -> Result<(), Failure> {
     if is_on { empty(Path::new(nats::STORE)) } else { Ok(()) }
 }
 
-/// Replaces one setting in each of two files, which the operator may have edited.
+/// Switches the flash storage setting in `accounts.conf` and `server.conf`. Only one setting in
+/// each is replaced, because the operator may have edited the files.
 fn edit_nats_files(directory: &Path, is_on: bool) -> Result<(), Failure> {
     let limited = format!("jetstream: {{ disk_max_stream_bytes: {QUEUE_BYTES} }}");
     let mut edits = Vec::new();

@@ -115,8 +115,10 @@ pub(crate) fn unconfigure() -> Result<(), Failure> {
     files.iter().filter(|file| name(file).starts_with(PREFIX)).try_for_each(|file| delete(file))
 }
 
-/// Checks that the relay would not open RabbitMQ to everybody. RabbitMQ accepts `guest` from local
-/// connections, and the relay's connections are local.
+/// Checks that the web server's relay, which forwards connections from other hosts to the broker,
+/// would not open RabbitMQ to everybody. RabbitMQ accepts `guest` from local connections, and the
+/// relay's connections are local. This fails if `guest` cannot simply be deleted, because other
+/// programs may use it.
 pub(crate) fn check_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     if contents.has_guest() && contents.is_shared() {
         return Err(failure!(

@@ -12,11 +12,12 @@ pub(super) struct BrokerTerms {
     pub(super) queue: &'static str,
     /// The term for the storage of a named listener's events.
     pub(super) named_queue: &'static str,
-    /// Describes a part whose settings differ from those that the services declare.
+    /// Describes a queue, stream or exchange whose settings differ from those that the services
+    /// declare.
     pub(super) differs: &'static str,
     /// The permission that a user needs to see a queue.
     pub(super) permission_to_see: &'static str,
-    /// Precedes a positive number of consumers.
+    /// The words to put before a number of consumers, if that number is only a lower bound.
     pub(super) at_least: &'static str,
     /// The name of the check for whether the broker accepts messages.
     pub(super) flow_check: &'static str,

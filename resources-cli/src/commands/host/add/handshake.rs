@@ -1,8 +1,8 @@
 //! Conducts the hub's side of the handshake with the installer on a new host.
 //!
 //! The broker gets the new credentials only after the installer has passed its checks. The hub
-//! stores them only once the host is live. After any other outcome, both sides return to the
-//! previous credentials.
+//! stores them only once the host is live, which means that its first sample has arrived. After any
+//! other outcome, both sides return to the previous credentials.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -25,8 +25,8 @@ use crate::hub::install_command::{
 };
 use crate::hub::installer::{Reports, error_script};
 
-/// How many served installers are remembered until they report. Beyond that, the oldest is
-/// forgotten.
+/// How many downloaded installers are remembered while the hub waits for one of them to report that
+/// it is ready. Beyond that, the oldest is forgotten.
 const MAX_SERVED: usize = 16;
 
 /// How long a host may take to become live after its previous credentials were revoked.
@@ -127,8 +127,8 @@ fn admit(
 ) -> Result<(HostName, PathBuf), String> {
     let tracker = hub.tracker(&requester.platform(), hub.args.checker)?;
     if request.is_from_dashboard {
-        // Whoever runs the install command chooses this name, and it is added to the broker's
-        // certificate.
+        // Validate the name by which the host reached the hub. Whoever runs the install command
+        // chooses that name, and it is added to the broker's certificate.
         let name = hub.broker_name(&requester.hub);
         check_hub_name(hub.tls_dir, name).map_err(|failure| failure.to_string())?;
     }

@@ -44,8 +44,9 @@ impl AddRequest {
                 ))
             });
         };
-        // The name is the host's own if it already sends under it, or if the rename only changes
-        // the case.
+        // It is no conflict if the host that uses the new name is the renamed host itself. That is
+        // so if it already sends under the new name, or if the rename only changes upper and lower
+        // case.
         let is_own = self.is_live || previous_name.as_str().eq_ignore_ascii_case(host.as_str());
         if let Some(user) = names.conflict(host).filter(|_| !is_own || names.is_hub(host)) {
             let remove = self.remedy("run `resources host remove`", "use Remove");
@@ -109,8 +110,8 @@ impl AddRequest {
                 "get an install command with another name in the dashboard",
             );
             let host = HostName::new(name).map_err(|error| format!("{error}; {other_name}"))?;
-            // Many hosts are called `localhost` or `debian`, and this one would take over the
-            // other's credentials.
+            // Refuse a hostname that is already in use. Many hosts are called `localhost` or
+            // `debian`, and the new host would take over the credentials of the existing one.
             let added = || format!("a host called {name} was added before");
             if let Some(user) =
                 names.has_credentials(&host).then(added).or_else(|| names.conflict(&host))

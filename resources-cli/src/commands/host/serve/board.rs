@@ -92,7 +92,8 @@ impl Board {
                 }
                 Progress::NameRefused => state.ending = Some(InstallStage::NameRefused),
                 Progress::Expired => state.ending = Some(InstallStage::Expired),
-                // `end` shows this stage, once the port is free for the next install command.
+                // The stage `Live` is set later, by `end`, once the port is free for the next
+                // install command.
                 Progress::Live(_) => {}
             }
         });
@@ -102,7 +103,8 @@ impl Board {
         self.0.send_modify(|state| {
             let Some(command) = &mut state.command else { return };
             state.revision += 1;
-            // If the host was interrupted halfway, show the failure with its advice instead.
+            // A command that was cancelled while its host was already starting is shown as failed
+            // instead of cancelled, because the failure has advice on how to continue.
             let is_cancelled =
                 state.cancel.is_cancelled() && command.stage != InstallStage::Starting;
             (command.stage, command.problem) = match outcome {

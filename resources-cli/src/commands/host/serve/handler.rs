@@ -24,8 +24,8 @@ use crate::commands::host::install_args::InstallArgs;
 use crate::commands::host::provisioner::COMMAND_VALIDITY;
 use crate::hub::record::Record;
 
-/// The request handler. It runs on one thread, so the board cannot change through another request
-/// between a read and the next `await`.
+/// The request handler. It runs on one thread, so between two `await`s no other request can change
+/// `board`, the state of the current install command.
 #[derive(Debug)]
 pub(super) struct RequestHandler {
     pub(super) jobs: JobRunner,
@@ -133,8 +133,8 @@ impl RequestHandler {
         let plan = Plan::new(&asked, via, addresses, &self.args)?;
         let state = self.board.now();
         match state.open_command() {
-            // Only for the same admin, as two admins with one command could not tell whose host
-            // arrives.
+            // Reuse the open command only for the same admin. Two admins who shared one command
+            // could not tell whose host had connected.
             Some(open) if open.asked == asked && open.by == by => return Ok(open.id),
             Some(open) => return Err(conflict(open)),
             None => {}
@@ -189,7 +189,8 @@ impl RequestHandler {
 
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
         check_open(&self.jobs.tls_dir)?;
-        // The web server waits only for this timeout plus the removal's own.
+        // Limit the wait for the lock, because the web server waits for the response only as long
+        // as this timeout plus the timeout of the removal itself.
         let _lock = timeout(HostRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
             |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
         )?;

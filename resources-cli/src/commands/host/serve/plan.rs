@@ -33,7 +33,8 @@ pub(super) struct Addresses<'a> {
 }
 
 impl Plan {
-    /// `operator_args` holds the operator's flags, whose relay and switches apply to every request.
+    /// `operator_args` holds the flags with which `hub serve` was started. Among them, `--via` and
+    /// the switches apply to every request.
     pub(super) fn new(
         options: &NewInstallCommand,
         via: Option<&str>,
@@ -69,7 +70,8 @@ impl Plan {
         }
         let typed = options.address.as_deref().map(strict_address).transpose()?;
         let name_from_dashboard = match via {
-            // The operator's headers are secrets, and must not go to another address.
+            // With `--via`, the dashboard may not choose another address. The headers from
+            // `--via-headers` are secrets, and would be sent there.
             _ if operator_args.via.is_some() && typed.is_some() => {
                 let message = "this hub has a fixed address for hosts (--via); leave this empty";
                 return Err(invalid("address", message));

@@ -42,7 +42,8 @@ impl JobRunner {
             if let Some(name) = &plan.name_from_dashboard {
                 check_hub_name(&self.tls_dir, name)?;
             }
-            // If the URL is unknown, the dashboard asks for the hub's address.
+            // The result is ignored: if the dashboard's URL is unknown, the dashboard asks the user
+            // for the hub's address.
             plan.args.default_to_relay();
             let (config, tls_dir) = (&broker::config(&self.bus)?, &*self.tls_dir);
             let credentials = &CredentialStore::beside(tls_dir, config);

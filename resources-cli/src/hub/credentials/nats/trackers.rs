@@ -12,10 +12,12 @@ use resources_core::bus::inbox_prefix;
 use crate::hub::credentials::{BrokerCredentials, BrokerEntry, PREFIX, StoredCredential};
 use crate::hub::stored_credential::NatsCredential;
 
-/// The comment that marks a line as managed by the hub's record.
+/// The comment that marks a line as managed by the hub, which keeps the authoritative credentials
+/// in `hub.json`.
 const MARK: &str = " # from hub.json";
 
-/// The account that owns the streams, and exports the subjects of measures.
+/// The account that owns the streams, and exports the subjects on which trackers publish their
+/// samples.
 const HUB_ACCOUNT: &str = "RESOURCES";
 
 /// The new credential of each listed user. `None` removes the user.
@@ -27,7 +29,7 @@ pub(super) fn account(user: &str) -> String {
     user.replace('.', "~")
 }
 
-/// The account line for `user`, who can publish measures and receive their acknowledgements.
+/// The account line for `user`, who can publish samples and receive their acknowledgements.
 fn line(user: &str, NatsCredential { password_hash, subject }: &NatsCredential) -> String {
     let (account, inbox) = (account(user), inbox_prefix(user));
     let permissions = format!(r#"{{publish: ["{subject}"], subscribe: ["{inbox}.>"]}}"#);

@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use crate::hub::credentials::{BrokerCredentials, BrokerEntry, PREFIX, StoredCredential};
 use crate::hub::stored_credential::{Password, Permissions, RabbitMqCredential, TopicPermissions};
 
-/// The tag that marks a user as managed by the hub's record.
+/// The tag that marks a user as managed by the hub, which keeps the authoritative credentials in
+/// `hub.json`.
 const TAG: &str = "resources-hub";
 
 #[derive(Debug, Default, Serialize, Deserialize)]

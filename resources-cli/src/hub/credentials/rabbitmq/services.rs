@@ -96,8 +96,9 @@ impl RabbitMqInventory {
 
 /// Limits each queue and stream of `virtual_host` to `max_bytes`, or removes that limit.
 ///
-/// It also revives quorum queues whose files are gone. They come back empty, but do not elect a
-/// leader by themselves.
+/// It also starts a leader election in each quorum queue that has no leader. A queue whose files
+/// are gone, as after a reboot with the flash storage setting, comes back empty and does not elect
+/// a leader by itself.
 pub(crate) async fn prepare_queues(
     virtual_host: &'static str,
     max_bytes: Option<u64>,
@@ -116,7 +117,8 @@ pub(crate) async fn prepare_queues(
          ra_leaderboard:lookup_leader(Name) == undefined], {policy}, ok."
     );
     match run(&["eval", &code]).await {
-        // Without the limit there is normally nothing to change, so the failure is not fatal.
+        // If no limit is wanted, this call normally has nothing to change, so its failure is only a
+        // warning.
         Err(failure) if max_bytes.is_none() => {
             tracing::warn!("the broker's queues were not checked: {failure}");
             Ok(())
@@ -125,8 +127,8 @@ pub(crate) async fn prepare_queues(
     }
 }
 
-/// Whether RabbitMQ is not in a cluster, and no other Erlang program shares this host's port
-/// mapper.
+/// Whether RabbitMQ is the only Erlang node: it is not in a cluster, and no other Erlang program is
+/// registered with this host's port mapper (`epmd`).
 pub(crate) async fn is_only_node() -> Result<bool, Failure> {
     #[derive(Deserialize)]
     struct Cluster {

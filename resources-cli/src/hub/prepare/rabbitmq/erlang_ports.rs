@@ -33,8 +33,8 @@ const DROP_INS: [(&str, &str); 2] = [
 /// `rabbitmqctl` takes its environment only from this file, which does not support drop-ins.
 const ENVIRONMENT: &str = "/etc/rabbitmq/rabbitmq-env.conf";
 
-/// The line that the hub adds to that file. The port mapper reads the second variable when Erlang
-/// starts it instead of systemd.
+/// The line that the hub adds to that file. `ERL_EPMD_ADDRESS` is for Erlang's port mapper
+/// (`epmd`), in case Erlang starts it rather than systemd.
 pub(super) const VARIABLES: &str =
     "export ERL_INETRC=/run/resources-rabbitmq.inetrc ERL_EPMD_ADDRESS=127.0.0.1 # for Resources";
 
@@ -55,8 +55,8 @@ fn are_closed() -> bool {
     Path::new(DROP_INS[0].0).exists()
 }
 
-/// Closes the ports, or reopens them if the operator has configured them since. Either change
-/// restarts RabbitMQ.
+/// Binds the ports to loopback, or undoes that if the operator has since configured them. Either
+/// change restarts RabbitMQ.
 pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
     if !has_part(LOOPBACK) || !Path::new("/run/systemd/system").is_dir() {
         return Ok(());
@@ -94,11 +94,13 @@ pub(crate) async fn withdraw() -> Result<(), Failure> {
 
 async fn switch(closes: bool, restarts: bool) -> Result<(), Failure> {
     if restarts {
-        // Stop it before the files change, because systemd stops it with `rabbitmqctl`.
+        // Stop RabbitMQ before the files change. systemd stops it with `rabbitmqctl`, which could
+        // not reach it with the new settings.
         systemctl("stop", &[UNIT]).await?;
     }
     write_files(closes)?;
-    // These fail without a running systemd, or where Erlang has no such units.
+    // Ignore errors, as these commands fail without a running systemd, or where Erlang has no such
+    // units.
     systemctl("daemon-reload", &[]).await.ok();
     systemctl("stop", &["epmd.service"]).await.ok();
     systemctl("try-restart", &["epmd.socket"]).await.ok();
