@@ -36,7 +36,7 @@ describe('hosts whose state is unknown', () => {
     await open('/?q=backup');
     await until(isOrdered);
     await page.locator(`[data-host="${DEAD}"]`).getByText('Offline', { exact: true }).waitFor();
-    for (const grade of ['SILENT', 'UNKNOWN']) {
+    for (const grade of ['OFFLINE', 'UNKNOWN']) {
       await page.locator(`[data-count="${grade}"]`, { hasText: /^1$/ }).waitFor();
     }
     await page.locator(`[data-host="${ODD}"]`).getByText('0.0412%').waitFor();

@@ -5,7 +5,7 @@
 
 import { mount } from 'svelte';
 import App from './App.svelte';
-import { socketAddress } from './lib/address';
+import { socketUrl } from './lib/address';
 import { connection } from './lib/live/connection.svelte';
 import { cleanField } from './lib/bidi';
 import { printing } from './lib/printing.svelte';
@@ -38,7 +38,7 @@ worker.onerror = () => {
   connection.broken = true;
 };
 
-connection.start(worker, socketAddress(document.baseURI));
+connection.start(worker, socketUrl(document.baseURI));
 
 // Mount in a separate task, so that loading the code and rendering do not form one long task.
 setTimeout(() => {

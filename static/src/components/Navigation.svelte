@@ -55,7 +55,7 @@
     settings: link('settings'),
   });
   const problems = $derived({
-    host: fleet.counts.SILENT + fleet.counts.HIGH,
+    host: fleet.counts.OFFLINE + fleet.counts.HIGH,
     container: containers?.failed ?? 0,
     check: connection.checks.down,
     alert: alerts.urgentCount,

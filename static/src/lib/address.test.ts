@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { socketAddress } from './address';
+import { socketUrl } from './address';
 
 describe('the address of the socket', () => {
   it.each([
@@ -7,6 +7,6 @@ describe('the address of the socket', () => {
     ['https://example.com/monitoring/', 'wss://example.com/monitoring/ws'],
     ['https://example.com/monitoring/index.html?x=1#y', 'wss://example.com/monitoring/ws'],
   ])('is beside %s', (base, address) => {
-    expect(socketAddress(base)).toBe(address);
+    expect(socketUrl(base)).toBe(address);
   });
 });

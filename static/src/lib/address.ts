@@ -5,7 +5,7 @@ export const isLoopback = (hostname: string): boolean =>
   /^((.+\.)?localhost|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/.test(hostname);
 
 /** The URL of the server's WebSocket. It keeps the dashboard's base path behind a reverse proxy. */
-export function socketAddress(baseUri: string): string {
+export function socketUrl(baseUri: string): string {
   const address = new URL('ws', baseUri);
   address.protocol = address.protocol === 'https:' ? 'wss:' : 'ws:';
   address.search = '';

@@ -4,7 +4,7 @@
  */
 
 import { withoutStop } from './messages/common';
-import { apiAddress, requestCsv, RequestError, type Fetch } from './request';
+import { apiUrl, requestCsv, RequestError, type Fetch } from './request';
 
 export interface CsvFile {
   /** The file name without its extension. */
@@ -35,7 +35,7 @@ function addressOf([path, parameters = {}]: CsvRequest): string {
   for (const [name, values = []] of Object.entries(parameters)) {
     for (const value of [values].flat()) search.append(name, String(value));
   }
-  return apiAddress(`${path}?${search.toString()}`);
+  return apiUrl(`${path}?${search.toString()}`);
 }
 
 const CELL = /("(?:[^"]|"")*"|[^,]*),/gy;

@@ -24,7 +24,7 @@ export function showInTab(
   const text = title(counts, openAlerts, isLive, shownName, checksDown, highLabel);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
-  const sign = iconText(counts.SILENT + counts.HIGH + checksDown, isLive);
+  const sign = iconText(counts.OFFLINE + counts.HIGH + checksDown, isLive);
   if (icon === null || sign === shown) return;
   shown = sign;
   usualIcon ??= icon.href;

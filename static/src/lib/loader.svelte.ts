@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { Backoff } from './backoff';
-import { apiAddress, request, RequestError } from './request';
+import { apiUrl, request, RequestError } from './request';
 
 /** Limits reloads, because in a large fleet the version changes all the time. */
 const MIN_RELOAD_MS = 1_000;
@@ -78,8 +78,7 @@ export class Loader<Body, Query = string> {
 
   #start(key: string, query: Query, options: LoaderOptions<Body, Query>) {
     const {
-      read = (path: Query, signal: AbortSignal) =>
-        request(apiAddress(String(path)), { signal }, fetch),
+      read = (path: Query, signal: AbortSignal) => request(apiUrl(String(path)), { signal }, fetch),
       minReloadMs = MIN_RELOAD_MS,
       pauseMs = 0,
       isTemporary = isServerProblem,

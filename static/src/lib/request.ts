@@ -53,8 +53,7 @@ export function whenUnauthorized(listener: () => void): void {
 }
 
 /** The full URL of an API path, including the dashboard's base path. */
-export const apiAddress = (path: string): string =>
-  new URL(`api/v1/${path}`, document.baseURI).href;
+export const apiUrl = (path: string): string => new URL(`api/v1/${path}`, document.baseURI).href;
 
 /**
  * Returns the response's JSON, or `undefined` for an empty body. Throws `RequestError`, or the
@@ -82,7 +81,7 @@ export async function send<T>(
 ): Promise<T> {
   const content = { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   return (await request(
-    apiAddress(path),
+    apiUrl(path),
     { method, ...(body !== undefined && content) },
     fetch,
     timeoutMs,

@@ -20,7 +20,7 @@ it('hosts with alerts come first, then offline ones, then those of a high level'
   store.offlineHosts = new Set(['h-9000']);
   expect(worst(indices, 6, new Set([9_999]), store, NOW_MS)).toEqual({
     hosts: ['h-9999', 'h-9000', 'h-8000', 'h-6000', 'h-7000', 'h-0'],
-    counts: { SILENT: 1, HIGH: 1, UNKNOWN: 1, MEDIUM: 1, LOW: 9_996 },
+    counts: { OFFLINE: 1, HIGH: 1, UNKNOWN: 1, MEDIUM: 1, LOW: 9_996 },
   });
 });
 

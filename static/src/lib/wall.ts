@@ -12,7 +12,7 @@ export interface WorstHosts {
 }
 
 /** The score of one rank. It exceeds any percentage, so percentages only break ties. */
-const GRADE = 128;
+const RANK_SCORE = 128;
 
 /** More tiles cannot be read across a room, however large the screen is. */
 const MAX_PER_LINE = 8;
@@ -20,7 +20,7 @@ const MAX_PER_LINE = 8;
 const SMALLEST_PX = { width: 175, height: 95 };
 
 /** The aspect ratio at which a tile's name and values fill it best. */
-const SHAPE = 1.9;
+const ASPECT_RATIO = 1.9;
 
 const orZero = (value = 0) => (Number.isNaN(value) ? 0 : value);
 
@@ -45,7 +45,7 @@ export function worst(
     counts[grade] += 1;
     const percentage = Math.max(orZero(cpu[index]), orZero(memory[index]), orZero(disk[index]));
     const rank = urgency(grade) + (alerted.has(index) ? GRADES.length : 0);
-    scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * GRADE + percentage;
+    scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * RANK_SCORE + percentage;
   });
   // Sorting plain numbers is cheap. Only the few hosts that make the cutoff are sorted by name.
   const cutoff = scores.toSorted().at(-max) ?? 0;
@@ -57,7 +57,7 @@ export function worst(
       taken.push({
         host: info?.host ?? '',
         title: titleOf(info),
-        grade: Math.floor(score / GRADE),
+        grade: Math.floor(score / RANK_SCORE),
       });
     });
   }
@@ -75,7 +75,7 @@ export function layout(hosts: number, widthPx: number, heightPx: number): WallLa
   const maxColumns = fitting(widthPx / SMALLEST_PX.width);
   const tiles = Math.min(hosts, maxColumns * fitting(heightPx / SMALLEST_PX.height));
   const size = (columns: number) =>
-    Math.min(widthPx / columns, (SHAPE * heightPx) / Math.ceil(tiles / columns));
+    Math.min(widthPx / columns, (ASPECT_RATIO * heightPx) / Math.ceil(tiles / columns));
   let best = 1;
   for (let columns = 2; columns <= maxColumns; columns += 1) {
     if (size(columns) > size(best)) best = columns;

@@ -9,7 +9,7 @@ import type { Grade } from '../lib/fleet/levels';
 export type Tone = 'bad' | 'high' | 'warning' | 'unknown' | 'low' | 'good';
 
 export const GRADE_TONES: Readonly<Record<Grade, Tone>> = {
-  SILENT: 'bad',
+  OFFLINE: 'bad',
   HIGH: 'high',
   UNKNOWN: 'unknown',
   MEDIUM: 'warning',

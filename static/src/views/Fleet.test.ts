@@ -233,7 +233,7 @@ describe('every view of the fleet', () => {
       ['#/wall', 'state'],
     ] as const) {
       await go(view);
-      expect([row('web-1').dataset[state], row('db-1').dataset[state]]).toEqual(['LOW', 'SILENT']);
+      expect([row('web-1').dataset[state], row('db-1').dataset[state]]).toEqual(['LOW', 'OFFLINE']);
       expect(within(row('web-1')).queryByText('silenced'), view).not.toBeNull();
       expect(within(row('db-1')).queryByText('partly silenced'), view).not.toBeNull();
     }

@@ -8,7 +8,7 @@
   import { clock } from '../lib/clock.svelte';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
-  import { targetCondition, targetFacts, TARGETS } from '../lib/messages/alerting';
+  import { channelCondition, channelFacts, CHANNELS } from '../lib/messages/alerting';
   import { MORE } from '../lib/messages/app';
   import {
     LINKS,
@@ -57,17 +57,17 @@
     </li>
   </ul>
 
-  <h3>{TARGETS.heading}</h3>
+  <h3>{CHANNELS.heading}</h3>
   <ul class="card entries">
-    {#each alerting.targets as target, position (position)}
-      <li data-target={target.name}>
-        {@render subject(target.name, targetFacts(target, clock.serverNowMs))}
-        {@render state(targetCondition(target, alerting))}
+    {#each alerting.targets as channel, position (position)}
+      <li data-target={channel.name}>
+        {@render subject(channel.name, channelFacts(channel, clock.serverNowMs))}
+        {@render state(channelCondition(channel, alerting))}
       </li>
     {/each}
   </ul>
   {#if alerting.targets.length === 0 && !alerting.mistakes}
-    <p class="soft">{alerting.state === 'on' ? TARGETS.none : TARGETS.unknown}</p>
+    <p class="soft">{alerting.state === 'on' ? CHANNELS.none : CHANNELS.unknown}</p>
   {/if}
 
   <HistoryStatus />

@@ -217,7 +217,7 @@
     color: var(--count, var(--ink));
   }
 
-  [data-count='silent'],
+  [data-count='offline'],
   [data-count='high'] {
     --count: var(--high);
   }

@@ -26,7 +26,7 @@
   import { linesOfStack } from '../../lib/lists/stacks';
   import { Loader } from '../../lib/loader.svelte';
   import * as messages from '../../lib/messages/host-page';
-  import { apiAddress, request } from '../../lib/request';
+  import { apiUrl, request } from '../../lib/request';
   import { openThresholdForm } from '../../lib/thresholds/open';
   import { metricsOfSeries } from '../../lib/thresholds/target';
   import { visitor } from '../../lib/visitor.svelte';
@@ -115,7 +115,7 @@
     read: (path, signal) =>
       timeline.semaphore.run(
         signal,
-        () => request(apiAddress(path), { signal }, fetch) as Promise<Usual>,
+        () => request(apiUrl(path), { signal }, fetch) as Promise<Usual>,
       ),
     isTemporary: () => false,
   });

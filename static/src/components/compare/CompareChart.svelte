@@ -106,7 +106,7 @@
     const index = fleet.indexOf(line.host);
     if (index !== undefined) return fleet.store.freshness(index, clock.serverNowMs);
     // The host exists only in history, so its latest value is not current.
-    if (alerts.offlineHosts.has(line.host)) return 'silent';
+    if (alerts.offlineHosts.has(line.host)) return 'offline';
     return fleet.known && summaries.get(line) ? 'late' : 'fresh';
   }
 

@@ -57,7 +57,7 @@
   });
 
   const offlineText = $derived(
-    fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.SILENT) : '',
+    fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.OFFLINE) : '',
   );
 </script>
 

@@ -31,7 +31,7 @@
   }
   const { host, detail, freshness, hasBackLink, children }: Props = $props();
 
-  const TONES = { late: 'warning', silent: 'bad', unknown: 'unknown' } as const;
+  const TONES = { late: 'warning', offline: 'bad', unknown: 'unknown' } as const;
 
   const state = $derived(freshness ?? 'unknown');
   const title = $derived(hostTitle(host));

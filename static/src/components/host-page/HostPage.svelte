@@ -82,7 +82,7 @@
   const index = $derived(fleet.membership === 0 ? undefined : fleet.store.indexOf(host));
   const freshness = $derived.by(() => {
     if (!connection.isOpen) return undefined;
-    if (alerts.offlineHosts.has(host)) return 'silent';
+    if (alerts.offlineHosts.has(host)) return 'offline';
     if (index === undefined || !fleet.canDetectLateness) return undefined;
     return fleet.store.freshness(index, clock.serverNowMs);
   });
@@ -156,8 +156,10 @@
   const shownCharts = $derived.by(() => {
     if (item !== undefined) {
       // The item's header already shows its state, so its availability chart comes last.
-      const isState = ({ id }: Chart) => Number(id.endsWith(`:${STATE_COLUMN}`));
-      return chartsOfItem(item, lists, stored).sort((a, b) => isState(a) - isState(b));
+      const isAvailability = ({ id }: Chart) => Number(id.endsWith(`:${STATE_COLUMN}`));
+      return chartsOfItem(item, lists, stored).sort(
+        (a, b) => isAvailability(a) - isAvailability(b),
+      );
     }
     if (tab !== 'lists') return chartsOn(tab, charts);
     return stacks.filter(({ stack }) => !kind || stack?.pattern.startsWith(`${kind}:`));
@@ -313,7 +315,7 @@
       <HistoryNotice message={messages.describeHistoryError(errorKind, message, false)} />
     {/if}
 
-    {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'silent'} />{/if}
+    {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'offline'} />{/if}
 
     {#if detail && item === undefined}
       <LivePanels {detail} {tab} {isFresh}>

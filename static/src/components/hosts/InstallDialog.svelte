@@ -157,7 +157,7 @@
     if (isWaiting) return false;
     if (open) await hubHosts.cancel(open);
     replaced = open?.id === created?.id || mayInterrupt ? undefined : open;
-    show(await hubHosts.offer(wanted));
+    show(await hubHosts.createCommand(wanted));
     return false;
   }
 

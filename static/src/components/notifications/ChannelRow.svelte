@@ -7,7 +7,7 @@
   import * as format from '../../lib/format';
   import type { TrialResult } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
-  import { targetCondition } from '../../lib/messages/alerting';
+  import { channelCondition } from '../../lib/messages/alerting';
   import { EXTRAS, NOTIFICATIONS as MESSAGES, SCOPE } from '../../lib/messages/notifications';
   import { toneOf } from '../../lib/messages/status';
   import { destinationOf, extrasOf, removalOf, type Channel } from '../../lib/notifications/draft';
@@ -42,7 +42,7 @@
   const { hasLogLines, summary, summaryAt } = $derived(extrasOf(channel));
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
-  const condition = $derived(status && targetCondition(status, connection.alerting));
+  const condition = $derived(status && channelCondition(status, connection.alerting));
   const hasFailed = $derived(condition?.health === 'bad' || condition?.health === 'waiting');
   const atMs = $derived(hasFailed ? status?.last_failure_ms : status?.last_success_ms);
 

@@ -3,13 +3,13 @@
   import { onMount } from 'svelte';
   import { neutraliseMarks } from '../../lib/bidi';
   import { FILES, PART_NAMES } from '../../lib/messages/changes';
-  import { apiAddress } from '../../lib/request';
+  import { apiUrl } from '../../lib/request';
   import type { Part } from '../../lib/settings/part.svelte';
   import PartNotice from './PartNotice.svelte';
 
   const { part }: { part: Part } = $props();
 
-  const address = $derived(apiAddress(`settings/${part.name}/text`));
+  const address = $derived(apiUrl(`settings/${part.name}/text`));
   /** The file's text, or `undefined` if it is not loaded. `PartNotice` then explains why. */
   let text: string | undefined = $state();
 

@@ -7,7 +7,7 @@
   import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/messages/status-page';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { entriesOf, rowOf, type StatusEntry } from '../../lib/status-page/entries';
-  import { statusAddress } from '../../lib/status-page/incidents';
+  import { statusPageUrl } from '../../lib/status-page/incidents';
   import { visitor } from '../../lib/visitor.svelte';
   import EntriesForm from '../status-page/EntriesForm.svelte';
   import IncidentList from '../status-page/IncidentList.svelte';
@@ -52,7 +52,7 @@
   {#if isOn}
     <p class="soft">
       {MESSAGES.on}
-      <a href={statusAddress()} target="_blank" rel="noreferrer">{statusAddress()}</a>
+      <a href={statusPageUrl()} target="_blank" rel="noreferrer">{statusPageUrl()}</a>
     </p>
   {:else if part.state.is_present}
     <p>{MESSAGES.off} {visitor.may('admin') ? '' : MESSAGES.needsAdmin}</p>

@@ -214,7 +214,7 @@
     color: var(--ink-soft);
   }
 
-  .stale:not([data-level='SILENT']) :global(.badge),
+  .stale:not([data-level='OFFLINE']) :global(.badge),
   .stale :is(.chart, :global(.track)) {
     filter: grayscale(1);
   }

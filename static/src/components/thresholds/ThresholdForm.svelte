@@ -51,7 +51,7 @@
   const draft = $derived(draftOf(now, typed));
   const hasThreshold = $derived([draft.raise, draft.raise_below].join('').trim() !== '');
   const canSave = $derived(PARTS.rules.state !== undefined && !PARTS.rules.isLocked);
-  const isTurnOffWider = $derived(known?.overrides.some(({ values }) => isOn(values)));
+  const turnsOffNarrower = $derived(known?.overrides.some(({ values }) => isOn(values)));
 
   const leftOut = $derived.by(() => {
     const { overridden_hosts: hosts = [], has_overridden_items = false } = known ?? {};
@@ -199,7 +199,7 @@
     >
   {/if}
 
-  {#if isOn(now) && canSave && isTurnOffWider}
+  {#if isOn(now) && canSave && turnsOffNarrower}
     <p class="soft" id="{id}-off">{THRESHOLD.turnsOffNarrower}</p>
   {/if}
 
@@ -207,7 +207,7 @@
     {#if isOn(now) && canSave}
       <button
         type="button"
-        aria-describedby={isTurnOffWider ? `${id}-off` : undefined}
+        aria-describedby={turnsOffNarrower ? `${id}-off` : undefined}
         onclick={(event) => saveInstead({ enabled: false }, event)}>{THRESHOLD.turnOff}</button
       >
     {:else if now.enabled === false && canSave}

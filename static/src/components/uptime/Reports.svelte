@@ -6,14 +6,14 @@
   import { csvPath, type UptimeSubject } from '../../lib/checks/uptime';
   import type { Period } from '../../lib/generated';
   import { CSV } from '../../lib/messages/uptime';
-  import { apiAddress } from '../../lib/request';
+  import { apiUrl } from '../../lib/request';
   import Icon from '../../ui/Icon.svelte';
 
   const { period, subject }: { period: Period; subject?: UptimeSubject } = $props();
 </script>
 
 {#each ['uptime', 'outages'] as const as report (report)}
-  <a href={apiAddress(csvPath(report, period, subject))} download="{report}-{period}.csv">
+  <a href={apiUrl(csvPath(report, period, subject))} download="{report}-{period}.csv">
     <Icon name="download" />{CSV[report](period)}
   </a>
 {/each}

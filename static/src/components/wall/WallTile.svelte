@@ -101,17 +101,17 @@
 
   .alerted,
   [data-state='HIGH'],
-  [data-state='SILENT'] {
+  [data-state='OFFLINE'] {
     --state: var(--high);
     border-color: var(--high);
   }
 
-  [data-state='SILENT'],
+  [data-state='OFFLINE'],
   [data-state='HIGH'] {
     background: var(--high-soft);
   }
 
-  [data-state='SILENT'],
+  [data-state='OFFLINE'],
   [data-state='UNKNOWN'] {
     border-style: dashed;
   }

@@ -63,7 +63,7 @@ describe('the mirror of active alerts', () => {
     const mirror = new AlertMirror();
     const after = (more: Partial<Alerts>) => {
       mirror.receive(message(more));
-      return mirror.next()?.silent;
+      return mirror.next()?.offline;
     };
     const one = (host: string): Pick<Alerts, 'hosts'> => ({ hosts: [[host, 1]] });
     expect(after({ active: [], ...one('a'), silent: ['a'] })).toEqual(new Set(['a']));

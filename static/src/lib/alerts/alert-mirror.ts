@@ -34,7 +34,7 @@ export interface ActiveAlerts {
   /** The number of active alerts of each host that has any; absent if unchanged. */
   readonly hosts?: ReadonlyMap<string, number>;
   /** The hosts that the observer considers offline; absent if unchanged. */
-  readonly silent?: ReadonlySet<string>;
+  readonly offline?: ReadonlySet<string>;
   /** The hosts whose alerts are paused; absent if unchanged. */
   readonly paused?: ReadonlySet<string>;
   /** Why recent alerts ended, by alert id; absent if unchanged. */
@@ -48,7 +48,7 @@ export interface ActiveAlerts {
 export class AlertMirror {
   readonly #alerts = new Map<string, AlertEntry>();
   readonly #hosts = new Map<string, number>();
-  readonly #silent = new Set<string>();
+  readonly #offline = new Set<string>();
   /** Holds at most `MAX_ACTIVE` entries; the oldest is dropped. */
   readonly #reasons = new Map<string, EndReason>();
   readonly #silences = new Map<string, readonly Silence[]>();
@@ -83,8 +83,8 @@ export class AlertMirror {
       this.#alerts.clear();
       this.#hosts.clear();
     }
-    for (const [host, many] of hosts ?? []) {
-      if (many > 0) this.#hosts.set(host, many);
+    for (const [host, alertCount] of hosts ?? []) {
+      if (alertCount > 0) this.#hosts.set(host, alertCount);
       else this.#hosts.delete(host);
     }
     for (const id of cleared ?? []) this.#alerts.delete(id);
@@ -104,7 +104,7 @@ export class AlertMirror {
     if (!this.#hasChanged) return undefined;
     this.#hasChanged = false;
     const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
-    const silent = this.#hasOfflineChanged ? { silent: new Set(this.#silent) } : {};
+    const offline = this.#hasOfflineChanged ? { offline: new Set(this.#offline) } : {};
     const paused = this.#paused && { paused: this.#paused };
     this.#paused = undefined;
     const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
@@ -121,7 +121,7 @@ export class AlertMirror {
       total: this.#total,
       active: this.#newestFirst(),
       ...hosts,
-      ...silent,
+      ...offline,
       ...paused,
       ...reasons,
       ...silences,
@@ -129,12 +129,12 @@ export class AlertMirror {
   }
 
   #updateOffline({ active, hosts = [], silent = [] }: SentAlerts): void {
-    const sizeBefore = this.#silent.size;
-    const hasNew = silent.some((host) => !this.#silent.has(host));
-    if (active !== undefined) this.#silent.clear();
-    for (const [host] of hosts) this.#silent.delete(host);
-    for (const host of silent) this.#silent.add(host);
-    this.#hasOfflineChanged ||= hasNew || this.#silent.size !== sizeBefore;
+    const sizeBefore = this.#offline.size;
+    const hasNew = silent.some((host) => !this.#offline.has(host));
+    if (active !== undefined) this.#offline.clear();
+    for (const [host] of hosts) this.#offline.delete(host);
+    for (const host of silent) this.#offline.add(host);
+    this.#hasOfflineChanged ||= hasNew || this.#offline.size !== sizeBefore;
   }
 
   #updateSilences({ active, silences = [], planned = [] }: SentAlerts): void {

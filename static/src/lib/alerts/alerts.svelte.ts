@@ -129,7 +129,7 @@ export class Alerts {
   receive(newest: ActiveAlerts): void {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
-    if (newest.silent !== undefined) this.offlineHosts = newest.silent;
+    if (newest.offline !== undefined) this.offlineHosts = newest.offline;
     if (newest.paused !== undefined) this.paused = newest.paused;
     if (newest.reasons !== undefined) this.#reasons = newest.reasons;
     if (newest.silences !== undefined) this.#silences = newest.silences;

@@ -1,7 +1,7 @@
 /** Reads, acknowledges and silences alerts through the API. All requests throw `RequestError`. */
 
 import type { AlertEntry, AlertList, AlertReport, NewLabelSilence } from '../generated';
-import { apiAddress, request, send } from '../request';
+import { apiUrl, request, send } from '../request';
 import type { AlertSelector } from './list';
 import type { Planned } from './plan';
 
@@ -72,4 +72,4 @@ export async function endSilence(id: string, by: string): Promise<void> {
 }
 
 const read = (path: string, signal: AbortSignal | null = null) =>
-  request(apiAddress(path), { signal }, fetch);
+  request(apiUrl(path), { signal }, fetch);

@@ -52,17 +52,17 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
 export function gradeOf(alert: AlertEntry): Grade {
   if (isDormant(alert)) return 'LOW';
   const { kind } = alert;
-  return kind === 'silent' || kind === 'stopped' ? 'SILENT' : (levelOfAlert(alert) ?? 'UNKNOWN');
+  return kind === 'silent' || kind === 'stopped' ? 'OFFLINE' : (levelOfAlert(alert) ?? 'UNKNOWN');
 }
 
-const RANK = { SILENT: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
+const RANK = { OFFLINE: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
 
 /**
  * The sort rank of an alert. One without a level counts as HIGH. A pipeline alert affects all
  * hosts, so it ranks with offline hosts at the top.
  */
 function rank(alert: AlertEntry): number {
-  const grade = alert.kind === 'pipeline' && !isDormant(alert) ? 'SILENT' : gradeOf(alert);
+  const grade = alert.kind === 'pipeline' && !isDormant(alert) ? 'OFFLINE' : gradeOf(alert);
   return RANK[grade === 'UNKNOWN' ? 'HIGH' : grade];
 }
 

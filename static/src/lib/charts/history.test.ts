@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { addresses, HistoryError, readHistory, type HistoryQuery } from './history';
+import { historyUrls, HistoryError, readHistory, type HistoryQuery } from './history';
 
 const QUERY: HistoryQuery = {
   host: 'web-1',
@@ -41,7 +41,7 @@ async function errorKindOf(response: Promise<unknown>): Promise<string> {
 
 describe('the address of a query', () => {
   it('is beside the dashboard, under any base path', () => {
-    const [address] = addresses(QUERY, 'https://example.com/monitor/#/hosts/web-1');
+    const [address] = historyUrls(QUERY, 'https://example.com/monitor/#/hosts/web-1');
     const url = new URL(address ?? '');
     expect(url.pathname).toBe('/monitor/api/v1/hosts/web-1/history');
     expect(Object.fromEntries(url.searchParams)).toEqual({
@@ -55,7 +55,7 @@ describe('the address of a query', () => {
 
   it('is split for many names, with the same columns in each part', () => {
     const resources = Array.from({ length: 150 }, (_, i) => `temperature:${i}`);
-    const parts = addresses({ ...QUERY, resources, points: 10_000 }, 'http://a/');
+    const parts = historyUrls({ ...QUERY, resources, points: 10_000 }, 'http://a/');
     expect(parts).toHaveLength(3);
     const points = parts.map((address) => Number(new URL(address).searchParams.get('points')));
     expect(new Set(points).size).toBe(1);
@@ -64,7 +64,7 @@ describe('the address of a query', () => {
 
   it('has a parameter of its own for each name with a comma', () => {
     const resources = ['disk:/a,b', 'cpu', 'cpu'];
-    const { searchParams } = new URL(addresses({ ...QUERY, resources }, 'http://a/')[0] ?? '');
+    const { searchParams } = new URL(historyUrls({ ...QUERY, resources }, 'http://a/')[0] ?? '');
     expect(searchParams.get('resource')).toBe('cpu');
     expect(searchParams.getAll('metric')).toEqual(['disk:/a,b']);
   });

@@ -75,7 +75,7 @@ export class HistoryError extends RequestError {
 }
 
 /** The URLs of the requests for a query. A query with many resources needs several. */
-export function addresses(query: HistoryQuery, baseUri: string): string[] {
+export function historyUrls(query: HistoryQuery, baseUri: string): string[] {
   const names = [...new Set(query.resources)];
   const requests: string[] = [];
   const count = query.stack === undefined ? names.length : 1;
@@ -112,7 +112,7 @@ export async function readHistory(
   fetch: Fetch,
 ): Promise<HistoryResponse> {
   const responses = await Promise.all(
-    addresses(query, baseUri).map(async (address) => readPart(address, signal, fetch)),
+    historyUrls(query, baseUri).map(async (address) => readPart(address, signal, fetch)),
   );
   const [first, ...others] = responses;
   if (first === undefined) return emptyResponse(query);

@@ -67,14 +67,14 @@ export function isAcross(
   threshold: ThresholdLine,
   summaries: readonly (Summary | null)[],
 ): boolean {
-  const reach = (isOwn: boolean) =>
+  const extremeOf = (isCovered: boolean) =>
     Math.max(
       ...summaries.map((summary, line) => {
-        if (summary === null || threshold.lines.includes(line) !== isOwn) return -Infinity;
+        if (summary === null || threshold.lines.includes(line) !== isCovered) return -Infinity;
         return threshold.isBelow ? -summary.minimum : summary.maximum;
       }),
     );
-  return reach(true) >= reach(false);
+  return extremeOf(true) >= extremeOf(false);
 }
 
 function thresholdsOf(
@@ -88,17 +88,20 @@ function thresholdsOf(
   return resourcesFor(series).flatMap((resource) => {
     const { kind, item = '', column, family } = readMetric(resource);
     // The rule for a kind, such as `disk`, applies to each item that has no rule of its own.
-    const isOfKind = family !== undefined && column === undefined;
+    const hasRuleForKind = family !== undefined && column === undefined;
     const isDuplicate = kind === 'network' && duplicates.includes(item);
-    const general = isOfKind && !isDuplicate ? kind : columnPattern(resource);
+    const general = hasRuleForKind && !isDuplicate ? kind : columnPattern(resource);
     const rule = ruleOf(resource) ?? (general === undefined ? undefined : ruleOf(general));
     const factor = resource === 'load' ? cores : 1;
     if (rule?.limit === undefined || factor === undefined) return [];
     const { from, from_level, below } = rule.limit;
-    const isOfHottest = rule.limit.resource === 'temperature';
-    const metric = resource === 'iowait' ? series : isOfHottest ? kind : resource;
-    const line = (value: number | undefined, isBelow: boolean) =>
+    const isHottestSensorRule = rule.limit.resource === 'temperature';
+    const metric = resource === 'iowait' ? series : isHottestSensorRule ? kind : resource;
+    const thresholdAt = (value: number | undefined, isBelow: boolean) =>
       value === undefined ? [] : [{ value: value * factor, isBelow, metric, text: rule.text }];
-    return [...line(from ?? (from_level && levelValues[from_level]), false), ...line(below, true)];
+    return [
+      ...thresholdAt(from ?? (from_level && levelValues[from_level]), false),
+      ...thresholdAt(below, true),
+    ];
   });
 }

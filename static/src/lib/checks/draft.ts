@@ -161,7 +161,7 @@ export function tableOf(draft: CheckDraft, stored: SettingsTable = {}): Settings
   const before = draftOf(stored);
   const { kind } = draft;
   const table = Object.fromEntries(Object.entries(stored).filter(([key]) => fits(key, kind)));
-  let isMoved = urlOf(draft) !== before.address;
+  let hasNewAddress = urlOf(draft) !== before.address;
   for (const field of FIELDS.filter(({ key }) => fits(key, kind))) {
     const { key } = field;
     const [typed, old] = [draft, before].map(
@@ -171,12 +171,12 @@ export function tableOf(draft: CheckDraft, stored: SettingsTable = {}): Settings
     else if (typeof typed !== 'string') table[key] = typed;
     else if (field.is_secret) table[key] = valueOf(field, typed);
     else if (typed !== old) table[key] = typed.trim() === '' ? undefined : valueOf(field, typed);
-    isMoved ||= field.is_address && JSON.stringify(typed) !== JSON.stringify(old);
+    hasNewAddress ||= field.is_address && JSON.stringify(typed) !== JSON.stringify(old);
   }
   const url = urlOf(draft);
-  const isMarked = draft.hasSecretPath !== before.hasSecretPath;
-  table.url = url === '' || (!isMoved && !isMarked) ? stored.url : url;
-  const hasNewPath = isMoved && /\/./.test(withoutScheme(url));
-  if (kind === 'http' && (isMarked || hasNewPath)) table.secret_path = draft.hasSecretPath;
+  const isSecrecyChanged = draft.hasSecretPath !== before.hasSecretPath;
+  table.url = url === '' || (!hasNewAddress && !isSecrecyChanged) ? stored.url : url;
+  const hasNewPath = hasNewAddress && /\/./.test(withoutScheme(url));
+  if (kind === 'http' && (isSecrecyChanged || hasNewPath)) table.secret_path = draft.hasSecretPath;
   return Object.fromEntries(Object.entries(table).filter(([, value]) => value !== undefined));
 }

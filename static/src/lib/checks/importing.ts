@@ -5,7 +5,7 @@
 import type { CheckImport, Checks, ImportedEntry } from '../generated';
 import { IMPORT } from '../messages/check-import';
 import { failure } from '../messages/settings';
-import { apiAddress, request, RequestError, send } from '../request';
+import { apiUrl, request, RequestError, send } from '../request';
 import { validationError } from '../settings/form.svelte';
 import { PARTS } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
@@ -76,14 +76,14 @@ export function rowsOf(
     const isChosen = isFree && entry.table !== undefined;
     return { ...entry, freeName, isChosen, isSaved: false, problem: '' };
   });
-  const isPlain = (row: ImportRow) => Number(row.isChosen && row.notes.length === 0);
-  return rows.sort((a, b) => isPlain(a) - isPlain(b));
+  const needsNoReview = (row: ImportRow) => Number(row.isChosen && row.notes.length === 0);
+  return rows.sort((a, b) => needsNoReview(a) - needsNoReview(b));
 }
 
 /** Has the server convert an upload, without saving anything. Throws `RequestError`. */
 export async function preview(body: File | string): Promise<CheckImport & { rows: ImportRow[] }> {
   const options = { method: 'POST', body, headers: { 'content-type': 'application/octet-stream' } };
-  const address = apiAddress('check-import');
+  const address = apiUrl('check-import');
   const converted = (await request(address, options, fetch, UPLOAD_TIMEOUT_MS)) as CheckImport;
   const [{ checks }] = await Promise.all([
     send<Checks>('GET', 'checks'),

@@ -7,7 +7,7 @@ import { fleet } from '../fleet/fleet.svelte';
 import type { Checks } from '../generated';
 import { connection } from '../live/connection.svelte';
 import { Loader } from '../loader.svelte';
-import { apiAddress, request } from '../request';
+import { apiUrl, request } from '../request';
 
 /** Response times and uptime are polled, because the server does not announce their changes. */
 const NUMBERS_EVERY_MS = 30_000;
@@ -54,9 +54,7 @@ export function detailsOf(
   return new Loader(paths, {
     version: whileLive(() => (names().length > NAMES_PER_REQUEST ? 0 : checksVersion()), everyMs),
     read: async (all, signal) => {
-      const parts = await Promise.all(
-        all.map((path) => request(apiAddress(path), { signal }, fetch)),
-      );
+      const parts = await Promise.all(all.map((path) => request(apiUrl(path), { signal }, fetch)));
       // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced whole, never changed
       return new Map(
         (parts as Checks[]).flatMap(({ checks }) => checks).map((one) => [one.name, one]),

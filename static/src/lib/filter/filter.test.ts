@@ -227,7 +227,7 @@ describe('the text of a filter', () => {
       'level:high,medium web "a b" cpu>8',
     );
     expect(withLevels('level:high web', [])).toBe('web');
-    expect(withStates('level:high', ['silent'])).toBe('state:offline level:high');
+    expect(withStates('level:high', ['offline'])).toBe('state:offline level:high');
   });
 });
 
@@ -294,8 +294,8 @@ describe('a negated term', () => {
   });
 
   it('of a level leaves the other levels, and is replaced with them', () => {
-    expect(parseFilter('-level:low,medium').levels).toEqual(['SILENT', 'HIGH', 'UNKNOWN']);
-    expect(withLevels('-level:low -db', ['SILENT'])).toBe('level:offline -db');
+    expect(parseFilter('-level:low,medium').levels).toEqual(['OFFLINE', 'HIGH', 'UNKNOWN']);
+    expect(withLevels('-level:low -db', ['OFFLINE'])).toBe('level:offline -db');
   });
 
   it('asks the server for its items, and keeps the alerts of checks', () => {

@@ -2,7 +2,7 @@
  * Parses and edits the text of the host filter.
  *
  * A filter is a list of terms, and a host must match all of them:
- * `level:high cpu>80 state:silent has:alerts role:web web-1,web-2 fra item:nginx`.
+ * `level:high cpu>80 state:offline has:alerts role:web web-1,web-2 fra item:nginx`.
  * Any metric can be compared, as in `container:db:memory>2GiB`. `-term` and `!term` match the hosts
  * that `term` does not match.
  *
@@ -95,7 +95,7 @@ export interface Filter {
   readonly problems: readonly FilterProblem[];
 }
 
-const STATES: readonly Freshness[] = ['fresh', 'late', 'silent'];
+const STATES: readonly Freshness[] = ['fresh', 'late', 'offline'];
 const COMPARISON = /^([\w./-]+):?(>=|<=|>|<|=)(.*)$/;
 /**
  * A comparison of a metric that names an item. The item may have any character; spaces need quotes.
@@ -194,10 +194,10 @@ function parseTerms(terms: readonly string[]): Filter {
       const value = unquoted(quoted);
       switch (key.toLowerCase()) {
         case 'level':
-          if (!addWords(offlineAsSilent(value).toUpperCase(), GRADES, levels)) complain('level');
+          if (!addWords(silentAsOffline(value).toUpperCase(), GRADES, levels)) complain('level');
           break;
         case 'state':
-          if (!addWords(offlineAsSilent(value).toLowerCase(), STATES, states)) complain('state');
+          if (!addWords(silentAsOffline(value).toLowerCase(), STATES, states)) complain('state');
           break;
         case 'has':
           if (/^alerts?$/i.test(value)) hasAlerts = true;
@@ -341,12 +341,12 @@ export function withStates(text: string, states: readonly Freshness[]): string {
 function withTerm(text: string, key: string, values: readonly string[]): string {
   const keyOf = (term: string) => KEYED.exec(term.replace(NEGATION, ''))?.[1]?.toLowerCase();
   const others = termsOf(text).filter((term) => keyOf(term) !== key);
-  const newTerm = `${key}:${values.join(',').replace('silent', 'offline')}`;
+  const newTerm = `${key}:${values.join(',')}`;
   return (values.length > 0 ? [newTerm, ...others] : others).join(' ');
 }
 
 /** The dashboard says "offline" where messages and rules say `silent`. A filter accepts both. */
-const offlineAsSilent = (words: string) => words.replace(/offline/gi, 'silent');
+const silentAsOffline = (words: string) => words.replace(/silent/gi, 'offline');
 
 /** Splits a filter's text into terms, and removes their spaces outside quotes. */
 function termsOf(text: string): string[] {

@@ -96,8 +96,8 @@ function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertT
     const subjectNames = check === undefined ? [host] : [check, checkTitle(check)];
     const mayMatch =
       names.every((fits) => subjectNames.some((name) => fits(name.toLowerCase()))) &&
-      allows(filter.levels, isOffline ? 'SILENT' : 'UNKNOWN') &&
-      allows(filter.states, isOffline ? 'silent' : 'late') &&
+      allows(filter.levels, isOffline ? 'OFFLINE' : 'UNKNOWN') &&
+      allows(filter.states, isOffline ? 'offline' : 'late') &&
       filter.comparisons.length + filter.items.length === 0;
     return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
   };

@@ -36,10 +36,10 @@ describe('a fleet', () => {
     );
     fleet.setOfflineHosts(new Set(['dead']));
     fleet.settle(10_500, 10_000, -Infinity);
-    expect(fleet.counts).toEqual({ SILENT: 1, HIGH: 1, UNKNOWN: 2, MEDIUM: 0, LOW: 1 });
+    expect(fleet.counts).toEqual({ OFFLINE: 1, HIGH: 1, UNKNOWN: 2, MEDIUM: 0, LOW: 1 });
     expect([fleet.late, fleet.canDetectLateness]).toEqual([1, true]);
     fleet.settle(11_000, 10_000, Infinity);
-    expect([fleet.late, fleet.counts.SILENT, fleet.canDetectLateness]).toEqual([0, 1, false]);
+    expect([fleet.late, fleet.counts.OFFLINE, fleet.canDetectLateness]).toEqual([0, 1, false]);
   });
 
   it('is replaced by a new snapshot once that is complete', () => {
@@ -85,7 +85,7 @@ describe('a fleet', () => {
     expect(steps).toEqual([1, 2, 2, 2, 2]);
     fleet.setOfflineHosts(new Set(['a']));
     fleet.settle(32_000, 32_000, -Infinity);
-    expect([fleet.version, fleet.counts.SILENT]).toEqual([3, 1]);
+    expect([fleet.version, fleet.counts.OFFLINE]).toEqual([3, 1]);
   });
 
   it('has a new membership only when hosts come, go or get other labels', () => {

@@ -27,7 +27,7 @@ export type HostState = keyof typeof STATE_TONES;
 
 /** The state for a group of hosts that have the same grade for different causes. */
 export const GRADE_STATES: Readonly<Record<Grade, HostState>> = {
-  SILENT: 'offline',
+  OFFLINE: 'offline',
   HIGH: 'highOrFailed',
   UNKNOWN: 'unknown',
   MEDIUM: 'warning',

@@ -3,13 +3,13 @@
 import type { Level } from '../generated';
 
 /**
- * A level, or the reason why no level can be trusted: `UNKNOWN`, or `SILENT` for an offline host.
+ * A level, or the reason why no level can be trusted: `UNKNOWN`, or `OFFLINE` for an offline host.
  * Each host has exactly one grade: see `Store.grade`.
  */
-export type Grade = Level | 'UNKNOWN' | 'SILENT';
+export type Grade = Level | 'UNKNOWN' | 'OFFLINE';
 
 /** The worst first. An unknown host may be down, so it ranks above hosts that are merely busy. */
-export const GRADES: readonly Grade[] = ['SILENT', 'HIGH', 'UNKNOWN', 'MEDIUM', 'LOW'];
+export const GRADES: readonly Grade[] = ['OFFLINE', 'HIGH', 'UNKNOWN', 'MEDIUM', 'LOW'];
 
 /** Higher for a worse grade; 0 for LOW. */
 export const urgency = (grade: Grade): number => GRADES.length - 1 - GRADES.indexOf(grade);
@@ -22,4 +22,4 @@ export const levelOfNumber = (number = NaN): Level | 'UNKNOWN' =>
 
 export type Counts = Record<Grade, number>;
 
-export const noCounts = (): Counts => ({ SILENT: 0, HIGH: 0, UNKNOWN: 0, MEDIUM: 0, LOW: 0 });
+export const noCounts = (): Counts => ({ OFFLINE: 0, HIGH: 0, UNKNOWN: 0, MEDIUM: 0, LOW: 0 });

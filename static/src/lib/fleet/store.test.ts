@@ -56,7 +56,7 @@ describe('freshness', () => {
     expect(at(15_000)).toEqual(['late', 'fresh']);
     expect(at(86_400_000)).toEqual(['late', 'late']);
     store.offlineHosts = new Set(['slow']);
-    expect(at(3_001)).toEqual(['late', 'silent']);
+    expect(at(3_001)).toEqual(['late', 'offline']);
   });
 
   it('counts the time without samples only from when samples can arrive', () => {

@@ -43,7 +43,7 @@ export interface Columns {
   readonly intervalMs: Float64Array;
 }
 
-export type Freshness = 'fresh' | 'late' | 'silent';
+export type Freshness = 'fresh' | 'late' | 'offline';
 
 /** After this many intervals without a message a host is late. */
 export const LATE_INTERVALS = 3;
@@ -69,12 +69,12 @@ export interface Store {
   /** Indices of all hosts. */
   all(): Iterable<number>;
   /**
-   * How fresh a host's values are. `silent` means offline, which only the observer decides. No host
+   * How fresh a host's values are. `offline` means offline, which only the observer decides. No host
    * is late while samples cannot reach the dashboard at all: see `Fleet.canDetectLateness`.
    */
   freshness(index: number, serverNowMs: number): Freshness;
   /**
-   * The host's level, or `SILENT` if it is offline. `UNKNOWN` if it is paused, or if its values are
+   * The host's level, or `OFFLINE` if it is offline. `UNKNOWN` if it is paused, or if its values are
    * too old or too few to call it healthy.
    */
   grade(index: number, serverNowMs: number): Grade;
@@ -136,7 +136,7 @@ export class HostStore implements Store {
 
   freshness(index: number, serverNowMs: number): Freshness {
     if (this.offlineHosts.size > 0 && this.isOffline(this.#infos[index]?.host ?? ''))
-      return 'silent';
+      return 'offline';
     const untilMs = Math.min(serverNowMs, this.lateCountsUntilMs);
     const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.lateCountsFromMs);
     const idleMs = untilMs - fromMs;
@@ -146,7 +146,7 @@ export class HostStore implements Store {
 
   grade(index: number, serverNowMs: number): Grade {
     const freshness = this.freshness(index, serverNowMs);
-    if (freshness === 'silent') return 'SILENT';
+    if (freshness === 'offline') return 'OFFLINE';
     // A paused host is not monitored, so it is neither healthy nor alarming.
     if (this.paused.size > 0 && this.paused.has(this.#infos[index]?.host ?? '')) return 'UNKNOWN';
     const level = levelOfNumber(this.#columns.level[index]);
@@ -211,7 +211,7 @@ export class HostStore implements Store {
     const promisedMs = at(FIELD.promisedIntervalMs);
     const seenMs = at(FIELD.seenIntervalMs);
     columns.intervalMs[index] = promisedMs || seenMs || DEFAULT_INTERVAL_MS;
-    if (this.#minLevels.size > 0) this.#lift(index);
+    if (this.#minLevels.size > 0) this.#applyMinLevels(index);
   }
 
   /**
@@ -224,11 +224,11 @@ export class HostStore implements Store {
     }
     this.#analysed.clear();
     this.#minLevels = levels;
-    for (const host of levels.keys()) this.#lift(this.indexOf(host) ?? -1);
+    for (const host of levels.keys()) this.#applyMinLevels(this.indexOf(host) ?? -1);
     return new Set([...before, ...this.#analysed.keys()].filter((index) => this.has(index)));
   }
 
-  #lift(index: number): void {
+  #applyMinLevels(index: number): void {
     const min = this.#minLevels.get(this.#infos[index]?.host ?? '');
     if (!min?.[0]) return;
     const analysed = LEVEL_COLUMNS.map((name) => this.#columns[name][index] ?? NaN);

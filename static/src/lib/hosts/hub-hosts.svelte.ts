@@ -5,7 +5,7 @@
 import type { EnrolledHosts, NewInstallCommand, InstallCommand, RemovedHost } from '../generated';
 import { Loader } from '../loader.svelte';
 import { failure } from '../messages/settings';
-import { apiAddress, request, RequestError, send } from '../request';
+import { apiUrl, request, RequestError, send } from '../request';
 
 /** Longer than the minute that the server waits for a removal. */
 const REMOVAL_TIMEOUT_MS = 65_000;
@@ -61,7 +61,7 @@ class HubHosts {
     // With caching, a browser queues identical requests, and the second long poll would time out.
     const options: RequestInit = { signal, cache: 'no-store' };
     try {
-      const state = (await request(apiAddress(path), options, fetch)) as EnrolledHosts;
+      const state = (await request(apiUrl(path), options, fetch)) as EnrolledHosts;
       // Ignore an older revision, because responses can arrive out of order.
       if (!state.is_served || state.revision >= (this.state?.revision ?? 0)) this.state = state;
       this.problem = '';
@@ -72,7 +72,7 @@ class HubHosts {
   }
 
   /** Creates an install command. Like `cancel` and `remove`, it throws `RequestError`. */
-  offer(wanted: NewInstallCommand): Promise<InstallCommand> {
+  createCommand(wanted: NewInstallCommand): Promise<InstallCommand> {
     return this.#changing(send('POST', 'machines/offers', wanted));
   }
 

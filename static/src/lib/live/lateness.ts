@@ -19,7 +19,7 @@ export function canSamplesArrive(link: Link | undefined, pipeline: Pipeline | un
 export class LatenessWindow {
   /** Lateness counts from this time, by the server's clock. */
   #fromMs = -Infinity;
-  #wasOpen: boolean | undefined;
+  #couldArrive: boolean | undefined;
   /** `undefined` until the first connection, because only a reconnect needs time to catch up. */
   #wasConnected: boolean | undefined;
   #pausedUntilMs = -Infinity;
@@ -37,12 +37,12 @@ export class LatenessWindow {
     }
     if (this.#wasConnected === false) this.#pausedUntilMs = nowMs + CATCH_UP_MS;
     this.#wasConnected = true;
-    const isOpen = canSamplesArrive(link, pipeline);
-    if (isOpen && this.#wasOpen !== true) {
+    const canArrive = canSamplesArrive(link, pipeline);
+    if (canArrive && this.#couldArrive !== true) {
       // On the first connection, the broker link's `since_ms` says since when samples can arrive.
-      this.#fromMs = this.#wasOpen === undefined ? (link?.since_ms ?? nowMs) : nowMs;
+      this.#fromMs = this.#couldArrive === undefined ? (link?.since_ms ?? nowMs) : nowMs;
     }
-    if (link !== undefined) this.#wasOpen = isOpen;
-    return isOpen && nowMs >= this.#pausedUntilMs ? this.#fromMs : Infinity;
+    if (link !== undefined) this.#couldArrive = canArrive;
+    return canArrive && nowMs >= this.#pausedUntilMs ? this.#fromMs : Infinity;
   }
 }

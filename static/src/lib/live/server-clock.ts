@@ -3,14 +3,14 @@
 /**
  * The length of a measuring window. The best offset of the current and the previous one is used.
  */
-const SPAN_MS = 30_000;
+const WINDOW_MS = 30_000;
 
 export class ServerClock {
   /** Time of the first message on this connection, by the server's clock. */
   #begunMs = -Infinity;
   #newestMs = -Infinity;
-  #spanFromMs = 0;
-  #bestOfSpanMs = -Infinity;
+  #windowFromMs = 0;
+  #bestOfWindowMs = -Infinity;
   #bestBeforeMs = -Infinity;
 
   /**
@@ -19,8 +19,8 @@ export class ServerClock {
   begin(serverTimeMs: number, nowMs: number): void {
     this.#begunMs = serverTimeMs;
     this.#newestMs = serverTimeMs;
-    this.#spanFromMs = nowMs;
-    this.#bestOfSpanMs = serverTimeMs - nowMs;
+    this.#windowFromMs = nowMs;
+    this.#bestOfWindowMs = serverTimeMs - nowMs;
     this.#bestBeforeMs = -Infinity;
   }
 
@@ -32,13 +32,13 @@ export class ServerClock {
   record(serverTimeMs: number, nowMs: number): boolean {
     if (!(serverTimeMs >= this.#begunMs)) return false;
     this.#newestMs = Math.max(this.#newestMs, serverTimeMs);
-    const sinceMs = nowMs - this.#spanFromMs;
-    if (sinceMs < 0 || sinceMs >= SPAN_MS) {
-      this.#bestBeforeMs = this.#bestOfSpanMs;
-      this.#bestOfSpanMs = -Infinity;
-      this.#spanFromMs = nowMs;
+    const sinceMs = nowMs - this.#windowFromMs;
+    if (sinceMs < 0 || sinceMs >= WINDOW_MS) {
+      this.#bestBeforeMs = this.#bestOfWindowMs;
+      this.#bestOfWindowMs = -Infinity;
+      this.#windowFromMs = nowMs;
     }
-    this.#bestOfSpanMs = Math.max(this.#bestOfSpanMs, serverTimeMs - nowMs);
+    this.#bestOfWindowMs = Math.max(this.#bestOfWindowMs, serverTimeMs - nowMs);
     return true;
   }
 
@@ -47,7 +47,7 @@ export class ServerClock {
    * largest difference is the most accurate. With it, delayed messages show their true age.
    */
   get offsetMs(): number {
-    return Math.max(this.#bestOfSpanMs, this.#bestBeforeMs);
+    return Math.max(this.#bestOfWindowMs, this.#bestBeforeMs);
   }
 
   /** When the server sent the newest message received, by its clock. */

@@ -1,6 +1,6 @@
 /** Asks the server over HTTP why the WebSocket fails, because browsers do not reveal the reason. */
 
-import { apiAddress, request, RequestError, type Fetch } from '../request';
+import { apiUrl, request, RequestError, type Fetch } from '../request';
 import type { SocketState } from './socket';
 
 export class SocketProblem {
@@ -39,10 +39,10 @@ export class SocketProblem {
   async #probe(): Promise<{ isResponse: boolean; problem: string }> {
     try {
       if (!this.#hasResponded) {
-        await request(apiAddress('session'), {}, this.#fetch);
+        await request(apiUrl('session'), {}, this.#fetch);
         return { isResponse: true, problem: '' };
       }
-      const address = apiAddress(`socket-problem?origin=${encodeURIComponent(location.origin)}`);
+      const address = apiUrl(`socket-problem?origin=${encodeURIComponent(location.origin)}`);
       const { problem } = (await request(address, {}, this.#fetch)) as { problem: string };
       return { isResponse: true, problem };
     } catch (error) {

@@ -102,7 +102,7 @@ function drawHost(
       context.fillRect(x + shapeAt - margin, y + shapeAt - margin, box, box);
     }
   }
-  if (grade === 'SILENT' || (fitsShape && grade !== 'LOW')) {
+  if (grade === 'OFFLINE' || (fitsShape && grade !== 'LOW')) {
     const mark = grade === 'MEDIUM' ? palette.mediumMark : palette.mark;
     drawShape(context, GRADE_TONES[grade], x + shapeAt, y + shapeAt, shape, mark);
   } else if (grade === 'MEDIUM') {

@@ -77,9 +77,9 @@ describe('arrange', () => {
       { host: 'a', level: 'LOW' },
       { host: 'b', level: 'HIGH' },
       { host: 'c', level: 'LOW' },
-      { host: 'd', level: 'SILENT' },
+      { host: 'd', level: 'OFFLINE' },
     ] as const;
-    expect(written(arranged(hosts, 'level'))).toBe('SILENT:3 HIGH:1 LOW:0,2');
+    expect(written(arranged(hosts, 'level'))).toBe('OFFLINE:3 HIGH:1 LOW:0,2');
   });
 
   it('puts the largest group of names first, and equal ones by name', () => {
@@ -129,7 +129,7 @@ describe('isSameArrangement', () => {
 });
 
 it('each group is counted by itself', () => {
-  const grades = ['LOW', 'UNKNOWN', 'SILENT', 'HIGH', 'LOW'] as const;
+  const grades = ['LOW', 'UNKNOWN', 'OFFLINE', 'HIGH', 'LOW'] as const;
   const tallies = tally(
     {
       order: Uint32Array.of(4, 2, 0, 1, 3),
@@ -141,7 +141,7 @@ it('each group is counted by itself', () => {
     (index) => grades[index] ?? 'LOW',
   );
   expect(tallies).toEqual([
-    { hosts: 2, counts: { ...noCounts(), LOW: 1, SILENT: 1 } },
+    { hosts: 2, counts: { ...noCounts(), LOW: 1, OFFLINE: 1 } },
     { hosts: 3, counts: { ...noCounts(), LOW: 1, UNKNOWN: 1, HIGH: 1 } },
   ]);
 });

@@ -30,7 +30,7 @@ describe('lookOf', () => {
   });
 
   it('does not depend on the values of an offline host', () => {
-    expect(lookOf('SILENT', 90)).toBe(lookOf('SILENT', 3));
+    expect(lookOf('OFFLINE', 90)).toBe(lookOf('OFFLINE', 3));
   });
 });
 

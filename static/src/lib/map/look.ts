@@ -32,8 +32,8 @@ export function lookOf(
   hasAlerts = false,
   isSilenced = false,
 ): number {
-  const isPlain = grade === 'SILENT' || grade === 'UNKNOWN' || !(cpu > 0);
-  const step = isPlain ? 0 : Math.min(STEPS - 1, Math.floor((cpu / 100) * STEPS));
+  const isWeakest = grade === 'OFFLINE' || grade === 'UNKNOWN' || !(cpu > 0);
+  const step = isWeakest ? 0 : Math.min(STEPS - 1, Math.floor((cpu / 100) * STEPS));
   const marks = (isLate ? 2 : 0) + (hasAlerts ? 1 : 0) + (isSilenced ? LOOKS : 0);
   return (GRADES.indexOf(grade) * STEPS + step) * 4 + marks;
 }

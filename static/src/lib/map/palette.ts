@@ -32,7 +32,7 @@ export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): 
     const levels = (prefix: string): MapPalette['levels'] => {
       const of = (level: string) => colour(isStale ? 'ink-soft' : prefix + level);
       const [high, grey] = [of('high'), colour('ink-soft')];
-      return { SILENT: high, HIGH: high, UNKNOWN: grey, MEDIUM: of('medium'), LOW: of('low') };
+      return { OFFLINE: high, HIGH: high, UNKNOWN: grey, MEDIUM: of('medium'), LOW: of('low') };
     };
     return {
       ground: colour('ground'),

@@ -66,7 +66,7 @@ function drawFrame(
 ) {
   const { grade, isLate } = tile;
   const isUnknown = grade === 'UNKNOWN';
-  const isFilled = grade === 'HIGH' || grade === 'SILENT';
+  const isFilled = grade === 'HIGH' || grade === 'OFFLINE';
   const line = Math.max(1, Math.round(rem / 16));
   const ink = isFilled ? palette.mark : palette.ink;
   const labelColour = isFilled ? palette.mark : palette.textColours[grade];
@@ -236,7 +236,7 @@ function drawBar(
   isFilled: boolean,
   palette: MapPalette,
 ): void {
-  if (isLate || grade === 'SILENT' || Number.isNaN(percentage)) return;
+  if (isLate || grade === 'OFFLINE' || Number.isNaN(percentage)) return;
   const [top, thickness] = [Math.round(y), Math.max(2, Math.round(height))];
   context.fillStyle = isFilled ? palette.mark : palette.track;
   context.globalAlpha = isFilled ? 0.3 : 1;
@@ -247,7 +247,7 @@ function drawBar(
 }
 
 function usageText(tile: Tile): string {
-  if (tile.grade === 'SILENT') return '';
+  if (tile.grade === 'OFFLINE') return '';
   if (tile.isLate) return FRESHNESS_NAMES.late;
   // Leave out the usage, because it is not the problem.
   if (tile.state === 'failed' || tile.state === 'warning') return '';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Alerting, ChannelStatus } from '../generated';
-import { alertingProblem, observerCondition, targetCondition, targetFacts } from './alerting';
+import { alertingProblem, observerCondition, channelCondition, channelFacts } from './alerting';
 
 const MAIL: ChannelStatus = { name: 'mail', kind: 'email', last_success_ms: 5, last_failure_ms: 2 };
 const PHONE: ChannelStatus = {
@@ -46,17 +46,17 @@ describe('the status of alerting', () => {
   it.each(['off', 'unknown'] as const)('shows nothing as good while it is %s', (state) => {
     const alerting = { state, targets: [MAIL] };
     expect(observerCondition(alerting).health).not.toBe('good');
-    expect(targetCondition(MAIL, alerting).health).toBe('unknown');
+    expect(channelCondition(MAIL, alerting).health).toBe('unknown');
   });
 
   it('calls a target good only when its last attempt succeeded', () => {
     const targets = [MAIL, { ...MAIL, last_failure_ms: 6 }, PHONE, { name: 'new', kind: 'ntfy' }];
-    const moods = targets.map((target) => targetCondition(target, on()).health);
+    const moods = targets.map((target) => channelCondition(target, on()).health);
     expect(moods).toEqual(['good', 'waiting', 'bad', 'unknown']);
   });
 
   it('has the last success and the last failure with its cause', () => {
-    const [, success, failure] = targetFacts(PHONE, 9);
+    const [, success, failure] = channelFacts(PHONE, 9);
     expect(success).toBe('Last success: none');
     expect(failure).toMatch(/^Last failure: .*\d.*, 401 Unauthorized$/);
   });

@@ -14,7 +14,7 @@ const MAX_NAMED = 2;
 
 export const DETAILS = 'Details';
 
-const isFailing = (target: ChannelStatus) => target.failing_since_ms !== undefined;
+const isFailing = (channel: ChannelStatus) => channel.failing_since_ms !== undefined;
 
 /** Why notifications may not arrive; `null` if alerting works, or its state is unknown. */
 export function alertingProblem(alerting: Alerting, nowMs: number): AlertingProblem | null {
@@ -45,10 +45,10 @@ export function observerCondition({ state }: Alerting): HealthStatus {
 }
 
 /** The health of a notification channel, which is known only while the observer is running. */
-export function targetCondition(target: ChannelStatus, { state }: Alerting): HealthStatus {
-  const { last_success_ms = -1, last_failure_ms = -1 } = target;
+export function channelCondition(channel: ChannelStatus, { state }: Alerting): HealthStatus {
+  const { last_success_ms = -1, last_failure_ms = -1 } = channel;
   if (state !== 'on') return { health: 'unknown', text: 'unknown' };
-  if (isFailing(target)) return { health: 'bad', text: 'keeps failing' };
+  if (isFailing(channel)) return { health: 'bad', text: 'keeps failing' };
   if (last_failure_ms > last_success_ms) return { health: 'waiting', text: 'last attempt failed' };
   return last_success_ms < 0
     ? { health: 'unknown', text: 'nothing sent yet' }
@@ -56,8 +56,8 @@ export function targetCondition(target: ChannelStatus, { state }: Alerting): Hea
 }
 
 /** The lines below a channel on the hub's status view. */
-export function targetFacts(target: ChannelStatus, nowMs: number): string[] {
-  const { kind, last_success_ms, last_failure_ms, last_failure } = target;
+export function channelFacts(channel: ChannelStatus, nowMs: number): string[] {
+  const { kind, last_success_ms, last_failure_ms, last_failure } = channel;
   const time = (atMs?: number) => (atMs === undefined ? 'none' : format.recentTime(atMs, nowMs));
   return [
     `Type: ${kind}`,
@@ -66,7 +66,7 @@ export function targetFacts(target: ChannelStatus, nowMs: number): string[] {
   ];
 }
 
-export const TARGETS = {
+export const CHANNELS = {
   heading: 'Notification channels',
   none: 'No notification channel is set up, so alerts appear only in the dashboard.',
   unknown: 'The channels are listed when the observer is running.',

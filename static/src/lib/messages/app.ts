@@ -11,7 +11,7 @@ import { checks } from './common';
  * with the host or check on display.
  */
 export function title(
-  { SILENT: silent, HIGH: high }: Pick<Counts, 'SILENT' | 'HIGH'>,
+  { OFFLINE: offline, HIGH: high }: Pick<Counts, 'OFFLINE' | 'HIGH'>,
   openAlerts: number,
   isLive: boolean,
   shownName?: string,
@@ -24,7 +24,7 @@ export function title(
     ...(openAlerts > 0
       ? [`${format.count(openAlerts)} ${openAlerts === 1 ? 'alert' : 'alerts'}`]
       : []),
-    ...(silent > 0 ? [`${format.count(silent)} offline`] : []),
+    ...(offline > 0 ? [`${format.count(offline)} offline`] : []),
     ...(high > 0 ? [`${format.count(high)} ${highLabel.toLowerCase()}`] : []),
     ...(checksDown > 0 ? [`${checks(checksDown)} down`] : []),
   ];

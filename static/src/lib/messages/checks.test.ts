@@ -49,7 +49,7 @@ describe('a check in words', () => {
   });
 
   it('is counted in the title while it is down', () => {
-    expect(title({ SILENT: 0, HIGH: 0 }, 1, true, 'shop', 2)).toBe(
+    expect(title({ OFFLINE: 0, HIGH: 0 }, 1, true, 'shop', 2)).toBe(
       '(1 alert, 2 checks down) shop · Resources',
     );
   });

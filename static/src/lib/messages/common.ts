@@ -6,7 +6,7 @@ import type { Freshness } from '../fleet/store';
 import * as format from '../format';
 
 export const LEVEL_NAMES: Readonly<Record<Grade, string>> = {
-  SILENT: 'Offline',
+  OFFLINE: 'Offline',
   HIGH: 'High',
   UNKNOWN: 'Unknown',
   MEDIUM: 'Medium',
@@ -28,7 +28,7 @@ export const STATE_NAMES: Readonly<Record<HostState, string>> = {
 export const FRESHNESS_NAMES: Readonly<Record<Freshness, string>> = {
   fresh: '',
   late: 'late',
-  silent: 'offline',
+  offline: 'offline',
 };
 
 /** Shown beside a list whose order is frozen. */

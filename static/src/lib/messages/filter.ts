@@ -7,7 +7,7 @@ import * as format from '../format';
 import { hosts, withoutStop } from './common';
 
 export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {
-  SILENT: 'Hosts that have stopped reporting',
+  OFFLINE: 'Hosts that have stopped reporting',
   UNKNOWN: 'Hosts that are paused, missed three samples, or report no CPU, memory or disk',
 };
 
@@ -58,9 +58,9 @@ export function listed(count: number, total: number): string {
 }
 
 /** Says how many hosts are offline or late; empty when none is. */
-export function offlineHosts(late: number, silent: number): string {
+export function offlineHosts(late: number, offline: number): string {
   const parts = [
-    ...(silent > 0 ? [`${hosts(silent)} ${silent === 1 ? 'is' : 'are'} offline`] : []),
+    ...(offline > 0 ? [`${hosts(offline)} ${offline === 1 ? 'is' : 'are'} offline`] : []),
     ...(late > 0 ? [`${hosts(late)} ${late === 1 ? 'is' : 'are'} late`] : []),
   ];
   return parts.length === 0 ? '' : `${parts.join(', ')}.`;

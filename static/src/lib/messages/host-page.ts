@@ -26,7 +26,7 @@ export const BACK = { hosts: 'Back to the hosts', alerts: 'Back to the alerts' }
 export const HOST_FRESHNESS: Readonly<Record<Freshness | 'unknown', string>> = {
   fresh: 'Live',
   late: 'Late',
-  silent: 'Offline',
+  offline: 'Offline',
   unknown: 'Last known',
 };
 

@@ -14,11 +14,11 @@ export interface Incident {
 /** The maximum number of incidents that a form lists. */
 const MAX_INCIDENTS = 5;
 
-export const statusAddress = (): string => new URL('status/', document.baseURI).href;
+export const statusPageUrl = (): string => new URL('status/', document.baseURI).href;
 
 /** Loads all incidents from the public status page. Throws `RequestError`. */
 export async function allIncidents(): Promise<Incident[]> {
-  const page = await request(`${statusAddress()}status.json`, { cache: 'no-store' }, fetch);
+  const page = await request(`${statusPageUrl()}status.json`, { cache: 'no-store' }, fetch);
   return (page as { incidents: Incident[] }).incidents;
 }
 
