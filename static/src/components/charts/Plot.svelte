@@ -72,8 +72,9 @@
     // chart.
     pin: untrack(() => pin),
     reset: () => {
-      // The clicks that made up the double click have pinned a moment, so undo that.
-      if (navigation.pinnedMs !== undefined) navigation.pin(undefined);
+      // In a chart with `pin`, the clicks that made up the double click have pinned a moment, so
+      // undo that.
+      if (pin && navigation.pinnedMs !== undefined) navigation.pin(undefined);
       navigation.reset();
     },
   };
