@@ -72,6 +72,7 @@
   }
 
   $effect(() => {
+    // The length is never negative. It is read so that this reruns when the lines change.
     if (list !== undefined && keys.length >= 0) untrack(updateInSight);
   });
 

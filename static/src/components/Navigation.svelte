@@ -20,7 +20,10 @@
   const SECTIONS = ['host', 'container', 'check', 'alert', 'settings'] as const;
   type Section = (typeof SECTIONS)[number];
 
-  /** The maximum number of extra links to kinds of items, such as services, that have failures. */
+  /**
+   * A kind of item, such as services, gets an extra link while it has failures or is being shown.
+   * This is the maximum number of such links.
+   */
   const MAX_OTHERS = 3;
 
   const SECTION_OF: Readonly<Partial<Record<View, Section>>> = {

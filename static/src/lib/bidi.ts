@@ -1,6 +1,6 @@
 /**
  * Neutralises Unicode direction marks where text enters the dashboard. Otherwise a mark in the name
- * of a process would reverse the numbers behind it.
+ * of a process would reverse the numbers that follow the name.
  */
 
 /** Unicode's `Bidi_Control`. */

@@ -22,7 +22,7 @@ export type CsvRequest = readonly [
   parameters?: Readonly<Record<string, string | number | readonly string[] | undefined>>,
 ];
 
-/** The server closes a connection after this time. */
+/** The timeout of a download. The server itself closes the connection after this time. */
 const TIMEOUT_MS = 120_000;
 
 const NO_ROWS = 'There are no stored values to download. Choose another range, or try again later.';
@@ -100,7 +100,7 @@ export async function download(
     .replace(/[^\w.]+/g, '-')
     .replace(/-$/, '')}.csv`;
   link.click();
-  // Safari reads the blob after the click has returned.
+  // Release the blob only later, because Safari reads it after `click` has returned.
   setTimeout(() => {
     URL.revokeObjectURL(link.href);
   }, TIMEOUT_MS);

@@ -9,9 +9,10 @@ let usualIcon: string | undefined;
 let shown = '';
 
 /**
- * Updates the tab. The title counts open alerts, offline and HIGH hosts and checks that are down,
- * and names the host or check on display. The icon has space only for the sum of those hosts and
- * checks. Unless `isLive`, both show that the values are stale.
+ * Updates the tab. The title has four counts: open alerts, offline hosts, HIGH hosts, and checks
+ * that are down. It also names the host or check whose page is open. The icon has space only for
+ * the sum of those hosts and checks. Unless `isLive`, the title and the icon show that the values
+ * are stale.
  */
 export function showInTab(
   counts: Counts,

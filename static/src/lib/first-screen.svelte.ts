@@ -8,7 +8,10 @@ import { connection } from './live/connection.svelte';
 import type { FleetView } from './route';
 import { link, route } from './route.svelte';
 
-/** Hosts that start together, or whose server has just started, arrive within this time. */
+/**
+ * How long to wait for further hosts after the first one. Hosts that start together, or whose
+ * server has just started, arrive within this time.
+ */
 const SETTLE_MS = 3_000;
 
 /** `waiting` lasts until the first host has arrived and others have had time to follow. */

@@ -115,7 +115,10 @@ export function amount(value: number, symbol = ''): string {
   return symbol === '' || symbol === '%' ? digits + symbol : digits + SPACE + symbol;
 }
 
-/** `1.2 ms`, `42 ms`, `1,250 ms`, `0.04 ms`: more digits of a measured time are noise. */
+/**
+ * Formats a measured time, rounded because further digits are noise: `1.2 ms`, `42 ms`, `1,250 ms`,
+ * `0.04 ms`.
+ */
 export function milliseconds(value: number): string {
   return amount(value >= 10 ? Math.round(value) : Number(value.toPrecision(2)), 'ms');
 }

@@ -46,6 +46,7 @@ export class Loader<Body, Query = string> {
       if (key === undefined) return undefined;
       const { want, stop } = untrack(() => this.#start(key, query() as Query, options));
       $effect(() => {
+        // `#reloads` is never negative. It is read so that `reload` reruns this effect.
         if (this.#reloads >= 0 && version !== undefined) want();
       });
       return stop;

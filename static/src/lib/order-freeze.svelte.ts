@@ -3,10 +3,16 @@
  * not move away just before it is clicked.
  */
 
-/** On a touch screen, the click arrives after the pointer has already left the list. */
+/**
+ * How long the order stays frozen after the pointer leaves. On a touch screen, the click arrives
+ * only after the pointer has left the list.
+ */
 const AFTER_LEAVING_MS = 500;
 
-/** A pointer that rests on the list must not freeze a wall display for days. */
+/**
+ * The order is released after this long without input, so that a pointer that rests on the list
+ * does not freeze a wall display for days.
+ */
 const IDLE_MS = 300_000;
 
 type Device = 'pointer' | 'keyboard';

@@ -23,7 +23,10 @@ export class RequestError extends Error {
   readonly field: readonly string[];
   /** The server's message without the name of the entry that has the error. */
   readonly detail: string | undefined;
-  /** The rejected change as text, to paste into the file of a service that runs on another host. */
+  /**
+   * Set if a change could not be saved because its service runs on another host. It is the change
+   * as text, which the user can paste into that service's configuration file.
+   */
   readonly text: string | undefined;
 
   constructor(message: string, status?: number, serverMessage?: string, details?: Details) {
@@ -40,7 +43,7 @@ export class RequestError extends Error {
 /** `fetch`, or a stand-in for it in a test. */
 export type Fetch = (address: string, options: RequestInit) => Promise<Response>;
 
-/** The server itself gives up after 5 s. */
+/** The default timeout. It is well above the 5 s after which the server itself gives up. */
 const TIMEOUT_MS = 15_000;
 
 let unauthorized: (() => void) | undefined;

@@ -20,12 +20,15 @@ export function link(target: Target, query: Query = {}): string {
 
 type QueryChange = { readonly [K in keyof Query]?: string | undefined };
 
-/** How long a replacing change waits before it is written to the browser's URL. */
+/** How long a change made with `replace` waits before it is written to the browser's URL. */
 const WRITE_AFTER_MS = 200;
 
 export class Route {
   #address: ParsedHash = $state.raw({ view: 'table', host: undefined, query: {} });
-  /** The last fleet view that was open. The back link on a host's page leads to it. */
+  /**
+   * The last fleet view (the table, the map or the alerts) that was open. The back link on a host's
+   * page leads to it.
+   */
   #fleet: { readonly view: FleetView; readonly query: Query } = $state.raw({
     view: 'table',
     query: {},

@@ -6,13 +6,19 @@ import { route } from './route.svelte';
 import { focusNewView } from './view-focus';
 
 interface Visit {
-  /** Identifies the list's filter and order. With others, the scroll position is meaningless. */
+  /**
+   * Identifies the list's filter and order. The scroll position is restored only if they are
+   * unchanged.
+   */
   list: string;
   scrollY: number;
   focusedId: string;
 }
 
-/** How long to wait for the list to reach its former height. It may have become shorter. */
+/**
+ * How many frames to wait for the list to reach its former height. The wait needs a limit, because
+ * the list may have become shorter.
+ */
 const MAX_FRAMES = 30;
 
 const visits: Partial<Record<FleetView, Visit>> = {};
@@ -23,8 +29,8 @@ function currentList(): string {
 }
 
 /**
- * Call this during a view's setup. The focus returns to the control that had it, if that has an id,
- * and otherwise goes to `list`. `atFirstVisit` runs when there is no position to restore.
+ * Call this during a view's setup. The focus returns to the control that had it, if that control
+ * has an id. Otherwise it goes to `list`. `atFirstVisit` runs when there is no position to restore.
  */
 export function restoreScrollPosition(
   view: FleetView,

@@ -148,9 +148,11 @@ export class Visitor {
     const link =
       this.#link ?? (login.state === 'needed' ? loadChoice(linkStorageKey()) : undefined);
     this.#link = undefined;
+    // Only the session of an access link can sign out, but cannot sign out everywhere.
     const isByLink = login.can_sign_out && !login.can_sign_out_everywhere;
     const takesLink = login.state === 'needed' || isByLink;
     if (link !== undefined && takesLink && (await this.#signIn({ link }))) return true;
+    // A user is signed in, so forget any stored access link.
     if (login.can_sign_out_everywhere) storeChoice(linkStorageKey(), undefined);
     this.#login = login;
     return false;
@@ -189,6 +191,7 @@ export class Visitor {
     try {
       this.#login = await send<Login>('POST', 'session', proof);
       this.#signIns += 1;
+      // Remember the access link. Signing in with a password deletes a stored link instead.
       storeChoice(linkStorageKey(), proof.link);
       this.needsCode = false;
       return true;

@@ -11,10 +11,16 @@ export interface WorstHosts {
   readonly counts: Counts;
 }
 
-/** The score of one rank. It exceeds any percentage, so percentages only break ties. */
+/**
+ * What one rank adds to a host's score. It exceeds any usage percentage, so that usage only breaks
+ * ties within a rank.
+ */
 const RANK_SCORE = 128;
 
-/** More tiles cannot be read across a room, however large the screen is. */
+/**
+ * The maximum number of tiles in a row or a column. Smaller tiles could not be read across a room,
+ * however large the screen is.
+ */
 const MAX_PER_LINE = 8;
 
 const SMALLEST_PX = { width: 175, height: 95 };
@@ -25,9 +31,10 @@ const ASPECT_RATIO = 1.9;
 const orZero = (value = 0) => (Number.isNaN(value) ? 0 : value);
 
 /**
- * Selects the worst `max` hosts: the `alerted` ones first, then by grade. Within a grade, the hosts
- * in `withAlerts` (which includes silenced alerts) come first. If only some of equal hosts fit,
- * those with the highest CPU, memory or disk usage are selected.
+ * Selects the worst `max` hosts. Hosts with an open alert (`alerted`) come first, and then hosts
+ * are ranked by grade. Within a grade, hosts with any active alert, even a silenced one
+ * (`withAlerts`), come first. Among hosts of equal rank, the highest CPU, memory or disk usage
+ * decides which are selected.
  */
 export function worst(
   indices: Uint32Array,

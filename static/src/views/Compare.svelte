@@ -61,8 +61,8 @@
   );
   const hosts = $derived(wanted.slice(0, MAX_PICKED));
 
-  // Reuse each host's line when other hosts are added or removed. When history is off, the line
-  // holds the only copy of its samples.
+  // Reuse each host's line when other hosts are added or removed. A new line would lose the live
+  // samples, of which there is no other copy when history is off.
   let kept: HostLine[] = [];
   const lines = $derived(
     (kept = hosts.map(

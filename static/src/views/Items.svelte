@@ -45,7 +45,10 @@
   /** The polling interval for values. The server announces only changes of state. */
   const VALUES_MS = 10_000;
 
-  /** The navigation links to this kind even before any host has a container. */
+  /**
+   * This kind has its own title and empty state, because the navigation links to it even before any
+   * host has a container.
+   */
   const CONTAINER = 'container';
 
   let limit = $state(ROWS_AT_A_TIME);

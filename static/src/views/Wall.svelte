@@ -54,7 +54,8 @@
 
   /**
    * A snapshot of the matching hosts and the time. It is renewed once per round, or when the fleet
-   * or the filter changes, but not for every sample.
+   * or the filter changes, but not for every sample. `key` is never used: it only lists the values
+   * that trigger the renewal.
    */
   const matching = $derived({
     key: [round, fleet.membership, selection.filter],
@@ -71,7 +72,10 @@
     ordered(active, 'level', matching.atMs).filter((alert) => isOpen(alert, matching.atMs)),
   );
   const openCount = $derived(selection.isFiltered ? open.length : alerts.count);
-  /** Whether the count is complete. A filter sees only the received alerts, not older open ones. */
+  /**
+   * Whether the count is complete. The server sends only the newest alerts, so with a filter, older
+   * open alerts cannot be counted.
+   */
   const areAllSeen = $derived(!selection.isFiltered || alerts.areAllListed);
   /** Whether to show the count. "No open alert" would mislead unless alerting is known to work. */
   const isCounted = $derived(

@@ -47,8 +47,8 @@
     const { levels } = selection.filter;
     const filter = { ...selection.filter, levels: [] };
     const hasLevel = (alert: AlertEntry) => levels.length === 0 || levels.includes(gradeOf(alert));
-    // The sum is never negative. Reading it makes this run again when the hosts or their metrics
-    // change, because the filter may depend on both.
+    // The sum of `version` and `membership` is never negative. Reading it makes this run again when
+    // the hosts or their metrics change, because the filter may depend on both.
     if (isEmpty(filter) || fleet.version + fleet.membership < 0) return hasLevel;
     const byHost = alertMatcher(
       filter,

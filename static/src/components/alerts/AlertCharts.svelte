@@ -34,6 +34,7 @@
     alert: AlertEntry;
     /** The alert's earlier episodes, which are also marked in the charts. */
     earlier: readonly AlertEntry[];
+    /** The time range to start with and to reset to, instead of the default. */
     home: TimeRange | undefined;
   }
   const { host, alert, earlier, home }: Props = $props();

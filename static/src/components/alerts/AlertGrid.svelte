@@ -2,8 +2,8 @@
   This virtual list shows any number of alerts, and renders only the visible rows.
 
   Tab moves the focus into one row, and the arrow keys move it between rows. The focus follows its
-  alert when the order changes, and passes to the next alert when that one ends. It is dropped when
-  its row is scrolled out of view.
+  alert when the order changes, and passes to the next alert when the focused alert ends. The focus
+  is dropped when its row is scrolled out of view.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';

@@ -69,6 +69,7 @@
     const common = { for_ms: forMs, by, ...(reason && { reason }), ...when };
     if ('label' in one) return silenceLabel({ label: one.label, ...common });
     const { host, resource, kind } = one;
+    // Maintenance covers every kind of alert, so the server rejects a `kind` with it.
     return silence({ host, resource, kind: when.maintenance ? undefined : kind, ...common });
   }
 </script>

@@ -16,7 +16,7 @@
     chart: Chart;
     /** One summary for each line, or `null` for a line without samples in the range. */
     summaries: readonly (Summary | null)[];
-    /** For each line, whether it ends before the others, as that of a removed container does. */
+    /** For each line, whether it ends before the other lines, as when a container was removed. */
     areGone: readonly boolean[];
     /** The value of each line at the cursor, or `undefined` if there is no cursor. */
     atCursor: readonly string[] | undefined;

@@ -14,6 +14,7 @@
   // Reset the fields when another range is chosen, but not when a live range advances, which would
   // overwrite what the user is typing.
   const key = $derived(rangeKey(navigation.range));
+  // `key` is included only so that this is computed again when the key changes.
   const shown = $derived({ key, ...untrack(() => navigation.span) });
   let from = $derived(inputValue(shown.fromMs));
   let to = $derived(inputValue(shown.toMs));

@@ -76,8 +76,8 @@
   const names = $derived(drawnLocations(locations, location, MAX_PICKED).join());
   const hosts = $derived(names.split(','));
 
-  // Reuse each location's line when other locations are added or removed. When history is off, the
-  // line holds the only copy of its samples.
+  // Reuse each location's line when other locations are added or removed. A new line would lose the
+  // live samples, of which there is no other copy when history is off.
   let kept: HostLine[] = [];
   const lines = $derived(
     (kept = hosts.map(

@@ -83,6 +83,7 @@
     [rangeKey(navigation.range), timeline.generation, episodes.activeKey].join(' '),
   );
   $effect(() => {
+    // The key is never empty. It is read so that this reruns when it changes.
     if (episodesKey === '') return;
     untrack(() => {
       const { fromMs, toMs } = navigation.wholeSpan;
@@ -128,8 +129,8 @@
   }
 
   /**
-   * Returns the latest time for which history can exist. Stored samples that are later than the
-   * newest live sample date from before the host's clock was set back.
+   * Returns the latest time for which history can exist. If history has samples that are later than
+   * the newest live sample, the host's clock was set back, and they must not be drawn.
    */
   function hostNowMs(): number {
     const newest = isFresh ? timeline.tail.at(-1) : undefined;

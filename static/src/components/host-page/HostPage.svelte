@@ -117,7 +117,8 @@
   const lists = $derived(detail?.lists ?? []);
   const inHistory = new Loader<HostSeries>(
     () => (hasHistory && exists ? `hosts/${encodeURIComponent(host)}/series` : undefined),
-    // Reload when the number of items changes: the last response may lack an item that just went.
+    // Reload when the number of items changes: the last response may lack the series of an item
+    // that was just removed.
     { version: () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join() },
   );
   const stored = $derived(inHistory.response?.series ?? []);

@@ -15,6 +15,7 @@
   import Field from '../../ui/Field.svelte';
 
   interface Props {
+    /** The current name of the host to rename, or `undefined` when adding or upgrading. */
     former: string | undefined;
     isUpgrade: boolean;
     /** Explains why the dashboard cannot create the install command. */

@@ -17,7 +17,10 @@
     host: string;
     /** Whether the menu is in a row of a list. The list then loads the settings for all rows. */
     isRow?: boolean;
-    /** A cluster exists only as credentials, so its only action is removal. */
+    /**
+     * Whether `host` names the shared credentials of a cluster's nodes instead of a real host. The
+     * only action is then removal.
+     */
     isCluster?: boolean;
     /** Further menu entries, shown to every visitor. */
     children?: Snippet;

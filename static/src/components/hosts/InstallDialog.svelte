@@ -59,7 +59,7 @@
   const isLive = $derived(installCommand?.stage === 'live');
   const isHub = $derived(isLoaded && former !== undefined && hubHosts.isHub(former));
   /**
-   * Whether a new command must be requested. That includes the case that the fields have changed,
+   * Whether a new command must be requested. This is also true after the fields have changed,
    * because the user must not copy a command that was made for other values.
    */
   const needsCommand = $derived(
@@ -138,15 +138,17 @@
   });
 
   /**
-   * Whether to ask before revoking the valid command `open`. Hosts may be in the middle of an
-   * installation, or using an upgrade command. And merely opening the upgrade dialog must not
-   * revoke an install command.
+   * Whether to ask before revoking the valid command `open`. The user is asked if a host is
+   * installing with it right now, or if it is another dialog's upgrade command, which hosts may be
+   * using. The upgrade dialog asks too, because merely opening it must not revoke an install
+   * command.
    */
   const needsConsent = (open: InstallCommand) =>
     isInstalling(open) || (open.id !== created?.id && (isUpgrade || open.asked.upgrade === true));
 
   /**
-   * Requests a new install command. Only one is valid at a time, so this revokes the current one.
+   * Requests a new install command. Only one command is valid at a time, so this revokes the
+   * current one. It returns `false`, which keeps the dialog open.
    */
   async function getCommand(mayInterrupt = false): Promise<false> {
     if (isLive) [created, fields, shownAddress] = [undefined, fieldsOf(undefined), ''];

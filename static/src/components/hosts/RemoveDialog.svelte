@@ -38,6 +38,7 @@
     wasCluster = credentials?.is_cluster === true;
     removed = await hubHosts.remove(host);
     for (const part of [PARTS.rules, PARTS.hosts]) void part.load();
+    // Keep the dialog open, so that it can explain how to uninstall the tracker.
     return false;
   }
 

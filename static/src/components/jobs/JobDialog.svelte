@@ -39,7 +39,8 @@
   const hasCron = $derived(draft.schedule === 'cron' && draft.cron.trim() !== '');
   const next = whileTyping<NextRuns>('next-runs', () => hasCron && { cron: draft.cron, zone });
 
-  // Clear the save error on any edit, so that it is not shown beside a corrected schedule.
+  // Clear the save error on any edit, so that it is not shown beside a corrected schedule. The
+  // condition is always true, and only makes the effect depend on every field.
   $effect(() => {
     if (JSON.stringify(draft)) form.error = undefined;
   });

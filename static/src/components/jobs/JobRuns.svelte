@@ -51,7 +51,8 @@
   let showsAll = $state(false);
   let heading: HTMLElement;
 
-  // A ping to /log consists only of output, which viewers cannot see. Hide such empty rows.
+  // A ping to /log consists only of output, which users with the role viewer may not see. Hide the
+  // rows that would be empty for them.
   const runs = $derived(loader.response?.runs.filter((run) => run.outcome !== 'log' || run.output));
   const rows = $derived(runs?.slice(0, showsAll ? undefined : FIRST_ROWS) ?? []);
   const columns: Column<JobRun>[] = $derived([

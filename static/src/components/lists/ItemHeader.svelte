@@ -44,6 +44,8 @@
     if (document.activeElement === document.body) element?.focus({ preventScroll: true });
   }
 
+  // When this header closes, focus the item's link in the list. The name is copied, because derived
+  // values are no longer updated while the component is being destroyed.
   let opened = '';
   $effect(() => void (opened = name));
   onDestroy(() => {

@@ -83,7 +83,8 @@
       silencedHosts = alerts.silencedIndices;
       painter.refresh();
     });
-    // Repaint on each clock tick too, because a host becomes late without any update.
+    // Repaint on each clock tick too, because a host becomes late without any update. The condition
+    // is always true, and only makes the effect depend on the clock.
     $effect(() => {
       if (clock.serverNowMs > 0) painter.refresh();
     });

@@ -33,6 +33,7 @@
 
   const { name, source, service, filters, delays } = $derived(channel);
   const canSendRequests = $derived(part.state?.is_present === true && !part.isLocked);
+  /** These channels run a program or publish a message on the hub, and get no test button. */
   const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
   const scopes = $derived(
     filters

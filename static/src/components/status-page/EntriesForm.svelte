@@ -55,6 +55,7 @@
     JSON.stringify([entriesOf(dashboardFile), KEYS.map((key) => textIn(dashboardFile, key))]),
   );
   $effect.pre(() => {
+    // `stored` is never empty. It is read so that this reruns when it changes.
     if (stored) untrack(reset);
   });
 

@@ -32,7 +32,10 @@
   /** The horizontal padding of a row, both sides together. */
   const PADDING_REM = 2.2;
 
-  /** The height that the bar of picked hosts covers. A phone's navigation covers as much again. */
+  /**
+   * The height of the bar of picked hosts, which covers the bottom of the list. The navigation bar
+   * on a phone has about the same height.
+   */
   const BAR_REM = 4;
 
   const { orderFreeze } = table;

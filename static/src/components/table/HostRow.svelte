@@ -34,7 +34,7 @@
     position: number;
     id: string;
     columns: readonly (HostColumn | LabelColumn)[];
-    /** Whether to show the labels that have no column beside the name. */
+    /** Whether labels without a column of their own are shown beside the host's name. */
     hasLabels: boolean;
     /** The hosts that are picked for a comparison. */
     picked: readonly string[];

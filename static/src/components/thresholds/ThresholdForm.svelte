@@ -60,6 +60,7 @@
       isIncomplete: has_overridden_items || hosts.length > MAX_HISTORY_NAMES,
     };
   });
+  /** The preview of how often the typed threshold would have raised an alert in the last week. */
   const replay = whileTyping<ThresholdReplay>('limit-replay', () => {
     if (detail.response === undefined) return false;
     const rule = { ...valuesOf(draft) };
@@ -70,8 +71,8 @@
   const names = new MetricNames(() => (metrics.length === 0 ? metric : undefined));
 
   /**
-   * The unit of a list's or a script's metric is sent by the host, so it is known only from the
-   * replay response.
+   * The units of custom metrics and of items' metrics, by metric name. Hosts send these units with
+   * the values, so the form learns them only from the preview's response (`replay`).
    */
   let sentUnits: Readonly<Partial<Record<string, string>>> = $state.raw({});
   $effect(() => {
@@ -82,7 +83,10 @@
 
   const level = detailOf('levels', () => hasLevel(metric) && target);
   const levels = $derived(level.latest?.effective.values ?? {});
-  /** The new start of the level High, if the form can offer to move it to the threshold. */
+  /**
+   * The form can offer to make the level High (red) start at the alert threshold. This is the
+   * percentage for that offer, or `undefined` if there is nothing to offer.
+   */
   const newHigh = $derived.by(() => {
     const high = numberOf(textOf(draft, 'raise'));
     const canMove = hasLevel(metric) && 'high' in levels && PARTS.levels.state?.is_present === true;

@@ -13,7 +13,9 @@
     label: string;
     /** Describes all bars together, for screen readers. */
     summary: string;
+    /** Returns how much of an item's time was up, down, unknown or in maintenance. */
     timesOf: (item: Item) => Times;
+    /** Returns the two lines of an item's tooltip. */
     read: (item: Item, index: number) => readonly [time: string, text: string];
   }
   const { items, slots, label, summary, timesOf, read }: Props = $props();

@@ -15,7 +15,10 @@ export interface AlertAction {
   readonly label?: string;
 }
 
-/** Asks whether to stop alerting on a missing item or an unknown list. */
+/**
+ * Asks whether to stop alerting on an item that has disappeared, such as a drive, or on a list of
+ * items that the host no longer reports.
+ */
 export async function openDismissDialog(host: string, resource: string): Promise<void> {
   const { default: Dialog } = await import('../../components/alerts/DismissDialog.svelte');
   await openDialog(Dialog, { host, resource });

@@ -1,5 +1,6 @@
 /**
- * Keeps a copy of the server's active alerts in the worker.
+ * Keeps a copy of the server's active alerts in the web worker. The server sends ("lists") only the
+ * newest `MAX_ACTIVE` alerts, and merely counts the others.
  *
  * After a change, the main thread gets the whole list, whose length is limited. A slow tab
  * therefore gets the newest state, never a backlog.
@@ -73,6 +74,7 @@ export class AlertMirror {
     this.#alerting = alerting;
     this.#storage = message.storage;
     this.#updateOffline(message);
+    // A snapshot omits `paused` when no host is paused, so it resets the set too.
     if ((message.paused ?? active) !== undefined) this.#paused = new Set(message.paused);
     this.#updateReasons(message);
     this.#updateSilences(message);
@@ -128,6 +130,7 @@ export class AlertMirror {
     };
   }
 
+  /** The server's field `silent` names the offline hosts among the updated `hosts`. */
   #updateOffline({ active, hosts = [], silent = [] }: SentAlerts): void {
     const sizeBefore = this.#offline.size;
     const hasNew = silent.some((host) => !this.#offline.has(host));
@@ -143,6 +146,7 @@ export class AlertMirror {
       this.#planned.clear();
     }
     for (const [host, current] of silences) {
+      // The message repeats this host's scheduled silences in `planned`, if any are left.
       this.#planned.delete(host);
       if (current.length > 0) this.#silences.set(host, current);
       else this.#silences.delete(host);

@@ -1,4 +1,9 @@
-/** Holds the active alerts and the silences as reactive state. */
+/**
+ * Holds the active alerts and the silences as reactive state.
+ *
+ * The server sends only the newest `MAX_ACTIVE` alerts, which are called "listed". Older alerts are
+ * "unlisted": they appear only in the counts.
+ */
 
 import { fleet } from '../fleet/fleet.svelte';
 import type {
@@ -36,7 +41,10 @@ export class Alerts {
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
-  /** The minimum levels that the listed alerts impose on each host; see `minLevels` in `colour`. */
+  /**
+   * The lowest levels at which each host and its metrics may be shown, given the host's listed
+   * alerts. See `minLevels` in `colour.ts`.
+   */
   readonly minLevels: ReadonlyMap<string, readonly number[]> = $derived(
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
     new Map([...this.#byHost].map(([host, list]) => [host, minLevels(list)])),
@@ -50,7 +58,10 @@ export class Alerts {
   /** The fleet indices of the hosts with an active silence. */
   readonly silencedIndices = $derived(indicesOf(this.#silences.keys()));
 
-  /** The number of open alerts whose problem is present now. Unlisted alerts count as present. */
+  /**
+   * The number of open alerts, without the recurring ones whose problem is currently absent. All
+   * unlisted open alerts are counted, because their state is not known here.
+   */
   readonly urgentCount: number = $derived(
     this.count - this.active.filter((alert) => isOpen(alert, 0) && isDormant(alert)).length,
   );
@@ -65,7 +76,10 @@ export class Alerts {
     return this.#newest.status;
   }
 
-  /** Whether the observer runs, as last reported. `connection.alerting` allows for a disconnect. */
+  /**
+   * Whether the observer runs, as last reported. Prefer `connection.alerting`, which becomes
+   * unknown while the dashboard is disconnected.
+   */
   get alerting(): Alerting {
     return this.#newest.alerting;
   }

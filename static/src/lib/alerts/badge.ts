@@ -21,7 +21,10 @@ export interface AlertBadge {
   readonly tone: Tone;
 }
 
-/** Only alerts about metrics are High or Medium. Others say Down, Failed, Offline and so on. */
+/**
+ * Only alerts about metrics are High or Medium. The badges of other alerts say Down, Failed,
+ * Offline and so on.
+ */
 export function badgeOf(alert: AlertEntry): AlertBadge {
   if (isDormant(alert)) return { label: 'Recurring', tone: 'unknown' };
   const level = levelOfAlert(alert) ?? 'MEDIUM';

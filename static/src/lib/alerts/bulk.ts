@@ -2,7 +2,10 @@
 
 import { RequestError } from '../request';
 
-/** Browsers open at most six connections to a server, and the rest of the dashboard needs some. */
+/**
+ * The number of concurrent requests. Browsers open at most six connections to a server, so this
+ * leaves two for the rest of the dashboard.
+ */
 const AT_A_TIME = 4;
 
 /**
@@ -17,7 +20,10 @@ export interface BulkOutcome<Item> {
   readonly error: RequestError | undefined;
 }
 
-/** `onDone` is called after each success. Once `isCancelled`, no further request begins. */
+/**
+ * `onDone` is called after each success. Once `isCancelled` returns true, no further request
+ * begins.
+ */
 export async function sendEach<Item>(
   items: readonly Item[],
   send: (item: Item) => Promise<void>,

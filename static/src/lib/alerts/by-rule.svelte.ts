@@ -26,7 +26,10 @@ export class ActiveByRule extends Loader<AlertList> {
     this.#rule = rule;
   }
 
-  /** The rule's alerts. Those from the WebSocket are live; the others may be a few seconds old. */
+  /**
+   * The rule's alerts. Alerts from the WebSocket are live; alerts loaded over HTTP may be a few
+   * seconds old.
+   */
   readonly active: readonly AlertEntry[] = $derived.by(() => {
     const rule = this.#rule();
     const listed = alerts.active.filter((alert) => isOfRule(alert, rule));

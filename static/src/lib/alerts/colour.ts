@@ -1,5 +1,6 @@
 /**
- * Decides in which level's colour to show an alert, and the host or metric that it is about. Pure.
+ * Derives a level from an alert. The level gives the colour of the alert, and of the host or metric
+ * that the alert is about. Pure.
  */
 
 import type { AlertEntry, Level } from '../generated';
@@ -66,15 +67,15 @@ export function withAlerts<Analysed extends Level | 'UNKNOWN' | undefined>(
 }
 
 /**
- * The minimum levels that a host's alerts impose on the host itself, and on its CPU, memory, swap
- * and disks, in that order. They are encoded as in a row: 0 for no minimum, 1 for MEDIUM, 2 for
- * HIGH.
+ * The lowest levels at which a host with these alerts may be shown. The five entries are for the
+ * host itself, its CPU, memory, swap and disks. They are encoded as in the host store: 0 for no
+ * minimum, 1 for MEDIUM, 2 for HIGH.
  */
 export function minLevels(alerts: readonly AlertEntry[]): number[] {
   const about = ['cpu', 'memory', 'swap', 'disk:'].map((series) => alertLevelOf(alerts, series));
   // An alert about the free or used bytes of any disk also colours the disk column.
   about[3] ??= highestLevel(alerts, ({ resource = '' }) => /^disk_(free|used):/.test(resource));
-  // An alert without a level, such as that of a wrong clock, is a warning.
+  // An alert without a level, such as one about a wrong clock, makes the host MEDIUM.
   const hasAny = alerts.some((one) => one.cleared_ms === undefined && !isDormant(one));
   const hostLevel =
     highestLevel(alerts, ({ resource }) => resource !== undefined) ?? (hasAny && 'MEDIUM');

@@ -10,7 +10,9 @@ import type { AlertEntry } from '../generated';
 import { CURRENT_VALUE } from '../messages/alerts';
 import { partsOf } from './kinds';
 
-/** `now 41%`; empty when the dashboard has no fresh value. Reactive. */
+/**
+ * Returns a text such as `now 41%`. It is empty when the dashboard has no fresh value. Reactive.
+ */
 export function currentValue(alert: AlertEntry, fleet: Fleet, serverNowMs: number): string {
   const { host, resource = '', cleared_ms } = alert;
   const index = fleet.indexOf(host);

@@ -29,15 +29,15 @@ export function rangeAround(startMs: number, nowMs: number): TimeRange | undefin
   return between(Math.max(0, startMs - ALERT_MINUTES_MS), toMs) ?? undefined;
 }
 
-/** The span that "What else changed" searches. */
+/** The time span in which the panel "What else changed" looks for other changes. */
 export const changesSpan = (startMs: number): Span => ({
   fromMs: Math.max(0, startMs - MINUTE_MS),
   toMs: startMs + ALERT_MINUTES_MS,
 });
 
 /**
- * Chooses the first charts of a failed item, or the chart of the alert's metric, or else the charts
- * of CPU and memory.
+ * Chooses the charts for an alert's page. A failed item, such as a container, gets its first few
+ * charts. Other alerts get the chart of their metric, or else the charts of CPU and memory.
  */
 export function chartsOfAlert(
   alert: AlertEntry,
@@ -52,7 +52,7 @@ export function chartsOfAlert(
   const series = [...units.keys()];
   const item = itemOfResource(alert.resource ?? '', lists);
   const itemCharts = item === undefined ? [] : chartsOfItem(item, lists, stored);
-  // A container that crashes at its start has no CPU or memory values.
+  // Skip empty charts: a container that crashes at its start has no CPU or memory values.
   const filled = itemCharts.filter((chart) => resourcesOf(chart).some((one) => units.has(one)));
   if (alert.kind === 'failed' && filled.length > 0) return filled.slice(0, MAX_ITEM_CHARTS);
 

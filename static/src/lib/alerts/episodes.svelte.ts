@@ -10,10 +10,13 @@ import { readAlert, readAlerts, type AlertQuery } from './api';
 import { ActiveByRule } from './by-rule.svelte';
 import { earlierEpisodes, latestEpisode, startOf } from './recurrence';
 
-/** More marks cannot be distinguished in a chart. */
+/** The maximum number of alerts to load. A chart could not show more marks distinctly. */
 const MAX_EPISODES = 500;
 
-/** Limits requests, because the earlier episodes of each recurring alert need one. */
+/**
+ * The maximum number of recurring alerts whose earlier episodes are loaded. Each of these alerts
+ * costs an extra request.
+ */
 const MAX_RECURRING = 8;
 
 type Range = Pick<AlertQuery, 'from' | 'to'>;
@@ -45,7 +48,7 @@ export class Episodes {
   readonly #past: Loader<Past, Range>;
   readonly #hostAlerts: ActiveByRule;
 
-  /** Requests share `semaphore` with those of the charts. Creates effects. */
+  /** `semaphore` limits the concurrent requests, and is shared with the charts. Creates effects. */
   constructor(host: string, semaphore: Semaphore) {
     this.#hostAlerts = new ActiveByRule(() => ({ host }));
     this.#past = new Loader<Past, Range>(() => this.#range, {

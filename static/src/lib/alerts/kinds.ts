@@ -34,8 +34,8 @@ export const CHECKS_HOST = 'resources.checks';
 export const isRealHost = (host: string): boolean => host !== PIPELINE_HOST && host !== CHECKS_HOST;
 
 /**
- * The kind of the list in which a location reports its checks. It is also the resource family of
- * the alert about a check that is down.
+ * A location (a host that runs checks) reports its results as a list of this kind. It is also the
+ * resource family of the alert about a check that is down.
  */
 export const CHECK = 'check';
 
@@ -76,5 +76,8 @@ export const HUB_PINGS = 'hub-pings';
 /** The resource family of the `failed` alert about a notification channel. */
 export const NOTIFICATION = 'notification';
 
-/** The resource family of the `failed` alert about a list whose state is unknown. */
+/**
+ * The resource family of the `failed` alert about a list of items, such as a host's containers,
+ * that cannot be read or is out of date.
+ */
 export const LIST = 'list';

@@ -48,7 +48,10 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
   return silenced_until_ms !== undefined && silenced_until_ms > serverNowMs;
 }
 
-/** The grade of an alert, for sorting and for the filter term `level:`. */
+/**
+ * The grade of an alert (its level, or else offline or unknown), for sorting and for the filter
+ * term `level:`.
+ */
 export function gradeOf(alert: AlertEntry): Grade {
   if (isDormant(alert)) return 'LOW';
   const { kind } = alert;
@@ -58,7 +61,7 @@ export function gradeOf(alert: AlertEntry): Grade {
 const RANK = { OFFLINE: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
 
 /**
- * The sort rank of an alert. One without a level counts as HIGH. A pipeline alert affects all
+ * The sort rank of an alert. An alert without a level counts as HIGH. A pipeline alert affects all
  * hosts, so it ranks with offline hosts at the top.
  */
 function rank(alert: AlertEntry): number {
@@ -80,8 +83,9 @@ const COMPARE: Readonly<Record<Order, (a: AlertEntry, b: AlertEntry, nameOf: Nam
 };
 
 /**
- * Sorts open, failing alerts first, then open ones between two episodes, then all others. `order`
- * applies within each of these groups.
+ * Sorts alerts into three groups: open alerts whose problem is present now, open recurring alerts
+ * that are between two episodes, and acknowledged or silenced alerts. `order` applies within each
+ * group.
  */
 export function ordered(
   list: readonly AlertEntry[],

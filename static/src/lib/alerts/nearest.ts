@@ -12,7 +12,7 @@ const folded = (name: string) => name.toLowerCase().replaceAll('o', '0').replace
 export function nearest(typed: string, names: Iterable<string>): string | undefined {
   const wanted = folded(typed);
   let best: string | undefined;
-  // Allow fewer edits for short names, or any of them would match any other.
+  // Allow fewer edits for short names, or every short name would match every other.
   let max = Math.min(MAX_EDITS, wanted.length >> 1);
   for (const name of names) {
     const whole = folded(name);

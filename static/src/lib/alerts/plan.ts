@@ -36,7 +36,7 @@ export function newPlan(nowMs: number, isMaintenance: boolean): Plan {
   return { isLater: isMaintenance, begin, ...once, isMaintenance, notice: '' };
 }
 
-/** The default weekday and day of the month for a repeating silence: those of its start. */
+/** The default days for a repeating silence: the weekday and the day of the month of its start. */
 export function firstDays(plan: Plan, nowMs: number): Pick<Plan, 'days' | 'dayOfMonth'> {
   const date = new Date((plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : null) ?? nowMs);
   const days = WEEKDAYS.filter((_, index) => index === (date.getDay() + 6) % 7);

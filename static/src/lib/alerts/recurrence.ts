@@ -1,4 +1,7 @@
-/** Splits a recurring alert into its episodes. Pure. */
+/**
+ * Splits a recurring alert into its episodes. A problem that keeps returning has a single alert,
+ * and each occurrence is one episode. Pure.
+ */
 
 import type { AlertEntry, AlertEpisode } from '../generated';
 
@@ -16,7 +19,10 @@ export function latestEpisode(alert: AlertEntry): AlertEntry {
   return { ...alert, since_ms: startOf(alert), ...(endMs !== undefined && { cleared_ms: endMs }) };
 }
 
-/** Converts the `ended` episodes before the latest to cleared alerts. Episodes store no values. */
+/**
+ * Converts each `ended` episode except the latest to a cleared alert. These alerts have no measured
+ * values, because episodes store none.
+ */
 export function earlierEpisodes(alert: AlertEntry, ended: readonly AlertEpisode[]): AlertEntry[] {
   const { host, kind, resource, level } = alert;
   return ended

@@ -13,7 +13,10 @@ export function resourcesFor(series: string): string[] {
     : [series];
 }
 
-/** Maps metrics that have no history to the resource with the most similar chart. */
+/**
+ * Some metrics are not stored in history, and so have no chart. Each entry has a pattern for such
+ * metrics, and the resource whose chart is shown instead.
+ */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/^disk_(?:free|used|total)(:.+)/, 'disk$1'],
   [/^inodes_(?:used|total)(:.+)/, 'inodes$1'],

@@ -25,6 +25,7 @@ export function hostsByLabel(infos: readonly Info[]): HostsByLabel {
 
 /** Groups `silences`, which must be sorted by their end. The groups keep that order. */
 export function grouped(silences: readonly Silence[], labels: HostsByLabel): SilenceGroup[] {
+  // Silences do not record which action created them, so their settings identify the action.
   const actionOf = ({ from_ms, until_ms, by, reason, repeat, maintenance, notice }: Silence) =>
     JSON.stringify([until_ms - from_ms, by, reason, repeat, maintenance, notice]);
   const byTime = new Map<string, [Silence, ...Silence[]]>();
@@ -32,7 +33,10 @@ export function grouped(silences: readonly Silence[], labels: HostsByLabel): Sil
 
   const shared = [...labels].filter(([, hosts]) => hosts.length > 1);
   const groups: SilenceGroup[] = [];
-  /** For each action, the latest group without a label. Further silences may join it. */
+  /**
+   * For each action, the latest group without a label. Silences that began just after it are added
+   * to it, because they belong to the same bulk action.
+   */
   const growing = new Map<string, Silence[]>();
   for (const same of byTime.values()) {
     const label = same.length > 1 ? labelOf(same, shared) : undefined;

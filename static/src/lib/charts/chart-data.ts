@@ -1,4 +1,8 @@
-/** Joins history and live samples into the data of a chart. Pure. */
+/**
+ * Joins history and live samples into the data of a chart. Pure.
+ *
+ * A "column" is one point in time on the chart. In history, a column can summarise many samples.
+ */
 
 import type { HistoryResponse, HistorySeries } from './history';
 import { GAP_DISTANCES, type TailSample } from './live-tail';
@@ -46,6 +50,7 @@ export function joined(
   // History covers all of its last second, so live samples from that second would be duplicates.
   const restMs = response !== undefined && hasSeconds(response) ? response.stepMs - 1 : 0;
   const historyEndMs = lastMs === undefined ? undefined : lastMs + restMs;
+  // The longest distance between the end of history and the first live sample that is not a gap.
   const seamMs = Math.max(maxGapMs, GAP_DISTANCES * (response?.stepMs ?? 0));
   let beforeMs = historyEndMs;
   let allowedMs = seamMs;
@@ -80,7 +85,8 @@ function addHistory(
     all.some((parts) => parts.some((part) => (part?.average[column] ?? null) !== null)),
   );
   const distances = filled.map((column, i) => column - (filled[i - 1] ?? -1));
-  // Stop at the last filled column. Empty columns after it are no gap: live samples may fill them.
+  // Stop at the last filled column. The empty columns after it must not be drawn as a gap, because
+  // live samples may cover that time.
   filled.forEach((end, i) => {
     const distance = distances[i] ?? 1;
     // Skip the empty columns between two samples of a host whose interval is longer than a column.
@@ -96,9 +102,10 @@ function addHistory(
 }
 
 /**
- * Whether the distance at `position` is one of three similar distances in a row. This detects the
- * interval of a host that announces none, or that had a different one at the time. The first
- * distance is ignored, because it is measured from the edge of the range.
+ * Whether the distance at `position` is one of three similar distances in a row. Such a distance is
+ * the host's sample interval and not a gap. This matters for a host that does not announce its
+ * interval, or that had a different interval at the time. The first distance is ignored, because it
+ * is measured from the edge of the range.
  */
 function isRegular(distances: readonly number[], position: number): boolean {
   return [position - 2, position - 1, position].some((first) => {
@@ -174,13 +181,16 @@ function sum(values: readonly (number | null)[]): number | null {
  */
 const SCRIPT_GAP_DISTANCES = 2.5;
 
-/** The values of a list stay valid for this many of its periods. */
+/**
+ * A list, such as a host's containers, is reported once per period. Its values stay valid for this
+ * many periods.
+ */
 const LIST_GAP_PERIODS = 3;
 
 /**
  * Builds the data of a series from a list or a script, whose values are usually several columns
- * apart. The line has a gap where the list was unknown. If the period `everyMs` is unknown, it has
- * a gap where a value came unusually late.
+ * apart. The line has a gap where the list was not reported for several periods. If the period
+ * `everyMs` is unknown, it has a gap where a value came unusually late.
  */
 export function joinedSparse(
   series: string,

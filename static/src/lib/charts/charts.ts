@@ -13,8 +13,8 @@ const UNITS = new Map<string, Unit>([
 ]);
 
 /**
- * Chooses the scale for a series whose unit is `symbol`. Series of lists and scripts are always
- * `plain`, because they may be negative or above 100 %.
+ * Chooses the scale for a series whose unit is `symbol`. The series of items (such as containers)
+ * and of custom metrics are always `plain`, because they may be negative or above 100 %.
  */
 export function drawnAs(series: string, symbol = familyUnit(series)): Unit {
   return isSparse(series) ? 'plain' : (UNITS.get(symbol) ?? 'plain');
@@ -31,7 +31,10 @@ export interface Line {
   readonly isOthers?: boolean;
 }
 
-/** A stacked chart, which shows one column of a list with an area for each item. */
+/**
+ * A stacked chart. It shows one metric of a list of items, such as the CPU of all containers, with
+ * an area for each item.
+ */
 export interface Stack {
   /** Such as `container:*:cpu`. */
   readonly pattern: string;
@@ -81,7 +84,7 @@ export interface ChartNames {
   readonly temperatures: (part: number, parts: number) => string;
 }
 
-/** More lines cannot be distinguished in one chart. */
+/** The maximum number of lines in one chart. More could not be told apart. */
 export const MAX_LINES = 6;
 
 /** The id of the chart of used, cached and free memory. */
@@ -137,8 +140,9 @@ export function chartsOf(
       ...only('memory', names.memory),
       ...only('swap', names.swap),
     ),
-    // Keep these out of the chart above. While history lags, the server fills in the last minutes
-    // from its live state, which has only CPU, memory and swap.
+    // Cached and free memory get a chart of their own. While history lags, the server fills in the
+    // last minutes from its live state, which has only CPU, memory and swap. In the chart above,
+    // these lines would then end earlier than the others.
     chart(
       MEMORY_PARTS,
       'cpu',
@@ -185,7 +189,10 @@ export function interfaceChartsOf(series: readonly string[], names: ChartNames):
   }));
 }
 
-/** The units that follow each value. Others may be too long for that, and go into the heading. */
+/**
+ * The units that are written after each value. Other units may be too long for that, and go into
+ * the chart's heading.
+ */
 const SYMBOLS: readonly string[] = ['', '%', 'B', 'B/s', 's', '/s', '°C'];
 
 /** The chart of one series, in any unit. */

@@ -8,8 +8,8 @@ export interface HistoryQuery {
   readonly host: string;
   readonly resources: readonly string[];
   /**
-   * A pattern that replaces `resources`. It selects the largest matching series, and the sum of the
-   * rest.
+   * For a stacked chart, a pattern such as `container:*:cpu`, which is used instead of `resources`.
+   * The response has the largest matching series, and the sum of the rest.
    */
   readonly stack?: string | undefined;
   readonly fromMs: number;
@@ -24,7 +24,7 @@ export interface HistorySeries {
   readonly maximum: readonly (number | null)[];
   readonly samples: readonly number[];
   readonly unit?: string;
-  /** The period of the list that the series belongs to. */
+  /** For the series of an item, such as a container: the time between two reports of its list. */
   readonly every_ms?: number;
   /** The last value before the range, with its time, if it is still valid when the range begins. */
   readonly previous?: readonly [timestampMs: number, average: number];
@@ -89,7 +89,8 @@ export function historyUrls(query: HistoryQuery, baseUri: string): string[] {
       points: String(pointsFor(query)),
     }).toString();
     if (query.stack !== undefined) address.searchParams.set('stack', query.stack);
-    // A comma separates the names in `resource`, so a name that has one needs `metric`.
+    // The parameter `resource` takes names separated by commas. A name that contains a comma is
+    // sent in a `metric` parameter instead.
     const plain = some.filter((name) => !name.includes(','));
     if (plain.length > 0) address.searchParams.set('resource', plain.join(','));
     for (const name of some) if (name.includes(',')) address.searchParams.append('metric', name);
@@ -98,7 +99,10 @@ export function historyUrls(query: HistoryQuery, baseUri: string): string[] {
   return requests;
 }
 
-/** The number of columns. All requests of a query use the same, so that they can be merged. */
+/**
+ * The number of columns. All requests of a query use the same number, so that their responses can
+ * be merged.
+ */
 function pointsFor({ points, resources }: HistoryQuery): number {
   const names = Math.min(MAX_HISTORY_NAMES, Math.max(1, resources.length));
   return Math.max(1, Math.min(Math.floor(points), Math.floor(MAX_HISTORY_VALUES / names)));

@@ -42,7 +42,10 @@ export const MAX_SAMPLES = 1_200;
 /** A line has a gap between two points that are more than this many intervals apart. */
 export const GAP_DISTANCES = 1.5;
 
-/** The minimum time assumed between two detail messages; longer than a server usually needs. */
+/**
+ * The minimum time assumed between two detail messages, in which the server pushes a host's newest
+ * sample. A server is usually faster.
+ */
 const MIN_DETAIL_MS = 100;
 
 /** The allowance for varying network delay. */
@@ -92,8 +95,8 @@ export class LiveTail {
    * Adds the host's newest sample. If it is older than the last one, the host's clock was set back,
    * and the later samples are dropped.
    *
-   * `maxGapMs` is the result of `gapMs`. The sample counts as `after a gap` only at more than twice
-   * that distance.
+   * `maxGapMs` is the result of `gapMs`. The sample counts as `after a gap` only if it is more than
+   * twice that far from the previous sample.
    */
   add(sample: TailSample, maxGapMs: number): Continuity {
     let newest = this.#samples.at(-1);

@@ -8,8 +8,8 @@ import type { Span, TimeRange } from './range';
 const STEPS_PER_RANGE = 1_200;
 
 /**
- * The default range shrinks to fit the data only if more than this is empty, because samples may be
- * a minute apart.
+ * The default range shrinks to fit the data only if its beginning is empty for longer than this. A
+ * shorter time could be just the distance between two samples, which may be a minute.
  */
 const MIN_EMPTY_MS = 90_000;
 
@@ -50,7 +50,10 @@ export class Navigation {
     return named === ranges.DEFAULT_RANGE && this.#hasLittleData ? ranges.GROWING_RANGE : named;
   });
 
-  /** Whether the range begins with the first sample. */
+  /**
+   * Whether the range is "growing": there is too little data to fill the default range, so it
+   * begins at the first sample and gets longer as samples arrive.
+   */
   readonly isGrowing: boolean = $derived(this.range === ranges.GROWING_RANGE);
 
   /** The moment whose values and processes are shown. */
@@ -70,6 +73,7 @@ export class Navigation {
       : ranges.rangeKey(before) !== ranges.rangeKey(this.range);
   });
 
+  /** The current time, rounded up so that a long range is redrawn less often than a short one. */
   readonly #nowMs: number = $derived.by(() => {
     const stepMs =
       this.range.kind === 'between'
@@ -144,8 +148,8 @@ export class Navigation {
   /** Makes the range `factor` times as long, around a time, the pinned moment or its middle. */
   scale(factor: number, aroundMs = this.pinnedMs): void {
     const neighbour = ranges.neighbour(this.range, factor);
-    // Zoom into a growing range by scaling: the next shorter preset may be longer than what it
-    // shows.
+    // Without a time to zoom around, switch to the next preset. The exception is zooming into a
+    // growing range, where even the next shorter preset may be longer than the visible span.
     if (aroundMs === undefined && neighbour !== null && !(this.isGrowing && factor < 1)) {
       this.#step(neighbour);
       return;

@@ -14,19 +14,22 @@ import { axisLabels } from './times';
 import { formatAxisValue } from './units';
 import type { UsualHour } from './usual';
 
-/** Everything that a chart draws; a new object for each change. */
+/** Everything that a chart draws. Each change replaces the whole object. */
 export interface Picture {
   readonly chart: Omit<Chart, 'topic'>;
   readonly data: ChartData;
   readonly span: Span;
   /** The values at which rules raise alerts, drawn across the chart. */
   readonly thresholdValues: readonly number[];
-  /** Thresholds of single lines. Each is marked at the right edge, in the colour of its line. */
+  /**
+   * Thresholds that apply to only some of the chart's lines. Each is marked at the right edge, in
+   * the colour of its line.
+   */
   readonly thresholdMarks?: readonly { readonly value: number; readonly line: number }[];
   readonly palette: ChartPalette;
   /** The alerts whose duration is shaded. Active ones reach to the end of the chart. */
   readonly alerts: readonly AlertEntry[];
-  /** The usual range of the first line, in the hours of the span that have one. */
+  /** The usual range of the first line, hour by hour. Hours without a usual range are left out. */
   readonly usual: readonly UsualHour[];
   readonly pinnedMs?: number | undefined;
 }
@@ -44,7 +47,7 @@ export interface Gestures {
 /** Each line is three uPlot series: maximum and minimum, which bound its band, and average. */
 const SERIES_PER_LINE = 3;
 
-/** A line that is shorter than this is drawn as a dot. */
+/** A piece of a line that is shorter than this is drawn as a dot of this size. */
 const DOT_PX = 4;
 
 /** The padding to the right of the lines, in CSS pixels. */
@@ -87,8 +90,8 @@ const STACK_OPACITY = 0.55;
 const PEAK_OPACITY = 0.45;
 
 /**
- * Converts a picture to uPlot's data. A line's band spans its minimum to its maximum. In a stack,
- * it reaches down to the line below.
+ * Converts a picture to uPlot's data. A line's band spans its minimum to its maximum. In a stacked
+ * chart, the band is the item's area, and reaches down to the line below.
  */
 export function alignedData({ chart, data }: Picture): uPlot.AlignedData {
   if (!chart.stack) {
@@ -138,7 +141,8 @@ export function plotOptions(
         size: (_, labels: readonly string[] | null) =>
           labels?.some((label) => label.includes('\n')) === true ? 40 : 24,
         gap: 6,
-        // Labels with seconds are wider. They appear once 30 s is wide enough for a label.
+        // Labels with seconds are wider. They appear when the chart is zoomed in so far that 30 s
+        // of the axis has room for a label.
         space: (_, _axis, fromMs, toMs, widthPx) =>
           (30_000 * widthPx) / (toMs - fromMs) < MINUTE_LABEL_PX
             ? MINUTE_LABEL_PX
@@ -193,7 +197,8 @@ export function plotOptions(
       ],
       setCursor: [
         (plot) => {
-          // uPlot also calls this for new data, which changes the time under a resting mouse.
+          // uPlot also calls this hook when the data changes. That is wanted: as the chart
+          // advances, the time under a resting mouse changes.
           const { left = -1 } = plot.cursor;
           if (left >= 0) gestures.point(plot.posToVal(left, 'x'));
         },

@@ -12,7 +12,7 @@ import { alignedData, MIN_DRAG_PX, plotOptions, type Gestures, type Picture } fr
 /** Size of a chart on paper, whatever the size of the window. */
 const PAPER = { width: 640, height: 170 };
 
-/** More columns cannot be distinguished even on a wide screen. */
+/** The maximum number of columns (points in time) to load. Even a wide screen shows no more. */
 const MAX_COLUMNS = 1_200;
 const MIN_COLUMNS = 100;
 
@@ -96,10 +96,12 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
     };
 
     /**
-     * Moves the cursor for another chart, a finger or the keyboard. uPlot tracks the mouse itself.
+     * Shows the cursor at a time that was set in another chart, by touch or by keyboard. uPlot
+     * tracks the mouse itself.
      */
     const point = () => {
       if (chart === undefined || isUnderMouse) return;
+      // A negative position hides uPlot's cursor.
       const left = cursorMs === undefined ? -10 : chart.valToPos(cursorMs, 'x');
       chart.setCursor({ left, top: cursorMs === undefined ? -10 : 0 }, false);
     };
@@ -147,7 +149,7 @@ export function plot(input: PlotInput): Attachment<HTMLElement> {
 
 /**
  * Reports mouse and touch gestures on `element` until the returned function is called. uPlot itself
- * handles only the mouse, and no clicks.
+ * handles only mouse moves and drags, not clicks or touch.
  *
  * `timeAt` converts a horizontal window coordinate to a time. `hover` is told whether a mouse is
  * over the chart, because `:hover` stays on after a touch.

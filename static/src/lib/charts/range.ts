@@ -30,7 +30,7 @@ export const DEFAULT_RANGE: TimeRange = { kind: 'last', length: '15m' };
 
 /**
  * Replaces the default range while there is too little data to fill it, and starts at the first
- * sample. It differs from `DEFAULT_RANGE` only by identity.
+ * sample. Its fields equal those of `DEFAULT_RANGE`, so the code tells the two apart with `===`.
  */
 export const GROWING_RANGE: TimeRange = { kind: 'last', length: '15m' };
 

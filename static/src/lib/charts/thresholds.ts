@@ -1,4 +1,9 @@
-/** Converts a host's alert rules to threshold lines in its charts. Pure. */
+/**
+ * Converts a host's alert rules to the thresholds that its charts show. Pure.
+ *
+ * A `ThresholdLine` is the horizontal marker of one threshold. Everywhere else, a "line" is one of
+ * the chart's data curves, in `Chart.lines`.
+ */
 
 import { resourcesFor, shows } from '../alerts/series';
 import type { ResourceThresholds, RuleText } from '../generated';
@@ -13,20 +18,24 @@ export interface ActiveRules {
   readonly levelThresholds: readonly ResourceThresholds[];
   /** The number of cores. A load threshold is per core. */
   readonly cores: number | undefined;
-  /** Interfaces to which the rule for all interfaces does not apply. */
+  /**
+   * Network interfaces whose traffic is also counted by another interface. The rule for all
+   * interfaces does not apply to them.
+   */
   readonly duplicates: readonly string[];
 }
 
-/** A horizontal line across a chart. */
+/** A threshold, which a chart shows as a horizontal marker. */
 export interface ThresholdLine {
   /** In the unit of the chart. */
   readonly value: number;
+  /** Whether the alert is raised when the metric falls below `value`, instead of reaching it. */
   readonly isBelow: boolean;
-  /** The names of the chart's lines that it applies to; empty when it applies to all. */
+  /** The names of the lines that the threshold applies to; empty when it applies to all lines. */
   readonly names: readonly string[];
-  /** The indices of the chart's lines that it applies to, even when it applies to all. */
+  /** The indices of those lines in `Chart.lines`. Unlike `names`, this is never empty. */
   readonly lines: readonly number[];
-  /** The metric to open in the threshold form: that of the first of these lines. */
+  /** The metric to open in the threshold form. It is taken from the first of those lines. */
   readonly metric: string;
   /** The rule's description. */
   readonly text: string;
@@ -39,7 +48,10 @@ export function chartOfResource(charts: readonly Chart[], resource: string): Cha
   return charts.find((chart) => resourcesOf(chart).some(fits));
 }
 
-/** The distinct thresholds of a chart's lines. A sum has none, because rules evaluate its parts. */
+/**
+ * The distinct thresholds of a chart's lines. A line that shows the sum of several series has no
+ * threshold, because rules evaluate each series separately.
+ */
 export function thresholdLines(chart: Chart, activeRules: ActiveRules): ThresholdLine[] {
   const thresholds: (ThresholdLine & { names: string[]; lines: number[] })[] = [];
   for (const [line, { name, parts }] of chart.lines.entries()) {
@@ -60,13 +72,15 @@ export function thresholdLines(chart: Chart, activeRules: ActiveRules): Threshol
 }
 
 /**
- * Whether to draw a threshold across the whole chart. That would mislead if an unrelated line comes
- * closer to it than the lines that it applies to.
+ * Whether to draw a threshold across the whole chart. That would mislead if a line to which the
+ * threshold does not apply comes closer to it than the lines to which it does.
  */
 export function isAcross(
   threshold: ThresholdLine,
   summaries: readonly (Summary | null)[],
 ): boolean {
+  // The highest value of the lines that the threshold covers, or of the other lines. For a lower
+  // threshold it is their lowest value, negated, so that a larger result is always worse.
   const extremeOf = (isCovered: boolean) =>
     Math.max(
       ...summaries.map((summary, line) => {
@@ -95,6 +109,9 @@ function thresholdsOf(
     const factor = resource === 'load' ? cores : 1;
     if (rule?.limit === undefined || factor === undefined) return [];
     const { from, from_level, below } = rule.limit;
+    // The threshold form must open the metric under the name that its settings use. The rule
+    // `temperature` covers whichever sensor is hottest, so that name is used instead of the
+    // sensor's. For the rule `iowait`, the name is that of the series, `cpu_iowait`.
     const isHottestSensorRule = rule.limit.resource === 'temperature';
     const metric = resource === 'iowait' ? series : isHottestSensorRule ? kind : resource;
     const thresholdAt = (value: number | undefined, isBelow: boolean) =>

@@ -1,5 +1,8 @@
 /**
  * Holds the state that all charts of one host share: live samples, the cursor and history errors.
+ *
+ * A "list" is a set of items that the host reports on its own schedule, such as its containers. A
+ * "stack" is a stacked chart of one metric of all items in a list.
  */
 
 import { untrack } from 'svelte';
@@ -26,10 +29,16 @@ import { Semaphore } from './semaphore';
 
 const MAX_REQUESTS = 3;
 
-/** The maximum number of series that get charts automatically. List series get them on request. */
+/**
+ * The maximum number of series that get charts automatically. The series of a list do not count:
+ * they get charts only when the user opens an item.
+ */
 const MAX_SERIES = 256;
 
-/** Reload history after this many live samples. By then it has rolled them up. */
+/**
+ * Reload history after this many live samples. By then the server has aggregated them, so history
+ * can replace them.
+ */
 const RELOAD_AFTER_SAMPLES = 600;
 
 /** The minimum time between two loads of history. */
@@ -38,10 +47,15 @@ const MIN_RELOAD_MS = 10_000;
 /** How long the server needs to write a late sample to history. */
 const WRITTEN_AFTER_MS = 2_000;
 
-/** 20 minutes of a tracker that lists its processes every ten seconds. */
+/**
+ * The process samples kept: 20 minutes of a tracker that reports its processes every ten seconds.
+ */
 const MAX_BUSY_SAMPLES = 120;
 
-/** 20 minutes of a list that arrives every five seconds. Each entry may have hundreds of values. */
+/**
+ * The live samples kept for a stack: 20 minutes of a list that arrives every five seconds. The
+ * limit is low because each sample may have hundreds of values.
+ */
 const MAX_STACKED = 240;
 
 type Metrics = NonNullable<Detail['metrics']>;
@@ -52,13 +66,15 @@ export class Timeline {
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
   #newest: SampleIdentity | undefined;
+  /** False until the first message, whose custom metrics are not new and so need no reload. */
   #hasCustomMetrics = false;
   #samplesSinceReload = 0;
   #stackedSinceReload = 0;
   #reloadedMs = Date.now();
   #lateSamples: number | undefined;
   /**
-   * When history first and last received samples that the charts lack; `undefined` if it has none.
+   * Set while history has samples that the charts lack, so that a reload is needed. It holds the
+   * times at which this was first and last noticed.
    */
   #outdated: { readonly sinceMs: number; lastMs: number } | undefined;
 

@@ -1,4 +1,8 @@
-/** Derives a check's summary values from its locations, and sorts and searches checks. Pure. */
+/**
+ * Derives a check's summary values from its locations, and sorts and searches checks. A location is
+ * a host that runs the check, and its "vote" is its latest result. The API calls locations
+ * `places`. Pure.
+ */
 
 import type { Tone } from '../../ui/tone';
 import { wordsTest } from '../filter/search-words';
@@ -40,7 +44,8 @@ export const passing = ({ places: locations }: Check): CheckLocation[] =>
   locations.filter(({ vote }) => vote === 'up');
 
 /**
- * The locations that fail or have a warning, worst first. A passing location's text is a warning.
+ * The locations that fail or have a warning, worst first. If a passing location has a `text`, that
+ * text is a warning.
  */
 export function locationsWithProblems({ places: locations }: Check): CheckLocation[] {
   const order = Object.keys(VOTE_TONES);

@@ -1,5 +1,6 @@
 /**
- * Converts between a check's `json` key and the rows of its form, each of which has one operator.
+ * Converts between a check's `json` setting, which holds conditions on a JSON response, and the
+ * rows of the check form. Each row has one path and one operator.
  */
 
 import { isTable, type SettingsTable } from '../settings/values';

@@ -14,7 +14,7 @@ const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
 const MAX_NAME_LENGTH = 64;
 
 export interface CheckDraft {
-  /** Empty to keep a stored address that is partly secret. */
+  /** The address to check. If the stored address is partly secret, an empty text keeps it. */
   address: string;
   kind: CheckKind;
   /** The field values by key. A switch has the text `true` or `false`. */
@@ -67,7 +67,8 @@ const slugOf = (text: string): string =>
  */
 export function nameFor(url: string, taken: readonly string[], title = ''): string {
   const [server = '', path = ''] = withoutScheme(url).split(/[/?#\\]/);
-  // Keep credentials out of the name. A slash in the password hides the host, so use none then.
+  // Keep credentials out of the name. If the password contains a slash, `server` holds a part of
+  // the credentials instead of the host, and must not be used.
   const host = url.includes('@') && !server.includes('@') ? '' : server.replace(/.*@/, '');
   const target = kindOf(url) === 'dns' && path !== '' ? path : host;
   const base = slugOf(title) || slugOf(target) || 'check';
@@ -85,7 +86,10 @@ function shown({ input, default: byDefault }: FormField, value: unknown): string
   return input === 'choice' ? text.toLowerCase() : text;
 }
 
-/** A hint that is not masked is the value itself. */
+/**
+ * The initial value of a secret's field. The server sends a hint in place of each secret. If no
+ * part of the hint is masked, it is the whole value, and can be edited as text.
+ */
 function shownSecret(value: unknown): string | StoredSecret | undefined {
   if (!isHidden(value)) return undefined;
   return isMasked(value) ? value : (value.hint ?? value);
@@ -175,6 +179,8 @@ export function tableOf(draft: CheckDraft, stored: SettingsTable = {}): Settings
   }
   const url = urlOf(draft);
   const isSecrecyChanged = draft.hasSecretPath !== before.hasSecretPath;
+  // `stored.url` is a placeholder that tells the server to keep the URL. The server does not accept
+  // it once the address or `secret_path` has changed, so the URL is sent in full then.
   table.url = url === '' || (!hasNewAddress && !isSecrecyChanged) ? stored.url : url;
   const hasNewPath = hasNewAddress && /\/./.test(withoutScheme(url));
   if (kind === 'http' && (isSecrecyChanged || hasNewPath)) table.secret_path = draft.hasSecretPath;

@@ -1,5 +1,6 @@
 /**
- * Imports checks and jobs: the server converts another tool's file, and the chosen ones are saved.
+ * Imports checks and jobs: the server converts another tool's file to entries, and the entries that
+ * the user chooses are saved.
  */
 
 import type { CheckImport, Checks, ImportedEntry } from '../generated';
@@ -51,6 +52,7 @@ export async function sourceOf(files: readonly File[]): Promise<File | string> {
 export const withValues = (text: string, values: Readonly<Record<string, string>>): string =>
   text.replace(/\$\$|\$(\w+)|\$\{(\w+)(?::[^}\n$]*)?\}/g, (found, bare?: string, name = bare) => {
     const value = typeof name === 'string' && Object.hasOwn(values, name) ? values[name] : '';
+    // Escape each `$` in the value as `$$`, so that the server does not read it as a variable.
     return value ? value.split('$').join('$$') : found;
   });
 
@@ -59,7 +61,7 @@ const idOf = (kind: string, name: string) => (kind === 'job' ? `job:${name}` : n
 
 /**
  * Builds the preview's rows. An import never replaces an existing check or job: an entry whose name
- * is taken gets a free one, and is not preselected.
+ * is taken gets an unused name, and is not preselected.
  */
 export function rowsOf(
   entries: readonly ImportedEntry[],
@@ -90,6 +92,7 @@ export async function preview(body: File | string): Promise<CheckImport & { rows
     PARTS.checks.load(),
     PARTS.rules.load(),
   ]);
+  // `page` is the dashboard's settings file, and `own` is the operator's.
   const stored = (['page', 'own'] as const).flatMap((file) => [
     ...Object.keys(tableAt(PARTS.checks.state?.[file], ['check'])),
     ...Object.keys(tableAt(PARTS.rules.state?.[file], ['job'])).map((name) => idOf('job', name)),

@@ -18,7 +18,10 @@ export const RESULTS_EVERY_MS = 10_000;
 /** The maximum number of names that the server accepts in `only`. */
 const NAMES_PER_REQUEST = 64;
 
-/** A loader version that changes with `version`, every `everyMs`, and after a reconnect. */
+/**
+ * Builds the `version` option of a `Loader`, which reloads whenever that value changes. The value
+ * changes with `version`, every `everyMs`, and after a reconnect.
+ */
 function whileLive(version: () => unknown, everyMs: number) {
   const round = () => Math.floor(clock.nowMs / everyMs);
   return () =>
@@ -52,6 +55,7 @@ export function detailsOf(
     );
   };
   return new Loader(paths, {
+    // A list that needs several requests is only polled, and not reloaded after every change.
     version: whileLive(() => (names().length > NAMES_PER_REQUEST ? 0 : checksVersion()), everyMs),
     read: async (all, signal) => {
       const parts = await Promise.all(all.map((path) => request(apiUrl(path), { signal }, fetch)));
@@ -63,7 +67,10 @@ export function detailsOf(
   });
 }
 
-/** Changes with each vote, and with each silence of checks, which may be maintenance. Reactive. */
+/**
+ * A value that changes when a location's result changes. It also changes with the silences of
+ * checks, because a silence can put a check into maintenance. Reactive.
+ */
 export function checksVersion(): string {
   const silences = alerts.silencesOf(CHECKS_HOST).map(({ id }) => id);
   return [connection.checks.revision, ...silences].join();

@@ -8,7 +8,10 @@ import type { Part } from '../settings/part.svelte';
 import { tableAt, type SettingsTable } from '../settings/values';
 import { isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
 
-/** A check or job in the hub's settings. `source` is the dashboard's file or the operator's. */
+/**
+ * A check or job in the hub's settings. `source` is `page` if it is defined in the file that the
+ * dashboard writes, and `file` if it is in the operator's hand-written file.
+ */
 export interface HubCheck {
   readonly name: string;
   readonly title: string;
@@ -32,8 +35,9 @@ export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubC
 }
 
 /**
- * Chooses the name of a new check. A valid typed name is kept, so that the hub can join a check
- * that other locations run under that name.
+ * Chooses the name of a new check. A typed name is used unchanged if it is valid and the hub has no
+ * such check yet. If other hosts already run a check with that name, the hub then becomes one more
+ * of its locations.
  */
 async function newName(part: Part, draft: CheckDraft): Promise<string> {
   const typed = draft.texts.display_name?.trim() ?? '';

@@ -42,7 +42,7 @@ export type RecordedUptime = PeriodUptime & { readonly firstMs?: number };
 
 /**
  * The periods worth showing: those that history covers fully, and the next longer one, cut to begin
- * at the first result. Any longer period would show the same.
+ * at the first result. Still longer periods are left out, because they would show the same data.
  */
 export function recorded({ periods, first_ms: firstMs }: Uptime): RecordedUptime[] {
   if (firstMs === undefined) return [];
@@ -68,8 +68,8 @@ export const BAR = { step: 10, height: 32 } as const;
 const DOWN_EXTRA = 8;
 
 /**
- * The height of a stripe. Maintenance is striped and unknown time is a stub, so neither depends on
- * colour.
+ * The height of a stripe. Maintenance is drawn as stripes, and unknown time as a stub of this
+ * height, so that both can be recognised without colours.
  */
 const STRIPE = 2;
 
@@ -79,7 +79,8 @@ const STRIPE = 2;
  */
 export function barPaths(bars: readonly Times[], slots = bars.length) {
   const paths = { free: '', up: '', maintenance: '', unknown: '', down: '' };
-  // With few slots each unit is wide on the screen, so make the gap smaller.
+  // The SVG is stretched to its container. With few slots, one SVG unit is many pixels wide, so
+  // make the gap smaller.
   const gap = Math.min(3, slots / 10);
   const width = BAR.step - gap;
   Array.from({ length: slots }, (_, slot) => bars[slot - slots + bars.length]).forEach(

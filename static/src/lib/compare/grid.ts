@@ -9,7 +9,7 @@ const MIN_STEP_MS = 500;
 /**
  * Resamples each host's line to about `columns` columns. The columns are at multiples of the step,
  * so that lines keep their shape while the span advances. Minimum and maximum are left out, because
- * eight bands would hide the lines.
+ * a min-max band for each of up to eight hosts would hide the lines.
  */
 export function onGrid(hosts: readonly ChartData[], span: Span, columns: number): ChartData {
   const stepMs = Math.max(MIN_STEP_MS, Math.ceil((span.toMs - span.fromMs) / columns));

@@ -51,14 +51,15 @@ export class HostLine {
     summands(this.#shared.metric.id, this.timeline.series, this.timeline.duplicates),
   );
   /**
-   * The resources to request. If no interface is known, `cpu` shows whether history has the host.
+   * The resources to request. For network traffic the list is empty until the host's interfaces are
+   * known. `cpu` is requested then, only to find out whether history has the host.
    */
   readonly #requested = $derived(this.#resources.length > 0 ? this.#resources : ['cpu']);
 
   /** Changes when history has to be loaded again; empty while there is none to load. */
   readonly #historyKey = $derived.by(() => {
     const { timeline, navigation, columns, hasHistory } = this.#shared;
-    // Wait for the snapshot, which says whether history is on.
+    // Wait for the server's first snapshot of the fleet, which says whether history is on.
     const canLoad = fleet.known && hasHistory && connection.isOpen;
     if (!canLoad || columns === 0 || !this.#isName) return '';
     const generation = timeline.generation + this.timeline.generation;

@@ -7,7 +7,8 @@ import { isMetricName } from '../metrics';
 
 export interface ComparedMetric {
   /**
-   * The id in the URL: the metric's name, or `received` or `transmitted` for the network's sums.
+   * The id in the URL: the metric's name, or `received` or `transmitted` for the total traffic of
+   * all network interfaces.
    */
   readonly id: string;
   readonly name: string;
@@ -15,11 +16,15 @@ export interface ComparedMetric {
 
 const COMMON = new Map<string, string>(Object.entries(COMMON_METRIC_NAMES));
 
-/** More entries would make the menu slow. The URL can still name any metric. */
+/**
+ * The maximum number of metrics in the menu; more would make it slow. The URL can still name any
+ * metric.
+ */
 const MAX_LISTED = 2_000;
 
 /**
- * Parses the metric in a URL. Falls back to CPU if `id` is no metric name and no host `sent` it.
+ * Parses the metric in a URL. Falls back to CPU if `id` is neither a valid metric name nor among
+ * the names that the hosts have `sent`.
  */
 export function comparedMetricOf(id = '', sent: ReadonlySet<string> = new Set()): ComparedMetric {
   const name = COMMON.get(id) ?? (isMetricName(id) || sent.has(id) ? metricName(id) : undefined);

@@ -18,7 +18,8 @@ import { isMetricName } from '../metrics';
 import { withoutBraces } from './glob';
 
 /**
- * The metrics that every row has, by their names in the filter. The server sends others on request.
+ * The metrics that the server always sends for every host. The keys are their names in the filter,
+ * and the values are their columns in the store. Other metrics are sent only on request.
  */
 export const COMPARED = {
   cpu: 'cpu',
@@ -64,7 +65,10 @@ export interface WantedLabel {
   readonly values: readonly string[];
 }
 
-/** A host must have an item that matches these fields. `undefined` matches anything. */
+/**
+ * A host must have an item, such as a container or a service, that matches these fields.
+ * `undefined` matches anything.
+ */
 export interface WantedItem {
   readonly kind: string | undefined;
   /** A part of the name, in lower case. */
@@ -89,7 +93,8 @@ export interface Filter {
   readonly labels: readonly WantedLabel[];
   readonly items: readonly WantedItem[];
   /**
-   * A filter for each negated term; a host must match none. Negated levels narrow `levels` instead.
+   * A filter for each negated term; a host must match none of them. A negated level is not listed
+   * here, but removed from `levels`.
    */
   readonly excluded: readonly Filter[];
   readonly problems: readonly FilterProblem[];
@@ -98,12 +103,16 @@ export interface Filter {
 const STATES: readonly Freshness[] = ['fresh', 'late', 'offline'];
 const COMPARISON = /^([\w./-]+):?(>=|<=|>|<|=)(.*)$/;
 /**
- * A comparison of a metric that names an item. The item may have any character; spaces need quotes.
+ * A comparison of an item's metric, such as `container:db:memory>2GiB`. The item's name may contain
+ * any character, but spaces need quotes.
  */
 const COMPARISON_OF_ITEM = /^([\w.-]+:.+?)(>=|<=|>|<|=)([^"'<>=]*)$/;
 const ITEM = /^(?:([\w.-]+):)?(.*?)(?:=(\w*))?$/;
 const KEYED = /^([\w./-]+)[:=](.*)$/;
-/** The reserved keys. A label with such a name, or with one from `COMPARED`, needs `label:`. */
+/**
+ * The reserved keys. A label whose name is one of these, or a key of `COMPARED`, must be written as
+ * `label:NAME=VALUE`.
+ */
 const FIELDS = ['level', 'state', 'has', 'label', 'host', 'name', 'item'];
 export const HAS_ALERTS = 'has:alerts';
 /** Quoted and unquoted pieces without white space between them. */
@@ -120,7 +129,7 @@ const EXACT: Readonly<Partial<Record<string, string>>> = { '≥': '>=', '≤': '
 export const NEGATION = /^[-!]/;
 
 /**
- * The characters allowed in a name term: those of host names and most display names, and wildcards.
+ * The characters allowed in a name term. They cover host names, most display names and wildcards.
  */
 const NAME = /^[\w.*? '&+#\P{ASCII}-]*$/u;
 
@@ -143,6 +152,7 @@ export function parseFilter(text: string): Filter {
     // Express a negated level as the remaining levels. The counts above the list then show it, and
     // a list of alerts can apply it to each alert's own level.
     else if (rest.length > 0) levels = rest;
+    // No level remains. An empty `levels` would accept every host, so exclude all instead.
     else excluded.push({ ...negated, levels: GRADES });
   }
   return { ...filter, levels, excluded, problems };
@@ -178,9 +188,11 @@ function parseTerms(terms: readonly string[]): Filter {
     }
     const comparison = parseComparison(term);
     if (comparison !== undefined) {
+      // A string is the kind of problem that makes the comparison invalid.
       if (typeof comparison === 'string') complain(comparison);
       else comparisons.push(comparison);
       if (
+        // Warn about `2G`, which means powers of 1000, as the user may have meant `2GiB`.
         typeof comparison !== 'string' &&
         !isCompared(comparison.metric) &&
         /\d[mgt]$/i.test(term)
@@ -264,7 +276,7 @@ export const dependsOnAlerts = (filter: Filter): boolean =>
 /** A filter, followed by the filters of its negated terms. */
 export const withExcluded = (filter: Filter): Filter[] => [filter, ...filter.excluded];
 
-/** The metrics in a filter that are not in the rows, and must be requested from the server. */
+/** The metrics in a filter that are not in `COMPARED`, and so must be requested from the server. */
 export function requestedMetrics(filter: Filter): string[] {
   const comparisons = withExcluded(filter).flatMap((one) => one.comparisons);
   return comparisons.map(({ metric }) => metric).filter((metric) => !isCompared(metric));
@@ -272,7 +284,7 @@ export function requestedMetrics(filter: Filter): string[] {
 
 /**
  * The item terms that the server must search for. Terms such as `has:failed` need no search,
- * because each host's info counts its items with problems.
+ * because the live data already says how many items of each host have a problem.
  */
 export function requestedItems(filter: Filter): WantedItem[] {
   const items = withExcluded(filter).flatMap((one) => one.items);
@@ -345,7 +357,9 @@ function withTerm(text: string, key: string, values: readonly string[]): string 
   return (values.length > 0 ? [newTerm, ...others] : others).join(' ');
 }
 
-/** The dashboard says "offline" where messages and rules say `silent`. A filter accepts both. */
+/**
+ * A filter accepts `silent` for "offline" too, because alert rules and older links use that word.
+ */
 const silentAsOffline = (words: string) => words.replace(/silent/gi, 'offline');
 
 /** Splits a filter's text into terms, and removes their spaces outside quotes. */

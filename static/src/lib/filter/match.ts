@@ -20,7 +20,8 @@ import { fitsPattern } from './glob';
 
 /**
  * Returns a function that matches hosts by index; create it once for many hosts. `alerted` has the
- * hosts with active alerts. Without it, as in a list of alerts, all hosts match `has:alerts`.
+ * hosts with active alerts. If `alerted` is omitted, as it is for a list of alerts, all hosts match
+ * `has:alerts`.
  */
 export function matcher(
   filter: Filter,
@@ -82,6 +83,7 @@ type AlertTest = (alert: Pick<AlertEntry, 'host' | 'resource'>) => boolean | und
 
 /** `alertMatcher` for a filter without negated terms. */
 function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertTest {
+  // The item terms for which the server's search has not responded yet.
   const open = requestedItems(filter).filter((item) => !store.itemHosts.has(itemKey(item)));
   const items = filter.items.filter((item) => !open.includes(item));
   const matches = matcher({ ...filter, items }, store, serverNowMs);
@@ -114,7 +116,8 @@ export function namedHost({ names, hosts }: Filter, store: Store): number | unde
     if (typed.includes(name) || typed.includes(display_name.toLowerCase())) return index;
     if (typed.includes(shortName(name))) short.push(index);
   }
-  // `db-1` is ambiguous between `db-1.fra` and `db-1.ams`, but either is better than `db-10`.
+  // `db-1` is ambiguous between `db-1.fra` and `db-1.ams`, but either is a better guess than
+  // `db-10`, so take the first.
   return short[0];
 }
 
@@ -161,7 +164,8 @@ function itemTest(item: WantedItem, store: Store): (info: Info | undefined) => b
     const itemHosts = store.itemHosts.get(itemKey(item));
     return (info) => itemHosts?.has(info?.host ?? '') === true;
   }
-  // A list whose state is unknown counts too, even if none of its items has a state.
+  // `has:unknown` also matches a host whose whole list of items cannot be read, even if no single
+  // item has the state unknown.
   return (info) =>
     Boolean(info?.items?.[state]) || (state === 'unknown' && Boolean(info?.items?.unknown_lists));
 }

@@ -1,5 +1,6 @@
 /**
- * Requests the data that the filter and the table need beyond the rows: other metrics, and items.
+ * Requests the data that the filter and the table need, but that the server does not send by
+ * default: further metrics, and the hosts that have a certain item, such as a container.
  */
 
 import { SvelteMap } from 'svelte/reactivity';

@@ -6,8 +6,8 @@
 import { NEGATION } from './filter';
 
 /**
- * Returns a test for texts: they must contain each word of `search`, and none negated by `-` or
- * `!`.
+ * Returns a function that tests texts against `search`. The texts must contain each of its words,
+ * but must not contain a word that is prefixed with `-` or `!`.
  */
 export function wordsTest(search: string): (texts: readonly (string | undefined)[]) => boolean {
   const words = search.toLowerCase().split(/\s+/);

@@ -42,7 +42,10 @@ class Selection {
     fleet.membership > 0 ? catalogueOf(fleet.store) : { labels: new Map(), longestName: '' },
   );
 
-  /** The state that names each grade, across the whole fleet. Updated with `fleet.version`. */
+  /**
+   * The state under which each grade is shown. For example, the grade HIGH is shown as "Failed" if
+   * that is the state of all HIGH hosts in the fleet. Updated with `fleet.version`.
+   */
   readonly gradeStates = $derived.by(() => {
     const all = fleet.version > 0 ? fleet.store.all() : [];
     return sharedStates(

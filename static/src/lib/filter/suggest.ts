@@ -44,7 +44,10 @@ const VALUES = [
 const lastTerm = (text: string) =>
   (text.match(/(?:"[^"]*"?|[^\s"])+|\s+/g)?.at(-1) ?? '').trimStart();
 
-/** A shorter term is more often the beginning of a host's name than of a metric's. */
+/**
+ * Metrics are suggested from this many characters on. A shorter term is more likely the beginning
+ * of a host name.
+ */
 const MIN_METRIC_LENGTH = 3;
 
 /**
@@ -179,6 +182,7 @@ export function onlyLabel(filter: Filter, { labels }: Catalogue): string | undef
   const values = [...(known?.keys() ?? [])].filter(
     (value) => value.toLowerCase() === label.values[0],
   );
-  // If the fleet has both `db` and `DB`, either spelling would cover fewer hosts than are listed.
+  // Return nothing if the fleet has both `db` and `DB`. The filter ignores case and lists the hosts
+  // of both, but either spelling alone would cover only some of them.
   return values.length === 1 ? `${label.name}=${values.join()}` : undefined;
 }

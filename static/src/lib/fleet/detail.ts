@@ -3,8 +3,8 @@
 import type { Analysis as SentAnalysis, Detail as SentDetail, MetricValue } from '../generated';
 
 /**
- * An analysis. `resources` is empty if the analyzer named none. `cpu_percentage` is absent if a
- * third-party client sent only the CPU's level.
+ * A sample with the levels that the analyzer gave it. `resources` has the level of each resource,
+ * and may be empty. `cpu_percentage` is absent if a third-party client sent only the CPU's level.
  */
 export type Analysis = Omit<SentAnalysis, 'cpu_percentage'> &
   Partial<Pick<SentAnalysis, 'cpu_percentage'>> &
@@ -30,7 +30,8 @@ export function readDetail(sent: SentDetail): Detail | null {
 }
 
 /**
- * Copies the unchanged lists from the previous detail, because the server sends only changed ones.
+ * Copies the unchanged lists of items (containers, services and so on) from the previous detail,
+ * because the server sends only the lists that changed.
  */
 export function withLists(before: Detail | null | undefined, next: Detail | null): Detail | null {
   if (next?.list_kinds === undefined) return next;

@@ -6,7 +6,10 @@ import { connection } from '../live/connection.svelte';
 import { Loader } from '../loader.svelte';
 import { fleet } from './fleet.svelte';
 
-/** The fingerprint of the checks' display names, which changes far less often than their votes. */
+/**
+ * A fingerprint of the checks' display names. The names are reloaded only when it changes, which is
+ * far less often than the checks' results do.
+ */
 const fingerprint = $derived(connection.checks.names);
 
 let checks: Loader<Checks> | undefined;

@@ -1,6 +1,9 @@
 /**
  * Makes the host store reactive. Lists, counts and titles are updated from it at a pace that people
  * can read.
+ *
+ * After connecting, the server sends a "snapshot" of all hosts, and then only changes. Each
+ * snapshot assigns every host an index into the store. The web worker delivers both in batches.
  */
 
 import { untrack } from 'svelte';
@@ -13,7 +16,8 @@ import { CpuSeries } from './series';
 import { HostStore, type Store } from './store';
 
 /**
- * The minimum time between two increments of `version`. Rows that move more often cannot be read.
+ * The minimum time between two increments of `version`. Rows that moved more often could not be
+ * read.
  */
 const SETTLE_MS = 500;
 
@@ -39,8 +43,8 @@ export class Fleet {
   counts: Readonly<Counts> = $state.raw(noCounts());
   late = $state(0);
   /**
-   * Whether samples can reach the dashboard, so that a host without any is late. Otherwise all
-   * values are only the last known ones.
+   * Whether samples can reach the dashboard at all. Only then can a host that sends none be called
+   * late. Otherwise all values are only the last known ones.
    */
   canDetectLateness = $state(false);
   /**
@@ -172,7 +176,8 @@ export class Fleet {
       }
       if (this.#staged !== undefined) return;
       const drawn = this.#applyPoints(batch);
-      // Show the very first host immediately. Until then, lists would say that no host matches.
+      // Show the very first host immediately. Otherwise, until the next `settle`, lists would say
+      // that no host matches.
       const isFirst = this.total === 0 && this.#store.size > 0;
       if (batch.gone.length > 0 || isSwapped || isFirst) this.version += 1;
       if (membershipChanged || isSwapped) {
@@ -197,11 +202,12 @@ export class Fleet {
   ): void {
     untrack(() => {
       this.canDetectLateness = lateCountsFromMs !== Infinity;
-      // Switching lateness detection on or off is a change: it decides whether a host is OK or
-      // unknown.
+      // Switching lateness detection on or off is a change, because it decides whether a host is OK
+      // or unknown. The store still has the previous value, in which `Infinity` means off.
       this.#changed ||= this.canDetectLateness === (this.#store.lateCountsFromMs === Infinity);
       this.#store.lateCountsFromMs = lateCountsFromMs;
       this.#store.lateCountsUntilMs = lateCountsUntilMs;
+      // Allow for a timer that fires slightly early, or a whole tick would be skipped.
       if (!this.known || nowMs - this.#settledAtMs < SETTLE_MS - 50) return;
       this.#settledAtMs = nowMs;
       const { late } = this;
@@ -241,7 +247,8 @@ export class Fleet {
   #applyPoints(batch: Batch): Set<number> {
     const { timestampMs } = this.#store.columns;
     for (const index of batch.indices) {
-      // Points after the newest sample date from before the host's clock was set back.
+      // Drop any points that are later than the newest sample. They exist only if the host's clock
+      // was set back.
       this.#series.get(index)?.dropAfter(timestampMs[index] ?? Infinity);
     }
     const { points } = batch;

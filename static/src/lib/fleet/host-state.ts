@@ -8,8 +8,9 @@ import type { Grade } from './levels';
 import type { Store } from './store';
 
 /**
- * A state refines a grade by its cause. Resource usage is `high` or `medium`; other problems are
- * `failed` or `warning`.
+ * The tone (colour and shape) of each state. A state is a host's grade, refined by its cause: the
+ * grades HIGH and MEDIUM become `high` and `medium` if resource usage causes them, and otherwise
+ * `failed` and `warning`.
  */
 export const STATE_TONES = {
   offline: 'bad',
@@ -44,7 +45,8 @@ export type AlertsOf = (host: string) => readonly AlertEntry[];
 export function stateOf(store: Store, index: number, grade: Grade, alertsOf: AlertsOf): HostState {
   const { host = '', items } = store.info(index) ?? {};
   if (grade === 'UNKNOWN' && store.paused.has(host)) return 'paused';
-  // Without the server or the broker, the last sample says nothing about now.
+  // `Infinity` means that no samples can arrive, because the server or the broker is down. The last
+  // sample then does not prove that the host is still OK.
   if (grade === 'LOW' && store.lateCountsFromMs === Infinity) return 'unknown';
   if (grade !== 'HIGH' && grade !== 'MEDIUM') return GRADE_STATES[grade];
   const others = alertsOf(host).filter((alert) => !isAboutResource(alert) && !isDormant(alert));

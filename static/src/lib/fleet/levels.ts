@@ -16,7 +16,7 @@ export const urgency = (grade: Grade): number => GRADES.length - 1 - GRADES.inde
 
 const LEVEL_BY_NUMBER: readonly Level[] = ['LOW', 'MEDIUM', 'HIGH'];
 
-/** Decodes a level from its number in a row. */
+/** Decodes a level from the number (0, 1 or 2) that the server sends for it. */
 export const levelOfNumber = (number = NaN): Level | 'UNKNOWN' =>
   LEVEL_BY_NUMBER[number] ?? 'UNKNOWN';
 

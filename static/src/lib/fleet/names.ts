@@ -5,7 +5,10 @@ import type { Store } from './store';
 
 export const titleOf = (info: Info | undefined): string => info?.display_name ?? info?.host ?? '';
 
-/** Splits a host's name into its first label and the domain. A display name is not split. */
+/**
+ * Splits a host's name at its first dot, into the short name and the domain. A display name is not
+ * split.
+ */
 export function nameParts({ host, display_name }: Info): [name: string, domain: string] {
   const name = display_name ?? host.split('.', 1)[0] ?? '';
   return [name, display_name === undefined ? host.slice(name.length) : ''];
@@ -13,7 +16,7 @@ export function nameParts({ host, display_name }: Info): [name: string, domain: 
 
 /**
  * Compares names with numbers as numbers and without regard to case: `web-2` comes before `web-10`.
- * Accents are ignored; the other rules of `Intl.Collator` would make it slow.
+ * Accents are ignored too. `Intl.Collator` is not used, because it is too slow.
  */
 export function compareNames(a: string, b: string): number {
   return compareParts(a, parts(a), b, parts(b));
@@ -55,7 +58,7 @@ function parts(name: string): readonly string[] {
   );
 }
 
-/** Caches each host's rank by name, so that comparing two names costs no more than two numbers. */
+/** Caches each host's rank by name, so that sorting can compare numbers instead of names. */
 export class NameRanks {
   #names: (string | undefined)[] = [];
   #count = 0;

@@ -4,7 +4,10 @@
 
 import { MAX_LOOK_DETAILS } from '../generated/constants';
 
-/** The server sends details for at most this many hosts, and more lines would look alike. */
+/**
+ * The maximum number of hosts in a comparison. The server sends details for no more, and further
+ * lines in the chart would look alike.
+ */
 export const MAX_PICKED = MAX_LOOK_DETAILS;
 
 export function parsePicked(text = ''): string[] {

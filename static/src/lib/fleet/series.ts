@@ -71,8 +71,9 @@ export class CpuSeries {
 }
 
 /**
- * The indices of the values that need a dot, because a line would not show them. For each unbroken
- * run of values that `isTiny`, this is its last index. By default only single values are tiny.
+ * The indices of the values that need a dot, because a line would not show them. The values are
+ * split into runs at the gaps. Each run for which `isTiny` is true gets a dot at its last index. By
+ * default, a run is tiny if it has only one value.
  */
 export function isolated(
   values: readonly (number | null | undefined)[],

@@ -1,7 +1,7 @@
 /**
  * Stores the current state of every host in typed arrays, indexed by host. There is no object per
- * update and no signal per host, so ten thousand updates a second cost little more than copying
- * their numbers.
+ * update and no reactive state per host, so ten thousand updates a second cost little more than
+ * copying their numbers.
  */
 
 import type { Info } from '../generated';
@@ -69,13 +69,13 @@ export interface Store {
   /** Indices of all hosts. */
   all(): Iterable<number>;
   /**
-   * How fresh a host's values are. `offline` means offline, which only the observer decides. No host
-   * is late while samples cannot reach the dashboard at all: see `Fleet.canDetectLateness`.
+   * How fresh a host's values are. Only the observer decides that a host is `offline`. No host is
+   * late while samples cannot reach the dashboard at all: see `Fleet.canDetectLateness`.
    */
   freshness(index: number, serverNowMs: number): Freshness;
   /**
-   * The host's level, or `OFFLINE` if it is offline. `UNKNOWN` if it is paused, or if its values are
-   * too old or too few to call it healthy.
+   * The host's level, or `OFFLINE`. It is `UNKNOWN` if the host is paused, or if its values are too
+   * old or too few to call it healthy.
    */
   grade(index: number, serverNowMs: number): Grade;
   /** Whether the observer considers a host offline, even a host that is not in the fleet. */
@@ -94,8 +94,8 @@ export class HostStore implements Store {
   readonly itemHosts = new Map<string, ReadonlySet<string>>();
   lateCountsFromMs = -Infinity;
   /**
-   * Missing samples count towards lateness only up to this server time. Later ones could not have
-   * arrived yet.
+   * Missing samples count towards lateness only up to this server time. Samples after that time
+   * could not have reached the dashboard yet.
    */
   lateCountsUntilMs = Infinity;
   /** The hosts that the observer considers offline. */
@@ -105,7 +105,8 @@ export class HostStore implements Store {
   /** The minimum values that alerts impose on the `LEVEL_COLUMNS`, by host name. */
   #minLevels: ReadonlyMap<string, readonly number[]> = new Map();
   /**
-   * The analyzer's original levels of those hosts, by index. They are restored when the alerts end.
+   * For each host whose levels were raised by alerts, the analyzer's original levels, by index.
+   * They are restored when the alerts end.
    */
   readonly #analysed = new Map<number, readonly number[]>();
 
@@ -230,6 +231,7 @@ export class HostStore implements Store {
 
   #applyMinLevels(index: number): void {
     const min = this.#minLevels.get(this.#infos[index]?.host ?? '');
+    // The first entry is the host's overall level. If it is 0, the others are 0 too.
     if (!min?.[0]) return;
     const analysed = LEVEL_COLUMNS.map((name) => this.#columns[name][index] ?? NaN);
     this.#analysed.set(index, analysed);

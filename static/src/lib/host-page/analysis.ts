@@ -1,4 +1,7 @@
-/** Reads usage percentages and levels from a host's analysis. Pure. */
+/**
+ * Reads usage percentages and levels from a host's analysis, which is a sample with the levels that
+ * the analyzer gave it. Pure.
+ */
 
 import type { Analysis } from '../fleet/detail';
 import type { Disk, Level, Usage } from '../generated';
@@ -19,7 +22,7 @@ function share(used: number, total: number): number {
   return total > 0 ? Math.min(100, (used / total) * 100) : NaN;
 }
 
-/** Level of one resource; unknown when the analyzer named none. */
+/** The level of one resource; `UNKNOWN` if the analysis has no level for it. */
 export function levelOf(analysis: Analysis, resource: string): Level | 'UNKNOWN' {
   const named = analysis.resources.find(({ name }) => name === resource)?.level;
   // Third-party clients may send the CPU's level without a list of resources.
@@ -28,8 +31,9 @@ export function levelOf(analysis: Analysis, resource: string): Level | 'UNKNOWN'
 }
 
 /**
- * The interfaces whose traffic is also counted by another interface. A `known` duplicate stays
- * while the analysis lacks that interface. Returns `known` itself if nothing changed.
+ * The interfaces whose traffic is also counted by another interface. `known` is the previous
+ * result. An interface from `known` stays in the result if the analysis no longer mentions it.
+ * Returns `known` itself if nothing changed.
  */
 export function duplicatesIn(
   { networks = [] }: Analysis,

@@ -13,10 +13,13 @@ export interface BusySample {
 /** What processes can be sorted by. */
 export type ProcessMetric = 'cpu_percentage' | 'memory_bytes';
 
-/** History keeps one sample of every five minutes. */
+/** History keeps the processes of only one sample in every five minutes. */
 const KEPT_EVERY_MS = 300_000;
 
-/** A third of the longest span that the server accepts, which leaves a day on either side. */
+/**
+ * The maximum length of a block to load, and of the margin on each side of it. The three together
+ * are the longest span that the server accepts.
+ */
 const DAY_MS = 24 * HOUR_MS;
 
 /** About half a pixel of a chart, as a fraction of its range. */
@@ -44,8 +47,9 @@ export const samplesPath = (host: string, { fromMs, toMs }: Span) =>
   `${processesPath(host)}?from=${Math.max(0, Math.floor(fromMs))}&to=${Math.ceil(toMs)}`;
 
 /**
- * The sample to show for a moment in a chart. It is the busiest one at that pixel, which explains
- * the peak drawn there, or else the nearest one within five minutes.
+ * The sample to show for a moment in a chart. This is the busiest sample at that pixel, because it
+ * explains the peak drawn there. If the pixel has no sample, it is the nearest sample within five
+ * minutes.
  */
 export function sampleAt(
   samples: readonly BusySample[],

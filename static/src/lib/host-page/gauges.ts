@@ -25,8 +25,8 @@ export function coresOf({ system, analysis }: Detail): number | undefined {
 }
 
 /**
- * The number of cores to compare the load with. `undefined` if the load may be that of an outer
- * host, as in a container.
+ * The number of cores to compare the load with. It is `undefined` for a container or similar guest,
+ * which may report the load of the machine that it runs on.
  */
 export function loadCoresOf(detail: Detail): number | undefined {
   return detail.shared_load ? undefined : coresOf(detail);
@@ -77,7 +77,7 @@ export function gaugesOf(
       value: format.load(load[0]),
       note: isLoadShared ? GAUGES.sharedLoad : GAUGES.earlierLoad(load[1], load[2]),
       level: alertLevelOf(alerts, 'load_1m'),
-      // Full when every core has work.
+      // The bar is full when the load equals the number of cores.
       ...(!isLoadShared && cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
     });
   }

@@ -4,12 +4,15 @@ import { clock } from '../clock.svelte';
 import type { HostRules, RuleText } from '../generated';
 import { Loader } from '../loader.svelte';
 
-/** The server does not push rules, and the observer may load others at any time. */
+/**
+ * The polling interval. The server does not push rules, and the observer may load changed rules at
+ * any time.
+ */
 const RELOAD_MS = 20_000;
 
 /**
- * The observer reports soon after a threshold edit or a host's first sample, so poll quickly for
- * this long.
+ * How long to poll quickly after a threshold was edited, or while a new host has no rules yet. In
+ * both cases the observer is about to report the host's rules.
  */
 const SOON_MS = 5_000;
 const SOON_RELOAD_MS = 500;
@@ -23,6 +26,7 @@ export class RulesLoader extends Loader<HostRules> {
   /** Loads nothing while `host` returns `undefined`. Creates effects: call it during setup. */
   constructor(host: () => string | undefined) {
     const openedMs = performance.now();
+    // Replaced below, because `this` cannot be used before `super` has returned.
     let isUnreported = () => false;
     super(
       () => {

@@ -1,5 +1,6 @@
 /**
  * Holds the hosts' credentials and the hub's install command as reactive state, and changes them.
+ * The API calls an install command an `offer`, hosts `machines`, and credentials `logins`.
  */
 
 import type { EnrolledHosts, NewInstallCommand, InstallCommand, RemovedHost } from '../generated';

@@ -26,7 +26,8 @@ export function draftOf(stored: SettingsTable, localZone: string): JobDraft {
     schedule: hasCron ? 'cron' : 'every',
     every: text('every', '24h'),
     cron: text('cron', '0 3 * * *'),
-    // A stored expression without a zone uses that of the rules file. Editing must not change this.
+    // A stored cron expression without a time zone uses the zone of the rules file. Leave the field
+    // empty then, so that editing the job does not change its zone.
     zone: text('zone', hasCron ? '' : localZone),
     grace: text('grace'),
     post_only: stored.post_only === true,
@@ -43,7 +44,10 @@ export function tableOf(draft: JobDraft, stored: SettingsTable): SettingsTable {
   return Object.fromEntries(Object.entries(table).filter(([, value]) => value !== undefined));
 }
 
-/** A random UUID, which clients of healthchecks expect. `crypto.randomUUID` would need HTTPS. */
+/**
+ * A random UUID, which is the token format that clients of healthchecks expect. It is built by
+ * hand, because `crypto.randomUUID` is available only over HTTPS.
+ */
 export function newToken(): string {
   const digit = (values: number) => (crypto.getRandomValues(new Uint8Array(1))[0] ?? 0) % values;
   return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (placeholder) =>

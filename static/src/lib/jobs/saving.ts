@@ -9,7 +9,7 @@ import { PARTS } from '../settings/part.svelte';
 import type { Path } from '../settings/values';
 import { newToken, tableOf, type JobDraft } from './draft';
 
-/** A token that was just stored. The server never returns it. */
+/** The token of a job's new ping URL. It must be shown now, because the server never returns it. */
 export interface NewUrl {
   /** The name of the job's check. */
   readonly name: string;
@@ -39,6 +39,7 @@ export async function addJob(draft: JobDraft): Promise<NewUrl> {
   const title = draft.display_name.trim();
   if (title === '') throw validationError(['job', '', 'display_name'], JOB_FORM.noName);
   const taken = hubChecks(PARTS.rules, 'job').map(({ name }) => name);
+  // `nameFor` takes a check's URL first. Here `job` is the fallback for a title without letters.
   const [name, token] = [JOB + nameFor('job', taken, title), newToken()];
   return { name, token, sinceMs: (await store(name, draft, { token })).at_ms };
 }

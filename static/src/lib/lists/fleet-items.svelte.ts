@@ -1,4 +1,7 @@
-/** Loads items from the whole fleet, and reloads them when the server announces a change. */
+/**
+ * Loads items, such as containers, services and drives, from the whole fleet, and reloads them when
+ * the server announces a change.
+ */
 
 import { untrack } from 'svelte';
 import { alerts } from '../alerts/alerts.svelte';
@@ -11,7 +14,10 @@ import type { RequestError } from '../request';
 /** Debounces typing and scrolling, because the server finishes a search even if it is cancelled. */
 const PAUSE_MS = 150;
 
-/** A request may name 64 hosts, but more than this many are rarely visible. */
+/**
+ * The maximum number of hosts in one request. The server allows 64, but the table rarely shows more
+ * than 40.
+ */
 const MAX_HOSTS = 40;
 
 /** The parameters of `GET /api/v1/items`; `undefined` means any. */

@@ -1,5 +1,6 @@
 /**
- * Chooses the charts of one item of a list. An item is named `<kind>:<name>`, as in alerts. Pure.
+ * Chooses the charts of one item, such as a container. A host reports its items in lists, whose
+ * columns are the items' metrics. An item is named `<kind>:<name>`, as in alerts. Pure.
  */
 
 import { LIST, partsOf } from '../alerts/kinds';
@@ -23,7 +24,10 @@ export function itemOfResource(resource: string, lists: readonly HostList[]): st
   return isOfList ? `${kind}:${item}` : undefined;
 }
 
-/** One chart for an item's state, and one for each column. A removed item gets those in history. */
+/**
+ * One chart for an item's state, and one for each column. A removed item gets a chart for each of
+ * its series in history.
+ */
 export function chartsOfItem(
   item: string,
   lists: readonly HostList[],
@@ -33,6 +37,8 @@ export function chartsOfItem(
   const hostList = listOf(kind, lists);
   const listed = hostList?.list.items.find((one) => one.name === name);
   const units = new Map<string, string>();
+  // A `derived` list was made by the server from a host's failed services, and has no history of
+  // states.
   if (listed?.state !== undefined && !hostList?.derived) units.set(STATE_COLUMN, '%');
   for (const [position, column] of ((listed && hostList?.list.columns) ?? []).entries()) {
     // Skip columns without values: a ping has no certificate, and most containers have no quota.

@@ -1,4 +1,7 @@
-/** Decides from the description of a list whether it gets a tab of its own. Pure. */
+/**
+ * Decides whether a list of items, such as a host's containers or drives, gets a tab of its own.
+ * The decision uses only the list's description, so it works for any kind of list. Pure.
+ */
 
 import { CHECK } from '../alerts/kinds';
 import type { HostList, KindCounts } from '../generated';
@@ -17,9 +20,12 @@ export const hasParts = ({ columns = [] }: Description): boolean =>
   columns.some(({ part_of }) => part_of !== undefined);
 
 /**
- * Whether the items are objects, such as drives, which get a tab. Otherwise they are facts about
- * their host. A fact has no state (pressure), or has at most one number and a name that makes sense
- * only with its title ("Reboot required").
+ * Whether a list gets a tab. Lists of objects, such as drives, do. Short lists that only state
+ * facts about their host do not.
+ *
+ * A list counts as facts if its items have no state, like the CPU pressure. It also does if its
+ * items have at most one number, and names that make sense only after the list's `item_title`, like
+ * "Reboot required".
  */
 function needsTab(description: Description, hasStates: boolean, perHost: number): boolean {
   const { item_title, columns = [] } = description;
@@ -44,7 +50,8 @@ export const fleetKinds = (kinds: readonly KindCounts[]): KindCounts[] =>
     .sort(inTabOrder);
 
 /**
- * Splits a host's lists into those that get tabs and those shown as facts. Empty ones are dropped.
+ * Splits a host's lists into lists that get a tab and lists that are shown as facts. Lists with
+ * nothing to show are dropped.
  */
 export function splitLists(lists: readonly HostList[], removed: readonly { kind: string }[]) {
   const filled = lists.filter(

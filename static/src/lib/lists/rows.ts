@@ -1,4 +1,7 @@
-/** Builds, sorts and searches the rows and columns of a table of items. Pure. */
+/**
+ * Builds, sorts and searches the rows and columns of a table of items, such as containers or
+ * drives. Pure.
+ */
 
 import type { Sort } from '../../ui/sort';
 import { LIST } from '../alerts/kinds';
@@ -17,7 +20,10 @@ export const COLUMN = 'column:';
 
 export const WORST_FIRST: Sort = { by: 'state', direction: 'descending' };
 
-/** The sort order after a click on a heading: first worst, newest or highest, then the reverse. */
+/**
+ * The sort order after a click on a heading. The first click sorts names alphabetically, and other
+ * columns with the worst, newest or highest value first. The second click reverses that.
+ */
 export function nextSort(current: Sort | undefined, by: string): Sort {
   const isAscending =
     current?.by === by ? current.direction === 'descending' : by === 'name' || by === 'host';
@@ -77,13 +83,19 @@ export const filledColumns = (columns: readonly Column[], rows: readonly ItemRow
 /** More numeric columns than this leave too little space for the names. */
 const MAX_COLUMNS = 5;
 
-/** The columns to show at first. If there are too many, these are the shares of CPU and memory. */
+/**
+ * The columns to show at first. If there are too many, only the columns for the items' use of the
+ * host's CPU and memory are shown.
+ */
 export function mainColumns(filled: readonly Column[]): readonly Column[] {
   const parts = filled.filter(({ part_of }) => part_of !== undefined);
   return filled.length > MAX_COLUMNS && parts.length > 0 ? parts : filled;
 }
 
-/** The facts that all rows share; none if there is only one row. */
+/**
+ * The facts (descriptive texts, such as a container's image) that are equal in all rows; none if
+ * there is only one row.
+ */
 export function commonFacts([first, ...others]: readonly ItemRow[]): Record<string, string> {
   const facts = others.length === 0 ? [] : Object.entries(first?.facts ?? {});
   return Object.fromEntries(

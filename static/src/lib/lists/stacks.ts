@@ -8,7 +8,10 @@ import type { HostList, StoredSeries } from '../generated';
 import { STACK } from '../messages/lists';
 import { columnPattern, readMetric } from '../metrics';
 
-/** A stacked chart for each column that is a share of a host metric, if it has items or history. */
+/**
+ * A stacked chart for each column of a list that is a share of a host metric, such as CPU. A list
+ * with neither items nor history gets no chart.
+ */
 export function stacksOf(lists: readonly HostList[], stored: readonly StoredSeries[]): Chart[] {
   return lists.flatMap(({ list }) => {
     const isStored = ({ resource }: StoredSeries) => resource.startsWith(`${list.kind}:`);

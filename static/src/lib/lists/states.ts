@@ -16,7 +16,10 @@ export const STATE_TONES: Readonly<Record<ItemState, Tone>> = {
   ok: 'good',
 };
 
-/** A stale OK becomes unknown, but a stale problem stays, as with the grade of a host. */
+/**
+ * The state to show. Unless `isFresh`, OK becomes unknown, but a problem is still shown. Hosts are
+ * treated in the same way.
+ */
 export const shownState = (state: ItemState, isFresh: boolean): ItemState =>
   state === 'ok' && !isFresh ? 'unknown' : state;
 

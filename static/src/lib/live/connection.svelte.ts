@@ -1,6 +1,6 @@
 /**
- * Connects the main thread to the worker. It tracks the state of the connection, and applies the
- * worker's batches one frame at a time.
+ * Connects the main thread to the web worker that holds the WebSocket. It tracks the state of the
+ * connection, and applies the worker's batches of changes, one in each animation frame.
  */
 
 import { alerts } from '../alerts/alerts.svelte';
@@ -25,17 +25,18 @@ export interface Port {
 const SUBSCRIBE_INTERVAL_MS = 100;
 
 /**
- * Lateness counts only for this long after the newest message. When nothing arrives at all, the
- * connection may be at fault rather than the hosts.
+ * A host's missing samples count as lateness only up to this long after the server's newest
+ * message. When nothing arrives at all, the connection may be at fault rather than the hosts.
  */
 const LATENESS_GRACE_MS = 1_000;
 
 /**
- * No metric has a longer name, and the server closes a connection whose subscription is too long.
+ * Longer metric names are left out of the subscription. No real metric has such a name, and the
+ * server closes a connection whose subscription is too long.
  */
 const MAX_METRIC_LENGTH = 400;
 
-/** Further errors are not logged, so that a faulty server cannot fill the memory with them. */
+/** The maximum number of distinct errors to log, so that a faulty server cannot fill the memory. */
 const MAX_LOGGED_ERRORS = 100;
 
 /** How often a hidden tab is updated. Only its title is visible. */
@@ -111,7 +112,10 @@ export class Connection {
   history: History | undefined = $state.raw();
   /** The last known state of the pipeline from the trackers to the server. */
   pipeline: Pipeline | undefined = $state.raw();
-  /** The last known counts of checks. The object is replaced whenever a vote may have changed. */
+  /**
+   * The last known counts of checks. The object is replaced whenever a check's result may have
+   * changed.
+   */
   checks: CheckCounts = $state.raw({ revision: 0, up: 0, down: 0, unknown: 0 });
   /** The minimum time between two of the server's messages with changes. */
   pushIntervalMs = $state(0);
@@ -241,7 +245,10 @@ export class Connection {
     };
   }
 
-  /** Call this after each tick of the clock. */
+  /**
+   * Updates everything that depends on the time, such as which hosts are late. Call this after each
+   * tick of the clock.
+   */
   settle(): void {
     const { nowMs, serverNowMs } = this.#clock;
     this.isQuiet = this.isOpen && nowMs - this.#receivedAtMs > QUIET_MS;
@@ -297,7 +304,10 @@ export class Connection {
     this.settle();
   }
 
-  /** Browsers slow a hidden tab's timers to once a minute, but its title must stay up to date. */
+  /**
+   * Updates the counts of a hidden tab when a message arrives. Browsers slow such a tab's timers to
+   * once a minute, but its title must stay up to date.
+   */
   #settleIfHidden(atOnce: boolean): void {
     const isDue = atOnce || Date.now() - this.#clock.nowMs >= HIDDEN_SETTLE_MS;
     if (isDue && document.hidden) this.#settleNow();

@@ -10,7 +10,10 @@ import type { Link, Pipeline } from '../generated';
 /** After a reconnect, the samples in transit arrive within this time. */
 const CATCH_UP_MS = 1_500;
 
-/** Whether analyses can reach the server, as far as it knows. */
+/**
+ * Whether samples can reach the server, as far as it knows. `link` is its connection to the broker,
+ * and `pipeline` is the path from the trackers through the analyzers.
+ */
 export function canSamplesArrive(link: Link | undefined, pipeline: Pipeline | undefined): boolean {
   if (link?.state !== 'up') return false;
   return pipeline === undefined || pipeline.state === 'flowing' || pipeline.state === 'idle';
@@ -19,8 +22,12 @@ export function canSamplesArrive(link: Link | undefined, pipeline: Pipeline | un
 export class LatenessWindow {
   /** Lateness counts from this time, by the server's clock. */
   #fromMs = -Infinity;
+  /** Whether samples could arrive at the last call; `undefined` until that is first known. */
   #couldArrive: boolean | undefined;
-  /** `undefined` until the first connection, because only a reconnect needs time to catch up. */
+  /**
+   * Whether the dashboard was connected at the last call. It is `undefined` until the first
+   * connection, because only a reconnect needs time to catch up.
+   */
   #wasConnected: boolean | undefined;
   #pausedUntilMs = -Infinity;
 

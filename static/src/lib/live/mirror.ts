@@ -28,7 +28,10 @@ import { POINTS_KEPT } from '../generated/constants';
 import { FIELD, FIELD_COUNT, readPoints, readRow } from './rows';
 import { ServerClock } from './server-clock';
 
-/** The hosts per batch. Applying them takes a few milliseconds, so a fleet takes a few frames. */
+/**
+ * The maximum number of hosts in a batch. Applying a batch takes a few milliseconds, so a large
+ * fleet is spread over a few frames.
+ */
 export const BATCH_HOSTS = 1_000;
 
 /** A sparkline point is three numbers in a batch: the host's index, the time and the percentage. */
@@ -121,8 +124,8 @@ export class Mirror {
   }
 
   /**
-   * Records the time of a later message. Returns false for one replayed from before this
-   * connection.
+   * Records the time of a later message. Returns false if the message is older than this
+   * connection, which means that the server is replaying it after a reconnect.
    */
   recordTime(serverTimeMs: number, nowMs: number): boolean {
     this.#hasUpdate = true;

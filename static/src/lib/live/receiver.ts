@@ -1,7 +1,7 @@
 /**
- * Receives the server's WebSocket messages, applies them to the mirror, and hands the main thread
- * one batch at a time. It runs in a worker, because parsing the snapshot of a large fleet would
- * freeze the dashboard.
+ * Receives the server's WebSocket messages, applies them to the mirror (a copy of the server's
+ * state), and hands the main thread one batch at a time. It runs in a worker, because parsing the
+ * snapshot of a large fleet would freeze the dashboard.
  */
 
 import { parseJson, restoreMarks } from '../bidi';
@@ -53,7 +53,8 @@ export class Receiver {
   #socket: LiveSocket | undefined;
   #resumePoint: ResumePoint | undefined;
   /**
-   * The alerts that follow a snapshot are sent only once. Without them the session cannot resume.
+   * True between a snapshot and the list of alerts that follows it. The server does not replay that
+   * list, so a connection that breaks in between needs a new snapshot instead of resuming.
    */
   #lacksAlerts = false;
   #rows: readonly number[] = [];
@@ -78,7 +79,8 @@ export class Receiver {
         this.#handOver();
         break;
       case 'look':
-        // Indices from an older snapshot may mean other hosts now. The main thread will subscribe
+        // `look` is the subscription to what is on the screen. Ignore its rows if their indices are
+        // from an older snapshot, as they may mean other hosts now. The main thread will subscribe
         // again.
         this.#rows = message.generation === this.#mirror.generation ? message.rows : [];
         this.#detail = message.detail;
@@ -117,8 +119,8 @@ export class Receiver {
     let message: Message | undefined;
     try {
       message = parseMessage(text);
-      // Count the message before applying it, so that a failure below does not look like a lost
-      // one.
+      // Count the message before applying it, so that an error below does not make the next message
+      // look out of sequence.
       if (!this.#isNext(message)) return;
       this.#apply(message, Date.now());
       this.#handOver();

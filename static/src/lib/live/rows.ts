@@ -2,8 +2,9 @@
  * Defines the fields of a host's row, and decodes the rows and points that the WebSocket sends.
  *
  * The metrics of one host are a row of numbers, both on the wire and between the worker and the
- * main thread. A field's number is its bit in the mask of a message. Rows are decoded in a single
- * pass, because a large fleet sends thousands of them.
+ * main thread. A row on the wire omits some fields, and has a bit mask of those that it contains. A
+ * field's number is its bit in that mask. Rows are decoded in a single pass, because a large fleet
+ * sends thousands of them.
  */
 
 import type { Row, Series } from '../generated';
@@ -70,10 +71,13 @@ const INTERVAL_WEIGHT = 0.25;
  * that only a newer server knows come last, and are ignored.
  */
 export function readRow(row: Row, fields: Float64Array, start: number, serverTimeMs: number): void {
+  // Drop the unknown bits with `%`, because bitwise operators handle only 32 bits.
   const bits = row[1] % MASK_END;
   let next = 2;
   const time = start + FIELD.timestampMs;
   const beforeMs = fields[time] ?? NaN;
+  // A host's first timestamp is absolute, and later ones are differences. A row without one is
+  // exactly one interval after the previous row.
   if ((bits & bit(FIELD.timestampMs)) !== 0) {
     const value = row[next] ?? NaN;
     next += 1;

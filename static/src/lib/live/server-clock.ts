@@ -1,7 +1,8 @@
 /** Estimates the offset of the server's clock from the timestamps in its messages. */
 
 /**
- * The length of a measuring window. The best offset of the current and the previous one is used.
+ * The length of a measuring window. The estimate is the largest offset seen in the current or the
+ * previous window, so that old measurements expire.
  */
 const WINDOW_MS = 30_000;
 
@@ -44,7 +45,8 @@ export class ServerClock {
 
   /**
    * The server's clock minus the browser's clock. Delay only makes a message look older, so the
-   * largest difference is the most accurate. With it, delayed messages show their true age.
+   * largest difference is the most accurate. Using it also means that the data of a delayed message
+   * is shown with its true age.
    */
   get offsetMs(): number {
     return Math.max(this.#bestOfWindowMs, this.#bestBeforeMs);

@@ -19,11 +19,16 @@ const HEALTHY_MS = 10_000;
 
 export type SocketState =
   | { readonly phase: 'connecting' }
-  /** After the first message; a handshake alone does not count. */
+  /**
+   * The connection is open once the first message has arrived; a handshake alone does not count.
+   */
   | { readonly phase: 'open' }
   | { readonly phase: 'waiting'; readonly retryAtMs: number; readonly why: Failure };
 
-/** Why the last connection ended. Browsers do not distinguish refused from unreachable. */
+/**
+ * Why the last connection ended. `silent` means that no message arrived for `IDLE_TIMEOUT_MS`.
+ * `unreachable` includes a refused connection, because browsers do not tell the two apart.
+ */
 export type Failure = 'lost' | 'unreachable' | 'silent' | 'incompatible' | 'signed-out';
 
 export interface SocketListener {
@@ -98,7 +103,7 @@ export class LiveSocket {
     this.#restartIdleTimer();
     const socket = new WebSocket(this.#address());
     this.#socket = socket;
-    // A dropped socket may still have events, which must not affect its successor.
+    // A dropped socket may still have events, which must not affect the socket that replaced it.
     socket.onmessage = (event: MessageEvent<unknown>) => {
       if (socket === this.#socket) this.#receive(event.data);
     };

@@ -34,8 +34,9 @@ const SNIPPET_WORDS = 32;
 const CANDIDATES = 25;
 
 /**
- * Joins a section into one indexed field, and repeats the important parts. With separate fields, a
- * common word would count as rare because few headings contain it.
+ * Joins a section into one indexed field, and repeats the heading and keywords to give them more
+ * weight. If the heading were a separate field, a common word would count as rare there, because
+ * few headings contain it.
  */
 const indexedText = ({ heading, keywords, title, text }: Section) =>
   `${`${heading} ${keywords} `.repeat(3)} ${title} ${text}`;
@@ -48,7 +49,10 @@ const TYPO = 0.7;
 /** The weight of a word that only another section of the same page has. */
 const ELSEWHERE_ON_PAGE = 0.25;
 
-/** The maximum bonus for a heading with the query's words, and for words next to each other. */
+/**
+ * The maximum bonuses: for a heading that consists of the query's words, and for a text in which
+ * these words are adjacent.
+ */
 const WHOLE_HEADING = 0.5;
 const ALL_ADJACENT = 0.3;
 
@@ -143,8 +147,8 @@ export class ManualSearch {
 
     const term = stem(word);
     const variants = [term, ...synonyms(term)].map((one) => this.#index.search(one));
-    // Weigh all synonyms as one term. The typed word keeps most of its own weight, being more
-    // exact.
+    // Weigh a word and its synonyms as one term, so that a rare synonym does not outscore the typed
+    // word. The typed word keeps most of its own weight, because it is the more exact match.
     const meaning = this.#rarity(new Set(variants.flat().map(({ id }) => id as number)).size);
     variants.forEach((hits, i) => {
       const share = meaning / this.#rarity(hits.length);

@@ -133,7 +133,10 @@ export function words(text: string): string[] {
   return lower.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== '' && !STOP_WORDS.has(word));
 }
 
-/** The stemmer would make these the same as "window", "export", "contain" and "set". */
+/**
+ * Words that are not stemmed, because the stemmer would confuse them with others, such as "window",
+ * "export", "contain" and "set".
+ */
 const UNSTEMMED = ['windows', 'exporter', 'container', 'setting', 'authenticator'];
 
 const stems = new Map<string, string>(

@@ -94,7 +94,8 @@ export class Arranger {
     const { known, generation, membership, version } = this.#fleet;
     if (!known) return false;
     const last = this.#last;
-    // A new snapshot may give the indices to other hosts.
+    // Rearrange at once for a new request, and for a new snapshot of the fleet (a new
+    // `generation`), which may have given the indices to other hosts.
     if (last?.request !== request || last.generation !== generation) return true;
     if (isFrozen) return false;
     const elapsedMs = nowMs - last.atMs;

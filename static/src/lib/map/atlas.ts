@@ -1,9 +1,12 @@
 /**
- * Draws a sprite sheet with every look of a cell, so that drawing a cell only copies a rectangle.
+ * Draws the atlas: a sprite sheet for the host map, on which each host is a square cell. A "look"
+ * is one possible appearance of a cell, encoded as a number (see `look.ts`). With every look in the
+ * atlas, drawing a cell only copies a rectangle.
  *
- * The map can be read without colours. The more urgent a level, the more of its cell is filled: low
- * has a margin, and medium lacks a corner. Large cells also show the level's shape. An offline host
- * always has a cross, and an unknown one is only a frame.
+ * The map can be read without colours. The more urgent a host's level, the more of its cell is
+ * filled: a LOW cell has a margin, a MEDIUM cell lacks a corner, and a HIGH cell is full. Large
+ * cells also show the level's icon, such as a triangle for HIGH. An offline host always has a
+ * cross, and a host in an unknown state is only an outline.
  */
 
 import { GRADE_TONES } from '../../ui/tone';
@@ -12,14 +15,14 @@ import { decode, LOOKS } from './look';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';
 
-/** The opacity for each step of CPU usage, by grade. */
+/** The opacity of a cell for each level, in four steps from low to high CPU usage. */
 export const OPACITY: Readonly<Partial<Record<Grade, readonly number[]>>> = {
   LOW: [0.46, 0.62, 0.8, 1],
   MEDIUM: [0.62, 0.74, 0.86, 1],
   HIGH: [0.86, 0.92, 0.96, 1],
 };
 
-/** Cells of at least this width, in CSS pixels, show the shape of their level. */
+/** Cells of at least this width, in CSS pixels, show the icon ("shape") of their level. */
 const MIN_SHAPE_CELL_PX = 13;
 
 export interface CellSize {
@@ -141,7 +144,10 @@ export function drawAlertMark(
   context.fillRect(x + side - mark, y + side - mark, mark, mark);
 }
 
-/** Marks a silenced host by a bar at the upper left. In the atlas it would double the width. */
+/**
+ * Marks a silenced host by a bar at the upper left. This mark is not in the atlas, but is drawn
+ * over the copied cell. Otherwise the atlas would need every look twice, with and without it.
+ */
 export function drawSilenceMark(
   context: CanvasRenderingContext2D,
   x: number,

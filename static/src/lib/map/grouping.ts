@@ -51,9 +51,10 @@ export function parseGrouping(text: string | null | undefined): Grouping {
 }
 
 /**
- * The prefix by which a host name is grouped. It is the first DNS label without its trailing
- * digits, or else up to its last separator: `web-` for `web-12.example.com`, `db-` for
- * `db-primary`, and `10.0.0.` for `10.0.0.7`.
+ * The prefix by which a host name is grouped. Take the part of the name before the first dot, and
+ * remove its trailing digits. If it has none, cut it after its last `-` or `_`. An IP address is
+ * cut after its last dot. This gives `web-` for `web-12.example.com`, `db-` for `db-primary`, and
+ * `10.0.0.` for `10.0.0.7`.
  */
 export function namePart(host: string): string {
   const dot = host.indexOf('.');
@@ -137,7 +138,10 @@ function byKey(
   return kept;
 }
 
-/** A label's value; `undefined` if it is missing, even if it is named like a built-in property. */
+/**
+ * A label's value; `undefined` if the host lacks the label. `hasOwn` keeps a name such as
+ * `constructor` from finding a built-in property.
+ */
 function labelOf(labels: GroupableHost['labels'], name: string): string | undefined {
   return labels !== undefined && Object.hasOwn(labels, name) ? labels[name] : undefined;
 }
@@ -148,7 +152,7 @@ function labelOf(labels: GroupableHost['labels'], name: string): string | undefi
 function mergeOthers(groups: readonly Members[], smallest: number): Members[] {
   const tooSmall = groups.findIndex(({ hosts }) => hosts.length < smallest);
   const kept = Math.min(MAX_GROUPS, tooSmall < 0 ? groups.length : tooSmall);
-  // A single group keeps its own name.
+  // If only one group would be merged, keep it under its own name instead of "Others".
   if (groups.length - kept < 2) return groups.slice();
   const hosts = groups.slice(kept).flatMap((group) => group.hosts);
   return [...groups.slice(0, kept), { kind: 'others', key: '', hosts }];

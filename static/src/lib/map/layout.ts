@@ -1,10 +1,10 @@
 /**
  * Calculates the position of each cell on the map. Pure.
  *
- * All lengths are device pixels, so that every edge is crisp on any screen. Hosts get the first
- * shape that fits, as large as the space allows: tiles with name and usage, names alone, or square
- * cells. The map exceeds the space only for names on a phone, or when even the smallest cells do
- * not fit.
+ * All lengths are device pixels, so that every edge is crisp on any screen. A host can be drawn in
+ * three shapes: a tile with its name and usage, its name alone, or a plain square. The map uses the
+ * first of these that fits, as large as the space allows. It is taller than the space only to show
+ * names on a phone, or when even the smallest squares do not fit.
  *
  * Each group is a block of cells. The width is divided into columns called lanes, and a row of
  * blocks is called a band.
@@ -12,7 +12,7 @@
 
 export interface Space {
   readonly width: number;
-  /** Height that the map exceeds only if it must. */
+  /** The height to fit into. The map is taller, and scrolls, only if it cannot fit. */
   readonly height: number;
   /** Device pixels of one rem: everything scales with the text. */
   readonly rem: number;
@@ -53,7 +53,7 @@ export interface MapLayout {
   /** From the left edge of one cell to that of the next. */
   readonly pitchX: number;
   readonly pitchY: number;
-  /** The part of the pitch between two cells. */
+  /** The empty space between two cells. It is included in `pitchX` and `pitchY`. */
   readonly gap: number;
   /** The maximum number of blocks side by side. */
   readonly lanes: number;
@@ -124,7 +124,8 @@ const MAX_GAP = 0.25;
 const USUAL_GROUPS = 1.5;
 
 /**
- * Cells keep their size while the map fills between these shares of the height, to avoid flicker.
+ * To avoid flicker, cells keep their size as long as the map's height stays between these two
+ * fractions of the available height.
  */
 const MIN_KEPT_SHARE = 0.8;
 const MAX_KEPT_SHARE = 1.1;

@@ -8,22 +8,26 @@ import type { Columns } from '../fleet/store';
 
 export interface CellLook {
   readonly grade: Grade;
-  /** Strength of the colour within the grade, from 0. */
+  /** How strong the colour is, from 0 to `STEPS - 1`. It rises with the host's CPU usage. */
   readonly step: number;
   readonly isLate: boolean;
   readonly hasAlerts: boolean;
   readonly isSilenced: boolean;
 }
 
-/** Strengths of colour in each grade. */
+/** The number of colour strengths for each grade. */
 export const STEPS = 4;
 
-/** Number of looks without a silence. A silence adds this number to the code. */
+/**
+ * The number of looks without a silence: each grade and step, with or without the marks for "late"
+ * and "has alerts". The look of a silenced host is encoded by adding this number.
+ */
 export const LOOKS = GRADES.length * STEPS * 4;
 
 /**
- * Encodes a host's look. `cpu` is in percent, or `NaN` if it is missing. An offline or unknown host
- * always has the same strength, because its values are stale or missing.
+ * Encodes a host's look. `cpu` is in percent, or `NaN` if it is missing. A host that is offline,
+ * unknown or without a CPU value always gets the weakest colour, because its values are stale or
+ * missing.
  */
 export function lookOf(
   grade: Grade,
@@ -52,7 +56,10 @@ export function decode(look: number): CellLook {
 /** Stands for a missing percentage in the key of a tile; above every percentage in millionths. */
 const UNKNOWN_MILLIONTHS = 2 ** 27 - 1;
 
-/** Encodes a tile's look, its percentage and its index in `RESOURCES` as one number. */
+/**
+ * Encodes everything that a tile (a large cell with text) shows as one number: its look, its
+ * percentage, and `resource`, the index in `RESOURCES` of the resource that the percentage is for.
+ */
 export function tileKey(look: number, percentage: number, resource = 0): number {
   // Round as the tile does: it shows decimals only for a small percentage.
   const shown = percentage < 10 ? Math.round(percentage * 1e6) : Math.round(percentage) * 1e6;
@@ -63,14 +70,15 @@ export const RESOURCES = ['cpu', 'memory', 'swap', 'disk'] as const;
 export type Resource = (typeof RESOURCES)[number];
 
 /**
- * The fullest of the resources that have the host's level; the CPU if that level is low or unknown.
+ * The resource whose usage a tile shows. Among the resources that cause the host's level, it is the
+ * one with the highest usage. If the host's level is low or unknown, it is the CPU.
  */
 export function leadingResource(columns: Columns, index: number): Resource {
   const level = columns.level[index] ?? NaN;
   let leading: Resource = 'cpu';
   let max = -1;
   for (const resource of level > 0 ? RESOURCES : []) {
-    // Some analyses have a level without a percentage.
+    // A resource can have a level but no percentage (`NaN`). Count that as 0.
     const percentage = (columns[resource][index] ?? 0) || 0;
     if (columns[`${resource}Level`][index] !== level || percentage <= max) continue;
     [leading, max] = [resource, percentage];

@@ -1,4 +1,7 @@
-/** Moves the selection between the map's cells by keyboard. Pure. */
+/**
+ * Moves the selection between the map's cells by keyboard. Each group of hosts is a block of cells,
+ * and a "band" is a row of blocks. Pure.
+ */
 
 import { blockOf, type Block, type MapLayout } from './layout';
 
@@ -48,7 +51,7 @@ function above(layout: MapLayout, block: Block, position: number): number {
 function below(layout: MapLayout, block: Block, position: number): number {
   const end = block.first + block.count;
   if (position + block.columns < end) return position + block.columns;
-  // The last row may be short: from above its empty part, down leads to its last cell.
+  // The last row may be incomplete. If there is no cell directly below, go to that row's last cell.
   const rowOf = (at: number) => Math.floor((at - block.first) / block.columns);
   if (rowOf(position) < rowOf(end - 1)) return end - 1;
   const next = nearest(

@@ -21,7 +21,7 @@ export interface Scene {
   readonly rem: number;
 }
 
-/** Reads the state of hosts; called for every cell each time, so it must be fast. */
+/** Reads the state of hosts. It is called for every cell on every repaint, so it must be fast. */
 export interface CellSource {
   grade(index: number): Grade;
   /** The CPU usage in percent; `NaN` if it is missing. */
@@ -162,6 +162,7 @@ export class Painter {
     const x = block.x + (within % block.columns) * pitchX;
     const y = block.y + Math.floor(within / block.columns) * pitchY;
     if (this.#atlas !== undefined) {
+      // The atlas is a sprite sheet of all looks without the silence mark, which is drawn on top.
       const left = (look % LOOKS) * pitchX;
       context.drawImage(this.#atlas, left, 0, pitchX, pitchY, x, y, pitchX, pitchY);
       if (isSilenced) drawSilenceMark(context, x, y, pitchX - gap, palette);

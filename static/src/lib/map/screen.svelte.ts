@@ -3,7 +3,7 @@
 import { printing } from '../printing.svelte';
 import type { Space } from './layout';
 
-/** More device pixels per CSS pixel cannot be seen, but take time to draw. */
+/** The maximum device pixels per CSS pixel. More would look no sharper, but take longer to draw. */
 const MAX_SCALE = 3;
 
 /** The margin below the map, and the map's minimum height, in rem. */

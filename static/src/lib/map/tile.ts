@@ -44,12 +44,12 @@ const BELL_SIZE = 0.85;
 /** The maximum width of a name, in multiples of the font size. Longer names are shortened. */
 const MAX_WIDTH = 11;
 
-/** No screen can show the names of more hosts than this. */
+/** With more hosts than this, names are not measured, because no screen could show them all. */
 const MAX_NAMED = 4_000;
 
 /**
- * Tiles are sized for this share of the names, so that one very long name does not force the map to
- * drop all names.
+ * Tiles are made wide enough to show this fraction of the names in full, so that one very long name
+ * does not force the map to drop all names.
  */
 const WHOLE_SHARE = 0.95;
 
@@ -249,7 +249,7 @@ function drawBar(
 function usageText(tile: Tile): string {
   if (tile.grade === 'OFFLINE') return '';
   if (tile.isLate) return FRESHNESS_NAMES.late;
-  // Leave out the usage, because it is not the problem.
+  // Leave out the usage: in these states the problem is something else, such as a failed service.
   if (tile.state === 'failed' || tile.state === 'warning') return '';
   const name = COLUMN_NAMES[tile.resource];
   if (Number.isNaN(tile.percentage))

@@ -48,7 +48,8 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
   if (family === CERTIFICATE) return `Certificate of ${checkTitle(part)}`;
-  // Test the kind, because `check:job:duration` can also be a metric of a check named "job".
+  // `check:job:duration` can mean the job "duration", or the metric `duration` of a check named
+  // "job". Only the kind of the alert tells which.
   if (family === CHECK && jobOf(part) && (kind ?? 'failed') === 'failed')
     return itemName('job', checkTitle(part));
   if (family === CHECK && !part.includes(':')) return itemName(family, checkTitle(part));
@@ -61,7 +62,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
 /** The server's summary of the problem: `Disk /var at 93%`. */
 export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
 
-/** What explains it, in the server’s words: `ffmpeg 81%`; may be empty. */
+/** The cause of the problem as the server words it, such as `ffmpeg 81%`. It may be empty. */
 export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
 
 const ENDS: Readonly<Record<EndReason, string>> = {
@@ -115,7 +116,9 @@ export function recurrence({ progress }: AlertEntry, nowMs: number): string {
   return episodes > 1 ? `${format.count(episodes)} times since ${moment(first_ms, nowMs)}` : '';
 }
 
-/** Whether an active, recurring alert is in an episode; empty for other alerts. */
+/**
+ * Says whether the problem of an active, recurring alert is present now; empty for other alerts.
+ */
 export function presence(alert: AlertEntry): string {
   if (alert.progress?.recurrence === undefined || alert.cleared_ms !== undefined) return '';
   return isDormant(alert) ? 'Not failing now' : 'Failing now';

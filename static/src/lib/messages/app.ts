@@ -88,7 +88,10 @@ export const ADD_HOST = {
 
 export const FIRST_HOST = { heading: 'The first host has arrived', text: 'Looking for more…' };
 
-/** The link above the page of the formerly only host, once more hosts have arrived. */
+/**
+ * While there is only one host, the dashboard opens with its page. This link appears on that page
+ * when more hosts arrive.
+ */
 export const moreHosts = (count: number) => `Show all ${format.count(count)} hosts`;
 
 export const LOADING = { heading: 'Loading this view…', text: '' };
@@ -117,8 +120,9 @@ export const NO_HOST = {
 };
 
 /**
- * The instructions for starting a tracker on another host. They suggest the dashboard's host as the
- * broker, unless that is a loopback address, which the other host cannot use.
+ * The instructions for starting a tracker on another host. They suggest the host name in the
+ * dashboard's URL as the broker's address, unless it is a loopback address, which the other host
+ * cannot use.
  */
 export function startTracker(dashboardHost: string): { command: string; fillIn: string } {
   const isUsable = dashboardHost !== '' && !isLoopback(dashboardHost);

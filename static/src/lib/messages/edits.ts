@@ -44,7 +44,8 @@ function shown(value: unknown, key?: string): string {
 }
 
 /**
- * Names an entry of the list `key`. An old and a new entry with the same name count as one edit.
+ * Names an entry of the list `key`. If an old and a new entry get the same name, they are described
+ * as one changed entry, instead of a removal and an addition.
  */
 function entryName(part: SettingsPart, key: string, entry: unknown): string {
   const at = (name: string) => shown(valueAt(entry, [name]) ?? '');
@@ -139,6 +140,7 @@ function describeEdit(part: SettingsPart, { path, before, after }: Changed): str
     );
   }
   if (key === (part === 'checks' || first === 'job' ? 'enabled' : 'paused')) {
+    // Pausing sets `paused = true` for a host, but `enabled = false` for a check or job.
     return [`${after === (key === 'paused') ? 'Paused' : 'Resumed'} the ${first} ${name ?? ''}.`];
   }
   if (first === 'job' && key === 'token')

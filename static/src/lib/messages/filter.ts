@@ -117,5 +117,5 @@ export const NO_MATCH = {
   action: 'Show all hosts',
 };
 
-/** Names the hosts that are unknown only because of an outage of the hub, and were OK before. */
+/** The label for hosts that were OK, and are unknown only because a part of the hub is down. */
 export const WAS_OK = 'Unknown, was OK';

@@ -22,7 +22,10 @@ export const LABEL = 'Label';
 export const HOST_NAME = 'Host name';
 export const BACK = { hosts: 'Back to the hosts', alerts: 'Back to the alerts' } as const;
 
-/** `unknown` applies while the dashboard is disconnected: a sample's age then says nothing. */
+/**
+ * The labels for how current a host's data is. `unknown` applies while the dashboard is
+ * disconnected, because an old sample then does not mean that the host is late.
+ */
 export const HOST_FRESHNESS: Readonly<Record<Freshness | 'unknown', string>> = {
   fresh: 'Live',
   late: 'Late',

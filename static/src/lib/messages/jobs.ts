@@ -80,7 +80,7 @@ export function activity({ running_since_ms, pinged_ms }: CheckJob, nowMs: numbe
   return pinged_ms === undefined ? 'no ping yet' : `last ping ${ago(pinged_ms, nowMs)}`;
 }
 
-/** Headings and values; a value is empty where there is none. */
+/** The facts about a job, as pairs of heading and value. A value that does not apply is empty. */
 export const jobFacts = ({ next_ms, running_since_ms, pinged_ms }: CheckJob, nowMs: number) => [
   ['Running for', running_since_ms === undefined ? '' : format.age(nowMs - running_since_ms)],
   ['Last ping', pinged_ms === undefined ? 'None yet' : ago(pinged_ms, nowMs)],

@@ -16,7 +16,7 @@ export const STATE_NAMES: Readonly<Record<ItemState, string>> = {
 /** Replaces "OK" for an item that uses CPU or memory, such as a container. */
 export const RUNNING = 'Running';
 
-/** A host's text about a state, unless it only repeats the badge. */
+/** The host's description of an item's state; empty if it only repeats the badge "Running". */
 export const stateText = (text = '') => (text === RUNNING.toLowerCase() ? '' : text);
 
 export const factName = (name: string) => name.replaceAll('_', ' ');

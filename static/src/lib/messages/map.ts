@@ -6,7 +6,7 @@ import * as format from '../format';
 import type { Group, Tally } from '../map/grouping';
 import { hosts, STATE_NAMES } from './common';
 
-/** The state that names each grade. */
+/** The state under which each grade is shown, such as "Failed" or "High" for the grade HIGH. */
 type States = Readonly<Record<Grade, HostState>>;
 
 export const MAP = 'Map of hosts';

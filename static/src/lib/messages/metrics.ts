@@ -7,7 +7,10 @@ const capitalised = (text: string) => text.charAt(0).toUpperCase() + text.slice(
 const withAcronyms = (text: string) =>
   text.replace(/\b(cpu|crc|gpu|io|oom|raid|smart|tls|ups)\b/g, (word) => word.toUpperCase());
 
-/** Short titles for the common metrics. Others use the longer description of their family. */
+/**
+ * Short titles for the common metrics. Other metrics use the longer description from the server's
+ * table of metric families.
+ */
 const HOST_METRIC_NAMES = new Map([
   ['cpu', 'CPU'],
   ['cpu_iowait', 'I/O wait'],
@@ -55,7 +58,8 @@ export function metricName(name: string): string {
   // The column `value` is an item's only number, so the item's name is enough.
   if (column === undefined || column === 'value') return itemName(kind, item);
   if (kind === 'network') return `Traffic ${column} by ${item}`;
-  // Keep the order of the metric's name, because a column's name need not be a noun.
+  // Put the column after the item, as in the metric's name. A form such as "memory of db" would not
+  // work, because a column's name need not be a noun.
   const word = columnName(column).replace(/^.(?![A-Z])/, (first) => first.toLowerCase());
   return `${itemName(kind, item)} ${word}`;
 }

@@ -105,7 +105,10 @@ export const SENDING = 'Sending a test…';
 export const testResult = ({ ok, text }: TrialResult): string =>
   ok ? `Test sent: ${text}.` : `Test failed: ${text}.`;
 
-/** Observers that send no `detail` begin their errors like this. It must not change. */
+/**
+ * Matches the prefix of errors from older observers, which send no `detail`. Those versions are
+ * released, so this pattern must not follow changes in the observer's wording.
+ */
 const RELEASED_PREFIX = /^notification channel [\w-]+: /;
 
 /** The observer's error about a channel, without the channel's name, which its form shows. */

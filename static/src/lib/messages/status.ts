@@ -255,7 +255,7 @@ interface LastKnownStates {
   readonly alerting: Alerting;
 }
 
-/** The health for each state without a fault, by the server's name for that state. */
+/** What to show for a component that has no fault, keyed by the state that the server reports. */
 const HEALTH_WITHOUT_FAULT: Readonly<Partial<Record<string, HealthStatus>>> = {
   flowing: { health: 'good', text: 'working' },
   on: { health: 'good', text: 'stored' },

@@ -155,9 +155,11 @@ const DISK_RANGES: Readonly<Partial<Record<number, readonly [number, number]>>> 
 };
 
 /**
- * `Disk / at 84%`. A row has only the used space of the fullest disk. That value is left out if
- * several disks are causes, or if it does not fit the level: the cause may then be inodes or
- * another disk.
+ * Describes a resource that causes a host's level, as in `Disk / at 84%`.
+ *
+ * For disks, the table knows only the used space of the fullest one. That percentage is left out if
+ * several disks cause the level, or if it is outside the level's default range. The cause may then
+ * be inodes or another disk.
  */
 function usage(name: string, causes: readonly string[], columns: Columns, index: number): string {
   const column = (['cpu', 'memory', 'swap'] as const).find((one) => one === name) ?? 'disk';
@@ -184,6 +186,7 @@ export function hostProblems(
   const { receivedMs, cpuLevel } = store.columns;
   if (store.freshness(index, serverNowMs) !== 'fresh')
     return [`No data for ${format.age(serverNowMs - (receivedMs[index] ?? NaN))}`];
+  // The server omits `causes` if the CPU is the only cause of the host's level.
   const { causes = cpuLevel[index] ? ['cpu'] : [], items } = store.info(index) ?? {};
   const rank = (alert: AlertEntry) => Number(levelOfAlert(alert) !== 'HIGH');
   const raised = alerts.filter((alert) => !isDormant(alert)).sort((a, b) => rank(a) - rank(b));

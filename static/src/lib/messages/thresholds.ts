@@ -78,6 +78,7 @@ const PATTERN_NAMES = new Map([
 /** `CPU`, `Each disk`, `Container memory` */
 export function metricTitle(metric: string): string {
   const [, kind, column] = /^(\w+):\*:(\w+)$/.exec(metric) ?? [];
+  // `metricName` needs an item's name, so pass a placeholder and remove it from the result.
   if (kind !== undefined) return metricName(`${kind}:\0:${column ?? ''}`).replace(' \0', '');
   return PATTERN_NAMES.get(metric) ?? (isPattern(metric) ? metric : metricName(metric));
 }
@@ -93,7 +94,10 @@ export const onScope = (scope: Scope): string => `on ${scopeName(scope)}`;
 export const targetName = ({ metric, scope }: ThresholdTarget): string =>
   `${metricTitle(metric)} ${onScope(scope)}`;
 
-/** The units of the built-in thresholds' columns. Otherwise only a host's list knows its units. */
+/**
+ * The units of the container and GPU metrics that have built-in thresholds. The units of other item
+ * metrics are not known here, because the hosts send them with the values.
+ */
 const UNITS = new Map([
   ['memory_used', '%'],
   ['temperature', '°C'],

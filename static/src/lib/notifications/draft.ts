@@ -1,4 +1,9 @@
-/** Reads notification channels from the rules' settings, and converts the channel form to edits. */
+/**
+ * Reads notification channels from the alert rules, and converts the channel form to edits.
+ *
+ * The rules are in two files: the operator's hand-written file (`own`), and the file that the
+ * dashboard writes (`page`). In both, a channel is a `reaction`.
+ */
 
 import type { Edit, PartSettings } from '../generated';
 import { NOTIFICATION_FORM as MESSAGES } from '../messages/notifications';
@@ -66,8 +71,8 @@ function textOf(value: unknown): string {
 }
 
 /**
- * A channel's service. If a secret is missing and has no field, such as `headers.X-Key`, a field is
- * added for it.
+ * A channel's service. After settings were restored from a download, their secrets are missing. If
+ * the form has no field for a missing secret, such as `headers.X-Key`, a field is added.
  */
 function serviceFor(table: SettingsTable): Service {
   const service = serviceOf(textOf(table.type));

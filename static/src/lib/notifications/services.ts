@@ -30,6 +30,9 @@ export const SERVICES: readonly Service[] = services;
 export const serviceOf = (type: string): Service =>
   SERVICES.find((one) => one.type === type.toLowerCase()) ?? { type, name: type, fields: [] };
 
-/** Whether a service can receive summary reports. Some would open an incident for each one. */
+/**
+ * Whether a service can receive summary reports. Paging services cannot, because they would open an
+ * incident for each report.
+ */
 export const takesSummary = ({ type }: Service): boolean =>
   !['pagerduty', 'opsgenie', 'jsm', 'alertmanager'].includes(type);

@@ -39,8 +39,8 @@ export class Accounts {
   }
 
   /**
-   * Changes the account `name`. It is a conflict if somebody else has changed it since the list was
-   * loaded. Throws `RequestError`.
+   * Changes the account `name`. The server reports a conflict if somebody else has changed the
+   * account since the list was loaded. Throws `RequestError`.
    */
   change(name: string, method: string, part: string, body?: object): Promise<AccountEdited> {
     const seen = this.all?.find((one) => one.name === name)?.revision;

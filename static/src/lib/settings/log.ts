@@ -61,6 +61,7 @@ export function merged(entries: readonly LogEntry[]): LogEntry[] {
     const first = operations.get(entry.operation);
     const lines = [...(first?.lines ?? []), ...entry.lines];
     const sideEffects = [...(first?.sideEffects ?? []), ...entry.sideEffects];
+    // The operation on the host itself cannot be undone, but its changes of settings can. Say so.
     if (first?.route.startsWith('machines/') && !first.canUndo && entry.canUndo)
       lines.splice(1, 0, CHANGES.onlySettings);
     operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines, sideEffects });

@@ -1,4 +1,9 @@
-/** Holds each part of the settings as reactive state, and saves, tests and undoes changes. */
+/**
+ * Holds each part of the settings as reactive state, and saves, tests and undoes changes.
+ *
+ * A part is one area of the settings, such as the alert rules or the checks. Each has two files:
+ * the operator's hand-written file (`own`), and the file that the dashboard writes (`page`).
+ */
 
 import { untrack } from 'svelte';
 import type {
@@ -105,7 +110,8 @@ export class Part {
       await catchUp();
       return change;
     } catch (error) {
-      // The user is now shown the conflict, so a second attempt may overwrite the other change.
+      // Somebody else has changed the settings. Load the new revision: the user now sees the
+      // conflict, so a second attempt is allowed to overwrite the other change.
       if (error instanceof RequestError && error.status === 409) await catchUp();
       throw error;
     }

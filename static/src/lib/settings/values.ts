@@ -6,8 +6,9 @@ export type SettingsTable = Readonly<Record<string, unknown>>;
 /** The placeholder for a stored secret. Sending it back to the server keeps the secret. */
 export interface StoredSecret {
   readonly hidden: true;
+  /** The part of the value that is safe to show, such as the host in a URL. */
   readonly hint?: string;
-  /** Set if the hint has a mark, such as `…`, in place of a part of the secret. */
+  /** Set if a part of the value in `hint` is masked, for example by `…`. */
   readonly is_masked?: true;
 }
 

@@ -37,7 +37,8 @@ export interface EntryRow {
 }
 
 /**
- * The tables in the list `key` whose `needed` key is a string. A hand-edited file may have others.
+ * The tables in the list `key` whose `needed` key is a string. Other elements are skipped, because
+ * a hand-edited file may contain anything.
  */
 function listAt(file: unknown, key: string, needed: string): unknown[] {
   const list = valueAt(file, [key]);

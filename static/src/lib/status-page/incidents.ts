@@ -23,8 +23,8 @@ export async function allIncidents(): Promise<Incident[]> {
 }
 
 /**
- * Adds the withdrawn incidents, without duplicates, and sorts the newest first. For a withdrawn
- * incident, only the start time in its id may be known.
+ * Adds the withdrawn incidents, without duplicates, and sorts the newest first. The status page no
+ * longer lists a withdrawn incident, so its start time is taken from its id.
  */
 export function withWithdrawn(
   incidents: readonly Incident[],
@@ -47,8 +47,8 @@ export async function loadIncidents(): Promise<Incident[]> {
 }
 
 /**
- * Builds a note. The status page attaches a note to an incident by its time, so that is set inside
- * the incident. A note without an incident is an announcement.
+ * Builds a note. The status page attaches a note to an incident by the note's time, so that time is
+ * set to a moment during the incident. A note without an incident is an announcement.
  */
 export function newNote(text: string, incident: Incident | undefined, nowMs: number): Note {
   const atMs = incident ? (incident.until_ms ?? Math.max(incident.from_ms, nowMs)) : nowMs;

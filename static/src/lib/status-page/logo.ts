@@ -42,7 +42,8 @@ export async function logoOf(file: File): Promise<string> {
   try {
     const image = await decoded(file);
     const sharp = asPng(image, 2);
-    // Fall back to single density, where even uncompressed pixels are within the limit.
+    // Use the double-resolution image if it fits the size limit (base64 has 4 characters for 3
+    // bytes). Otherwise use single resolution, which fits even if it cannot be compressed.
     return (sharp.length * 3) / 4 <= MAX_LOGO_BYTES ? sharp : asPng(image, 1);
   } catch {
     throw validationError(['logo'], LOGO.unreadable(file.name));

@@ -14,7 +14,11 @@ import {
   type LabelColumn,
 } from './columns';
 
-/** A host is back-filling for this long after a late sample; the server reports them every 10 s. */
+/**
+ * A host is "back-filling" while it sends the samples that it buffered during an outage. It is
+ * shown as such for this long after the last late sample, because the server reports late samples
+ * only every 10 s.
+ */
 const BACK_FILLING_MS = 15_000;
 
 const FORMATS: Readonly<Record<ComparedName, (value: number) => string>> = {

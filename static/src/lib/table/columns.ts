@@ -30,7 +30,10 @@ export const metricColumn = (name: string): MetricColumn => `metric:${name}`;
 export const metricOf = (column: MetricColumn): string => column.slice('metric:'.length);
 export const isMetricColumn = (text: string): text is MetricColumn => /^metric:./s.test(text);
 
-/** More would not fit, and the filter may need some of the metrics that the server allows. */
+/**
+ * The maximum number of metric columns. More would not fit. The server also limits the number of
+ * extra metrics, and the filter needs a share of them.
+ */
 export const MAX_METRIC_COLUMNS = 8;
 
 /** The column of one label. The column `labels` expands to as many of these as fit. */
@@ -142,7 +145,7 @@ export function formatColumns(
   columns: readonly HostColumn[],
   defaults = DEFAULT_COLUMNS,
 ): string | undefined {
-  // The name of a metric may have commas.
+  // Escape commas, which separate the columns but can also occur in a metric's name.
   const text = inOrder(columns)
     .map((column) => column.replace(/[,%]/g, encodeURIComponent))
     .join(',');

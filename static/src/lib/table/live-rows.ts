@@ -18,9 +18,9 @@ export class LiveRows {
   }
 
   /**
-   * Calls `onSample` for each sample of a host, until the returned function is called. That
-   * function must not write a signal, because Svelte would keep in memory whatever an effect's
-   * clean-up writes.
+   * Calls `onSample` for each sample of a host, until the returned function is called. The returned
+   * function runs as an effect's clean-up, and must not write reactive state: Svelte would keep
+   * whatever a clean-up writes in memory.
    */
   subscribe(index: number, onSample: () => void): () => void {
     this.#onSample.set(index, onSample);

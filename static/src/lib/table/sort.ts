@@ -87,7 +87,8 @@ function sortValueOf(
 }
 
 /**
- * The first placeholder index. A removed host gets one to keep its row while the order is frozen.
+ * Indices from this number on are placeholders. A removed host gets a placeholder index, so that
+ * its row stays in place while the order is frozen.
  */
 const REMOVED = 2 ** 31;
 
@@ -116,6 +117,7 @@ export class HostOrder {
     const { sortKey, direction, filter, first } = request;
     const order = sorted(hosts, sortKey, direction, store, this.#ranks.of(store), serverNowMs);
     if (first !== undefined && order.includes(first)) {
+      // Move `first` to the front: shift the hosts before it down by one, and write it to slot 0.
       order.copyWithin(1, 0, order.indexOf(first))[0] = first;
     }
     const names = Array.from(order, (index) => store.info(index)?.host ?? '');

@@ -1,4 +1,7 @@
-/** Draws a sparkline directly on its canvas, so that a hundred of them cost little. */
+/**
+ * Draws the small chart of recent CPU usage in a row of the host table. It draws directly on a
+ * canvas, without a chart library, so that a hundred rows are cheap to update.
+ */
 
 import type { Attachment } from 'svelte/attachments';
 import type { CpuSeries } from '../fleet/series';
@@ -6,8 +9,12 @@ import { inFrame, notInFrame } from '../frames';
 import { CLOSEST_POINTS_MS } from '../generated/constants';
 import type { ChartColours } from '../theme.svelte';
 
-/** The time shown; more for hosts that sample rarely, so that they have more than a few dots. */
+/** The minimum time span that a sparkline shows. */
 const SPAN_MS = 120_000;
+/**
+ * A sparkline also spans at least this many sample intervals. Otherwise a host that samples rarely
+ * would have only a few points.
+ */
 const SPAN_INTERVALS = 24;
 
 /** The line has a gap between two points that are more than this many intervals apart. */
@@ -17,13 +24,17 @@ const LINE_WIDTH = 1.25;
 const DOT_RADIUS = 1.6;
 const MARGIN = 3;
 
+/** The data and colours of one sparkline. */
 export interface Spark {
   readonly series: CpuSeries | undefined;
   readonly intervalMs: number;
   readonly colours: ChartColours;
 }
 
-/** Draws into its canvas whenever `spark` changes. */
+/**
+ * Returns a Svelte attachment for a canvas. It redraws the canvas when the result of `spark` or the
+ * canvas's size changes.
+ */
 export function sparkline(spark: () => Spark): Attachment<HTMLCanvasElement> {
   return (canvas) => {
     const context = canvas.getContext('2d');
@@ -83,6 +94,8 @@ function draw(
   for (const run of runs(
     series,
     newestMs - spanMs,
+    // The series drops points that are close together, so the remaining ones can be
+    // `CLOSEST_POINTS_MS` apart without a gap.
     Math.max(CLOSEST_POINTS_MS, GAP_INTERVALS * intervalMs),
   )) {
     const [first, last] = [run[0], run.at(-1)];
@@ -95,6 +108,7 @@ function draw(
     context.beginPath();
     for (const point of run) context.lineTo(x(point.timeMs), y(point.percentage));
     context.stroke();
+    // Continue the path along the bottom edge, to fill the area under the line.
     context.lineTo(x(last.timeMs), height);
     context.lineTo(x(first.timeMs), height);
     context.fill();
@@ -114,7 +128,10 @@ interface TimedPoint {
   readonly percentage: number;
 }
 
-/** The points since `fromMs`, split into runs at the gaps. */
+/**
+ * Splits the points since `fromMs` into unbroken runs. A new run begins wherever two points are
+ * more than `gapMs` apart.
+ */
 export function runs(series: CpuSeries, fromMs: number, gapMs: number): TimedPoint[][] {
   const found: TimedPoint[][] = [];
   let beforeMs = -Infinity;

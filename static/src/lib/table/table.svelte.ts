@@ -51,7 +51,8 @@ class Table {
   sortBy(key: SortKey, direction?: Direction): void {
     const reversed = this.direction === 'ascending' ? 'descending' : 'ascending';
     const next = orderQuery(key, direction ?? (key === this.sortKey ? reversed : undefined));
-    // Write the old order to the URL first. The stored one changes, and the back button needs it.
+    // Write the old order into the current history entry first. If that entry had no order, the
+    // back button would fall back to the stored order, which is about to change.
     route.change(orderQuery(this.sortKey, this.direction), 'replace');
     route.change(next);
     this.#storedOrder = next;

@@ -12,7 +12,8 @@ import type { SettingsTable } from '../settings/values';
 export type ThresholdPart = 'rules' | 'levels';
 
 /**
- * Rethrows a validation error with only the last key of its path, which is all that a field knows.
+ * Rethrows a validation error with only the last key of its path, because the form's fields are
+ * registered under that key alone.
  */
 function atKey(error: unknown): never {
   if (!(error instanceof RequestError) || error.status !== 400) throw error;
@@ -20,8 +21,8 @@ function atKey(error: unknown): never {
 }
 
 /**
- * Saves the given keys of the threshold and of the levels. `null` removes the dashboard's entry.
- * Throws `RequestError`.
+ * Saves an alert threshold (`rules`) and the levels (`levels`) for `target`. Only the given keys
+ * change. `null` removes the entry that was set in the dashboard. Throws `RequestError`.
  */
 export async function save(
   target: ThresholdTarget,

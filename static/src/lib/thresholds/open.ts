@@ -10,8 +10,8 @@ export interface ThresholdFormRequest {
    */
   readonly metrics: readonly string[];
   /**
-   * For a host, the user chooses that host, one of its labels, or all. If absent, they type a
-   * scope.
+   * The hosts that the threshold applies to at first. If this is one host, the form offers that
+   * host, each of its labels, and all hosts. If it is absent, the user types a host or a label.
    */
   readonly scope?: Scope | undefined;
   /** Whether the scope cannot be changed. */
@@ -20,7 +20,7 @@ export interface ThresholdFormRequest {
 
 /** Loads the threshold form, and opens it. */
 export async function openThresholdForm(request: ThresholdFormRequest): Promise<void> {
-  // Saving needs the revisions of both parts.
+  // Load the settings of rules and levels too, because saving must name their current revisions.
   const [{ default: Form }] = await Promise.all([
     import('../../components/thresholds/ThresholdForm.svelte'),
     PARTS.rules.load(),
