@@ -348,7 +348,6 @@ fn add_problem(
 }
 
 /// Stores in `problem` what the newest list says about it.
-
 fn record<'a>(
     problem: &'a mut Problem,
     observation: Observation,
