@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * One message of an alert that a notification channel has accepted or finally refused.
+ * The outcome of sending one alert message to one notification channel: accepted, or finally
+ * failed.
  */
 export type AlertDelivery = { 
 /**
@@ -20,14 +21,14 @@ at_ms: number,
  */
 repeat: number, 
 /**
- * The `after` of the route by which the message was escalated.
+ * If the message was escalated, the `after` of the route that escalated it.
  */
 unacknowledged_ms?: number, 
 /**
- * Whether the message was the end of the alert.
+ * Whether the message cleared the alert.
  */
 cleared?: boolean, 
 /**
- * Whether it could not be delivered.
+ * Whether the message could not be delivered.
  */
 failed?: boolean, };

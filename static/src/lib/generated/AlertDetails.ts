@@ -2,11 +2,11 @@
 import type { Process } from "./Process";
 
 /**
- * What explains an alert, as far as it is known.
+ * Metrics that explain an alert, as far as they are known.
  */
 export type AlertDetails = { 
 /**
- * The figure at that moment, where it is not the usage of a resource.
+ * The metric's value at the time of the alert, unless the alert has a `percentage` instead.
  */
 value?: number, 
 /**
@@ -14,15 +14,15 @@ value?: number,
  */
 unit?: string, 
 /**
- * The sensor that is hottest.
+ * The label of the hottest sensor.
  */
 sensor?: string, 
 /**
- * The lowest and the highest value that is usual in this hour of the week.
+ * The lower and the upper bound of the metric's usual range.
  */
 usual?: [number, number], 
 /**
- * The processes that use most of the resource, the first one most.
+ * The processes that use most of the resource, in descending order.
  */
 processes?: Array<Process>, 
 /**
@@ -30,6 +30,6 @@ processes?: Array<Process>,
  */
 growth_bytes_per_hour?: number, 
 /**
- * In how long the disk is full at that pace.
+ * The time until the disk is full at that rate.
  */
 full_in_ms?: number, };

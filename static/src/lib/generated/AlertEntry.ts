@@ -39,7 +39,7 @@ level?: Level,
  */
 percentage?: number, 
 /**
- * Figures that explain it, and its cause, at that moment.
+ * The values that explain it, and its cause, at that moment.
  */
 details?: AlertDetails, 
 /**

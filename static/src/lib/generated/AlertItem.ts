@@ -1,10 +1,10 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The collector's words for an item and its problem.
+ * A collector's description of an item and its problem.
  */
 export type AlertItem = { 
 /**
- * Its name with its kind, such as `Drive Example A1`.
+ * The item's kind and name, such as `Drive Example A1`.
  */
 title?: string, 
 /**
@@ -12,10 +12,10 @@ title?: string,
  */
 problem?: string, 
 /**
- * A command that shows more, to be run on the host by a person.
+ * A command that a person can run on the host to see more.
  */
 investigate?: string, 
 /**
- * Whether it has disappeared from its host, which an operator may dismiss.
+ * Whether the item has disappeared from its host. An operator may dismiss such an alert.
  */
 missing?: boolean, };

@@ -2,7 +2,7 @@
 import type { Recurrence } from "./Recurrence";
 
 /**
- * The course of an alert that has changed or recurred. Times are milliseconds since the Unix epoch.
+ * How an alert has changed or recurred. Times are milliseconds since the Unix epoch.
  */
 export type AlertProgress = { 
 /**
@@ -10,11 +10,12 @@ export type AlertProgress = {
  */
 revision: number, 
 /**
- * The last revision that notified because the problem had become worse or lasted longer.
+ * The last revision that caused a notification because the problem had become worse or had
+ * lasted longer.
  */
 worse_revision?: number, 
 /**
- * How long the current episode had lasted when it notified for that reason.
+ * How long the current episode had lasted, if its duration caused that notification.
  */
 lasted_ms?: number, 
 /**
@@ -22,6 +23,7 @@ lasted_ms?: number,
  */
 recurrence?: Recurrence, 
 /**
- * Whether it ended because its host or job was paused. The `reason` is then `rule_removed`.
+ * Whether the alert ended because its host or job was paused. The `reason` is then
+ * `rule_removed`.
  */
 paused?: boolean, };

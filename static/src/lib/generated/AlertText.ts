@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * An alert in words, without its host and its times. The wording may change in any release.
+ * The description of an alert, without its host and its times. The wording may change in any
+ * release.
  */
 export type AlertText = { 
 /**
@@ -8,6 +9,6 @@ export type AlertText = {
  */
 summary: string, 
 /**
- * What explains it, such as `ffmpeg 81%`; may be empty.
+ * The likely cause, such as `ffmpeg 81%`; may be empty. It does not repeat the summary.
  */
 cause: string, };

@@ -1,7 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 import type { AlertingState } from "./AlertingState";
-import type { FileMistake } from "./FileMistake";
-import type { TargetStatus } from "./TargetStatus";
+import type { ChannelStatus } from "./ChannelStatus";
+import type { ConfigError } from "./ConfigError";
 
 /**
  * `GET /api/v1/alerting`: the state of the observer, by its heartbeats.
@@ -19,9 +19,9 @@ last_sign_ms?: number,
  * The notification targets in the last heartbeat, with times by the observer's clock.
  * Only admins get `last_failure`.
  */
-targets: Array<TargetStatus>, 
+targets: Array<ChannelStatus>, 
 /**
- * The mistakes in settings files in the last heartbeat, if it has any. Only admins
- * get their `cause`.
+ * The errors in settings files that the last heartbeat reported, if any. Only admins get their
+ * `cause`.
  */
-mistakes?: Array<FileMistake>, };
+mistakes?: Array<ConfigError>, };

@@ -10,13 +10,14 @@ import type { StorageProblem } from "./StorageProblem";
 /**
  * `{"type":"alerts"}`: how many alerts are active, and the newest of them.
  *
- * Behind a snapshot it has no number, and `active` replaces all alerts that the dashboard had. Otherwise
- * it has a number and the changes since the one before. A page keeps the newest [`MAX_ACTIVE`],
- * by `since_ms` and then by `id`, and for every host the number of its active alerts.
+ * After a snapshot this message has no number, and `active` replaces all alerts that the dashboard
+ * had. Otherwise it has a number, and the changes since the previous one. The dashboard keeps the
+ * newest [`MAX_ACTIVE`], by `since_ms` and then by `id`, and for every host the number of its
+ * active alerts.
  */
 export type Alerts = { 
 /**
- * One more than that of the message before; absent behind a snapshot.
+ * One more than that of the message before; absent after a snapshot.
  */
 number?: number, 
 /**
@@ -60,26 +61,26 @@ cleared?: Array<string>,
  */
 reasons?: Array<[string, EndReason]>, 
 /**
- * The number of active alerts for each host: behind a snapshot for every host with any,
- * otherwise for those where it may have changed, down to 0.
+ * The number of active alerts of each host. After a snapshot it lists every host with any;
+ * otherwise the hosts whose number may have changed, also to 0.
  */
 hosts?: Array<[HostName, number]>, 
 /**
- * Those of `hosts` that have an active alert of kind `silent` or `stopped`.
+ * The hosts in `hosts` that have an active alert of kind `silent` or `stopped`.
  */
 silent?: Array<HostName>, 
 /**
- * All hosts about which no alert is raised: behind a snapshot if there are any, otherwise when
- * they changed.
+ * All paused hosts, about which no alert is raised. After a snapshot it is present if there
+ * are any; otherwise when they changed.
  */
 paused?: Array<HostName>, 
 /**
- * The current silences of each host: behind a snapshot for every host with any, otherwise for
- * those where they may have changed, down to none.
+ * The current silences of each host. After a snapshot it lists every host with any; otherwise
+ * the hosts whose silences may have changed, also to none.
  */
 silences?: Array<[HostName, Array<Silence>]>, 
 /**
- * The silences that wait for an occurrence: behind a snapshot for every host with any,
- * otherwise for those in `silences` that have any.
+ * The silences that wait for an occurrence. After a snapshot it lists every host with any;
+ * otherwise the hosts in `silences` that have any.
  */
 planned?: Array<[HostName, Array<Silence>]>, };

@@ -12,6 +12,6 @@ reason: string, } | { "state": "halted",
  */
 reason: string, 
 /**
- * When the last alert was published that is not missing.
+ * When the last alert that the server has read was published.
  */
 after_ms: number, };

@@ -1,9 +1,9 @@
 // Generated from the code by `make reference`; do not edit.
 import type { BlockDevice } from "./BlockDevice";
 import type { CpuModes } from "./CpuModes";
+import type { CustomMetric } from "./CustomMetric";
 import type { Disk } from "./Disk";
 import type { FailedService } from "./FailedService";
-import type { Figure } from "./Figure";
 import type { HostName } from "./HostName";
 import type { Labels } from "./Labels";
 import type { Level } from "./Level";
@@ -19,7 +19,7 @@ import type { Usage } from "./Usage";
 /**
  * A sample with its levels, as an analyzer publishes it to `<host>.analysis`.
  *
- * It has every field of the measure, so that a reader needs `#.analysis` only.
+ * It has every field of the measure, so a reader only needs to subscribe to `#.analysis`.
  */
 export type Analysis = { 
 /**
@@ -35,19 +35,20 @@ level: Level,
  */
 resources?: Array<ResourceLevel>, 
 /**
- * The thresholds by which they have their levels; with `system` or `earlier` only.
+ * The thresholds that produced these levels. Only sent together with `system` or
+ * `earlier`.
  */
 thresholds?: Array<ResourceThresholds>, 
 /**
- * The host read.
+ * The host that was sampled.
  */
 host: HostName, 
 /**
- * Identifies one run of the tracker; a new one at each start. At most 64 bytes.
+ * Identifies one run of the tracker, and changes at each start. At most 64 bytes.
  */
 run?: string, 
 /**
- * Number of the sample in its run: from 0, one more each sample.
+ * The number of the sample within its run, counted from 0.
  */
 sequence?: number, 
 /**
@@ -55,13 +56,13 @@ sequence?: number,
  */
 timestamp_ms: number, 
 /**
- * Longest time between two messages that the tracker promises, in milliseconds. That is
- * the time between samples, unless `sample_interval_ms` gives a shorter one.
+ * The longest time between two messages that the tracker promises, in milliseconds. It
+ * is also the time between samples, unless `sample_interval_ms` is shorter.
  */
 interval_ms?: number, 
 /**
- * Samples that the tracker dropped, because its buffer was full, since the last sample
- * with such a number. The sum over a host's samples is all it lost.
+ * How many samples the tracker dropped because its buffer was full, since it last sent
+ * this field. The sum over all samples of a host is the total loss.
  */
 dropped?: number, 
 /**
@@ -69,12 +70,12 @@ dropped?: number,
  */
 stopping?: boolean, 
 /**
- * CPU in use over the last interval, all cores together, 0–100. NaN when it is
- * unknown: the message then lacks it.
+ * CPU usage over the last interval, all cores together, 0–100. If it is unknown, the
+ * message omits it, and it is NaN in Rust.
  */
 cpu_percentage: number, 
 /**
- * The same for each core, 0–100.
+ * CPU usage of each core, 0–100.
  */
 cores_percentage?: Array<number>, 
 /**
@@ -114,7 +115,7 @@ temperatures?: Array<Temperature>,
  */
 uptime_seconds?: number, 
 /**
- * The few processes that use most CPU, the busiest first, then others that use most
+ * The top processes by CPU usage, busiest first, followed by the top processes by
  * memory.
  */
 processes?: Array<Process>, 
@@ -123,15 +124,15 @@ processes?: Array<Process>,
  */
 failed_services?: Array<FailedService>, 
 /**
- * Figures of the user's own scripts.
+ * Custom metrics from the user's scripts.
  */
-figures?: Array<Figure>, 
+figures?: Array<CustomMetric>, 
 /**
- * What hardly ever changes; sent at each connect and once a minute.
+ * Facts that rarely change. They are sent after each connect and once a minute.
  */
 system?: System, 
 /**
- * All labels of the host, in each sample that has `system`; when such a sample has
- * none, the host has none.
+ * All labels of the host. They are sent in each sample that has `system`. If such a
+ * sample has no labels, the host has none.
  */
 labels?: Labels, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What one physical or virtual disk did, with all its partitions.
+ * The I/O activity of one physical or virtual disk, including all its partitions.
  */
 export type BlockDevice = { 
 /**
@@ -24,6 +24,6 @@ read_bytes_per_second: number,
  */
 written_bytes_per_second: number, 
 /**
- * Part of the time in which it was reading or writing, 0–100.
+ * The share of time in which the device was reading or writing, 0–100.
  */
 busy_percentage: number, };

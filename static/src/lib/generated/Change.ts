@@ -3,11 +3,11 @@ import type { Changed } from "./Changed";
 import type { SettingsOperation } from "./SettingsOperation";
 
 /**
- * One entry of the log.
+ * One entry in the log of changes.
  */
 export type Change = { 
 /**
- * The revision that it made.
+ * The revision that this change created.
  */
 id: number, 
 /**
@@ -23,14 +23,15 @@ by: string,
  */
 edits: Array<Changed>, 
 /**
- * The change that it took back.
+ * The id of the change that it undid.
  */
 undoes?: number, 
 /**
- * The operation that it is a part of.
+ * The operation that it belongs to.
  */
 part_of?: SettingsOperation, 
 /**
- * What it stored that can never take effect. Only in the answer to the change.
+ * Warnings about stored settings that can never take effect. Present only in the response to
+ * the change.
  */
 warnings?: Array<string>, };

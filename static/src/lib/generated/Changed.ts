@@ -4,7 +4,7 @@
  */
 export type Changed = { 
 /**
- * The keys that lead to it.
+ * The path of the key.
  */
 path: Array<string>, 
 /**

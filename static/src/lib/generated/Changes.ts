@@ -23,7 +23,7 @@ gone?: Array<number>,
  */
 hosts?: Array<[number, Info]>, 
 /**
- * A row for each host with a newer sample: the figures that changed since its last row.
+ * A row for each host with a newer sample, with the metrics that changed since its last row.
  */
 rows?: Array<Row>, 
 /**
@@ -32,6 +32,7 @@ rows?: Array<Row>,
  */
 points?: Array<[number, number, number]>, 
 /**
- * `true` when an item of any host came, went or got another state or text. Values do not count.
+ * `true` when an item of any host came, went or got another state or text. Values do not
+ * count.
  */
 items_changed?: boolean, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 import type { CheckJob } from "./CheckJob";
-import type { CheckPlace } from "./CheckPlace";
+import type { CheckLocation } from "./CheckLocation";
 import type { CheckResult } from "./CheckResult";
 import type { PeriodUptime } from "./PeriodUptime";
 import type { Verdict } from "./Verdict";
@@ -38,13 +38,14 @@ cause?: string,
  */
 in_maintenance: boolean, 
 /**
- * How many locations must agree that it is down; absent for most of those that are heard.
+ * How many locations must agree that it is down; absent when a majority of the reporting
+ * locations decides.
  */
 places_needed?: number, 
 /**
  * Sorted by host.
  */
-places: Array<CheckPlace>, 
+places: Array<CheckLocation>, 
 /**
  * Its uptime in the period that was asked for; absent without `period` or history.
  */

@@ -4,7 +4,7 @@
  */
 export type CheckCounts = { 
 /**
- * Changes with each vote, so that a page knows when to request the checks again.
+ * Changes with each vote, so that the dashboard knows when to request the checks again.
  */
 revision: number, 
 /**

@@ -22,6 +22,7 @@ left_out: number,
  */
 notes: Array<string>, 
 /**
- * The environment variables that the file uses. Replace them by their values, and send it again.
+ * The environment variables that the file uses. Replace them by their values, and send it
+ * again.
  */
 variables: Array<string>, };

@@ -2,7 +2,8 @@
 import type { Verdict } from "./Verdict";
 
 /**
- * One attempt of a check, or a change of its verdict. With several locations, one round of attempts.
+ * One attempt of a check, or a change of its verdict. With several locations, one round of
+ * attempts.
  */
 export type CheckResult = { 
 /**

@@ -1,10 +1,11 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * One number of the items of a list.
+ * A metric that each item of a list has.
  */
 export type Column = { 
 /**
- * The last part of the names of its metrics; written as a kind is, and not `state`.
+ * The last part of the metric's name. The rules for a list's kind apply, and `state` is
+ * reserved.
  */
 name: string, 
 /**
@@ -12,7 +13,7 @@ name: string,
  */
 unit?: string, 
 /**
- * The resource of the host that the items share, `cpu` or `memory`, if this is their use of it. The
- * page stacks such values, and an alert about the resource names the item that uses most.
+ * `cpu` or `memory`, if the column is each item's share of that resource of the host. The
+ * dashboard stacks such values, and an alert about the resource names the item that uses most.
  */
 part_of?: string, };

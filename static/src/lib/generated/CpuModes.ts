@@ -4,18 +4,18 @@
  */
 export type CpuModes = { 
 /**
- * It ran programs.
+ * Time spent running programs.
  */
 user: number, 
 /**
- * It ran the kernel, interrupts included.
+ * Time spent in the kernel, including interrupts.
  */
 system: number, 
 /**
- * It was idle, and a program waited for a disk. This is not CPU in use.
+ * Idle time while a program waited for a disk. It does not count as CPU usage.
  */
 iowait: number, 
 /**
- * It waited while the machine below this virtual one ran others.
+ * Time that the hypervisor gave to other virtual machines.
  */
 steal: number, };

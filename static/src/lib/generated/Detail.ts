@@ -1,8 +1,8 @@
 // Generated from the code by `make reference`; do not edit.
 import type { Analysis } from "./Analysis";
-import type { HeldList } from "./HeldList";
+import type { HostList } from "./HostList";
 import type { Labels } from "./Labels";
-import type { LatestFigure } from "./LatestFigure";
+import type { LatestCustomMetric } from "./LatestCustomMetric";
 import type { MetricValue } from "./MetricValue";
 import type { Process } from "./Process";
 import type { ResourceThresholds } from "./ResourceThresholds";
@@ -36,8 +36,8 @@ received_ms?: number,
  */
 sample_interval_ms?: number, 
 /**
- * With `sample_interval_ms`: the samples between the last `detail` of this host and `analysis`,
- * oldest first.
+ * With `sample_interval_ms`: the samples between the last `detail` of this host and
+ * `analysis`, oldest first.
  */
 between?: Array<SampleValues>, 
 /**
@@ -57,16 +57,16 @@ thresholds?: Array<ResourceThresholds>,
  */
 processes?: Array<Process>, 
 /**
- * The last value in the last week of each figure of its scripts, by name.
+ * The last value in the last week of each custom metric from its scripts, by name.
  */
-figures?: Array<LatestFigure>, 
+figures?: Array<LatestCustomMetric>, 
 /**
  * The host's clock minus the server's, by the sample of the last minute that was delayed
  * least.
  */
 clock_offset_ms?: number, 
 /**
- * Samples that arrived although one at least 2 s newer had.
+ * How many samples arrived after one that was at least 2 s newer.
  */
 late_samples?: number, 
 /**
@@ -78,7 +78,7 @@ dropped_samples?: number,
  */
 unreadable?: Array<UnreadableSource>, 
 /**
- * `true` when its load may be that of the machine around its container.
+ * `true` when its load may be that of the host on which its container runs.
  */
 shared_load?: boolean, 
 /**
@@ -86,10 +86,11 @@ shared_load?: boolean,
  */
 metrics?: { [key in string]: MetricValue }, 
 /**
- * The kinds of all its lists, sorted; absent without any. A page drops the lists of other kinds.
+ * The kinds of all its lists, sorted; absent without any. The dashboard drops the lists of
+ * other kinds.
  */
 list_kinds?: Array<string>, 
 /**
  * Its lists that changed since the last `detail` of this host. The first one has them all.
  */
-lists?: Array<HeldList>, };
+lists?: Array<HostList>, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A unit of systemd in the state `failed`.
+ * A systemd unit in the state `failed`.
  */
 export type FailedService = { 
 /**

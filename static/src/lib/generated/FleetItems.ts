@@ -18,13 +18,13 @@ server_time_ms: number,
  */
 total: number, 
 /**
- * The first of them by `sort`; then failed, warning, unknown, ok, without a state; then by kind,
- * host and name.
- * With `group` in the request, group after group.
+ * The first of them by `sort`; then failed, warning, unknown, ok, without a state; then by
+ * kind, host and name. With `group` in the request, group after group.
  */
 items: Array<FleetItem>, 
 /**
- * With `group` in the request, the groups of `items`: that with the worst item first, then by name.
+ * With `group` in the request, the groups of `items`: that with the worst item first, then by
+ * name.
  */
 groups: Array<ItemGroup>, 
 /**

@@ -6,7 +6,7 @@ import type { FleetMetric } from "./FleetMetric";
  */
 export type FleetMetrics = { 
 /**
- * Those that most hosts have come first; then by name.
+ * The metrics that most hosts have come first; then by name.
  */
 metrics: Array<FleetMetric>, 
 /**

@@ -15,7 +15,7 @@ tiers: Array<TierExtent>,
  */
 max_bytes?: number, 
 /**
- * Whether it is larger than that, and the rest is too new to delete.
+ * Whether history is larger than that, and its remaining data is too new to delete.
  */
 is_above_limit: boolean, 
 /**
@@ -23,6 +23,7 @@ is_above_limit: boolean,
  */
 migrated_percentage?: number, 
 /**
- * What it did not store in the last hour: of up to 20 hosts whole samples, of up to 20 single values.
+ * What history did not store in the last hour: whole samples of up to 20 hosts, and single
+ * values of up to 20 hosts.
  */
 left_out: Array<LeftOut>, };

@@ -19,6 +19,7 @@ start_ms: number,
  */
 step_ms: number, 
 /**
- * The highest score first. A metric is left out if it did not move, or has no values before the range.
+ * The highest score first. A metric is left out if it did not move, or has no values before
+ * the range.
  */
 metrics: Array<MovedMetric>, };

@@ -1,8 +1,8 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A checked host name: 1–200 bytes of ASCII letters, digits, `-`, `_` and `.`, no empty label.
+ * A validated host name: 1–200 bytes of ASCII letters, digits, `-`, `_` and `.`, no empty label.
  *
- * The only way to hold a host's name, so each one may go into a routing key, a page
- * or a log line without checking again. Cloning is cheap.
+ * Host names exist only in this type, so each can go into a routing key, the dashboard or a log
+ * line without further validation. Cloning is cheap.
  */
 export type HostName = string;

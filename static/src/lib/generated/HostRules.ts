@@ -10,9 +10,13 @@ export type HostRules = {
  */
 rules: Array<RuleText>, 
 /**
- * Which reactions are notified of each kind of alert; empty when there is no reaction.
+ * Which notification channels receive each kind of alert; empty when there is no channel.
  */
 notifications: Array<RuleText>, 
+/**
+ * Whether the host is paused, so that it raises no alert.
+ */
+paused?: boolean, 
 /**
  * When the observer reported them; missing while none has.
  */

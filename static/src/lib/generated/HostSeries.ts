@@ -20,6 +20,6 @@ series: Array<StoredSeries>,
  */
 truncated: boolean, 
 /**
- * The values that history last did not store: their sample or list had too many.
+ * The values that history most recently left out, because their sample or list had too many.
  */
 skipped?: SkippedValues, };

@@ -16,7 +16,8 @@ name: string,
  */
 title: string, 
 /**
- * Its settings, with the file's secrets. Absent if they name a file or an environment variable.
+ * Its settings, with the file's secrets. Absent if they name a file or an environment
+ * variable.
  */
 table?: Record<string, unknown>, 
 /**

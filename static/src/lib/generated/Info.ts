@@ -5,7 +5,7 @@ import type { Labels } from "./Labels";
 import type { Tracker } from "./Tracker";
 
 /**
- * What seldom changes of a host.
+ * The data of a host that seldom changes.
  */
 export type Info = { 
 /**
@@ -17,7 +17,8 @@ host: HostName,
  */
 display_name?: string, 
 /**
- * Longest time between two messages, as the tracker promises it; 1000 applies when it is absent.
+ * Longest time between two messages, as the tracker promises it; 1000 applies when it is
+ * absent.
  */
 interval_ms?: number, 
 /**
@@ -37,11 +38,12 @@ memory_total_bytes?: number,
  */
 booted_ms?: number, 
 /**
- * The resources with the level of the host, when that is above LOW and not the CPU's alone.
+ * The resources that cause the host's level; absent when the level is LOW, or caused only by
+ * the CPU.
  */
 causes?: Array<string>, 
 /**
- * Samples that arrived although one at least 2 s newer had.
+ * How many samples arrived after one that was at least 2 s newer.
  */
 late_samples?: number, 
 /**

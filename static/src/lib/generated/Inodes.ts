@@ -1,10 +1,10 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How many files and folders a file system has room for, whatever their size.
+ * The inodes of a file system, which limit its number of files and directories.
  */
 export type Inodes = { 
 /**
- * All there are.
+ * The total number of inodes.
  */
 total: number, 
 /**

@@ -2,7 +2,7 @@
 import type { ItemState } from "./ItemState";
 
 /**
- * One thing in a list.
+ * One thing in a list, such as a container or a drive.
  */
 export type Item = { 
 /**
@@ -10,46 +10,49 @@ export type Item = {
  */
 name: string, 
 /**
- * Absent for a thing that only has numbers.
+ * Absent for an item that only has metrics.
  */
 state?: ItemState, 
 /**
- * The state in words, such as `exited with 137`; at most 256 characters in one line.
+ * A description of the state, such as `exited with 137`; at most 256 characters in one line.
  */
 text?: string, 
 /**
- * Since when it has its state, by the host's clock.
+ * When the item entered its state, by the host's clock.
  */
 since_ms?: number, 
 /**
- * When the reading behind its state began, by the host's clock, if that was before its sample.
+ * When the reading that produced the state began, by the host's clock, if that was before the
+ * sample.
  */
 read_ms?: number, 
 /**
- * One for each column, within ±2^53. A value that is `null` or missing at the end is unknown.
+ * One value for each column, within ±2^53. A value that is `null` or missing at the end is
+ * unknown.
  */
 values?: Array<number | null>, 
 /**
- * The unit of its values in columns without one.
+ * The unit of the item's values in columns that have no unit.
  */
 unit?: string, 
 /**
- * Texts that describe it, such as its image; at most 8.
+ * Named texts that describe the item, such as its image; at most 8.
  */
 facts?: { [key in string]: string }, 
 /**
- * What is wrong, as the words after its name in an alert's title, such as `is on battery`.
+ * What is wrong, as the words that follow the item's name in an alert's title, such as
+ * `is on battery`.
  */
 problem?: string, 
 /**
- * How severe its state is, from 0. An open alert notifies again when this reaches a new high.
+ * How severe the state is, from 0. An open alert notifies again when this reaches a new high.
  */
 severity?: number, 
 /**
- * A command that shows more about its problem. It is only ever displayed.
+ * A command that shows more about the problem. It is only displayed, never run.
  */
 investigate?: string, 
 /**
- * Whether it has disappeared from its host, which an operator may dismiss as intended.
+ * Whether the item has disappeared from its host. An operator may dismiss that as intended.
  */
 missing?: boolean, };

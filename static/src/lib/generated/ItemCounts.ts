@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The items and lists of one host that need attention. Its checks do not count, but their list does.
+ * The items and lists of one host that need attention. Its checks do not count, but their list
+ * does.
  */
 export type ItemCounts = { 
 /**

@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How an item is. The worst is the greatest.
+ * The health of an item. States are ordered from best to worst.
  */
 export type ItemState = "ok" | "unknown" | "warning" | "failed";

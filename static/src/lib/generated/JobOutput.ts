@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * Lines that a job wrote. They may hold secrets, so `Debug` shows only their size.
+ * Lines that a job wrote. They may contain secrets, so `Debug` shows only their size.
  */
 export type JobOutput = string;

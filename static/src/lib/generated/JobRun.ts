@@ -7,15 +7,15 @@ import type { RunOutcome } from "./RunOutcome";
  */
 export type JobRun = { 
 /**
- * The time of its first ping, or when it was expected. It identifies the run.
+ * The time of the run's first ping, or when the run was expected. It identifies the run.
  */
 at_ms: number, 
 /**
- * What became of it.
+ * The result of the run.
  */
 outcome: RunOutcome, 
 /**
- * From its start to its end.
+ * The time from the run's start to its end.
  */
 duration_ms?: number, 
 /**
@@ -23,6 +23,6 @@ duration_ms?: number,
  */
 exit_status?: number, 
 /**
- * The end of its output. Only operators get it.
+ * The end of the run's output. Only operators receive it.
  */
 output?: JobOutput, };

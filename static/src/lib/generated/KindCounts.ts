@@ -46,7 +46,7 @@ ok: number,
  */
 none: number, 
 /**
- * Items that were left out of their lists for lack of room.
+ * Items that were left out because their lists were too long.
  */
 omitted: number, 
 /**

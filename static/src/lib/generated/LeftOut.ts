@@ -2,7 +2,7 @@
 import type { LeftOutReason } from "./LeftOutReason";
 
 /**
- * Something of one host that history did not store.
+ * Samples or values of one host that history did not store.
  */
 export type LeftOut = { 
 /**
@@ -10,11 +10,11 @@ export type LeftOut = {
  */
 host: string, 
 /**
- * Why.
+ * Why they were not stored.
  */
 reason: LeftOutReason, 
 /**
- * Of single values, the name of the first.
+ * For single values, the name of the first one.
  */
 resource?: string, 
 /**

@@ -1,21 +1,21 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The state of a link and since when it holds.
+ * The state of a link to the broker, and when it began.
  */
 export type Link = { 
 /**
- * Since when: milliseconds since the Unix epoch, UTC.
+ * When the state began, in milliseconds since the Unix epoch.
  */
 since_ms: number, } & ({ "state": "up" } | { "state": "connecting" } | { "state": "blocked", 
 /**
- * The broker's words.
+ * The broker's reason.
  */
 reason: string, } | { "state": "down", 
 /**
- * What broke it, without any password.
+ * Why the link broke. It contains no password.
  */
 reason: string, } | { "state": "refused", 
 /**
- * The broker's words.
+ * The broker's reason.
  */
 reason: string, } | { "state": "closed" });

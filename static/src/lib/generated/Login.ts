@@ -17,8 +17,8 @@ state: LoginState,
  */
 can_sign_out: boolean, 
 /**
- * Whether it can also sign out all other browsers of the user. With a link it cannot, as others
- * may have the same one.
+ * Whether it can also sign out all other browsers of the user. With a link it cannot, as
+ * others may have the same one.
  */
 can_sign_out_everywhere: boolean, 
 /**
@@ -39,8 +39,8 @@ ends_ms?: number,
  */
 open_to_others?: boolean, 
 /**
- * The text of the button that leads to the OpenID Connect provider; only while they have to sign
- * in, at a server that has one.
+ * The text of the button that leads to the OpenID Connect provider; only while they have to
+ * sign in, at a server that has one.
  */
 sso_label?: string, 
 /**
@@ -48,7 +48,7 @@ sso_label?: string,
  */
 https_remedy?: Remedy, 
 /**
- * What this server lacks, so that the dashboard offers nothing that cannot work; absent while they
- * have to sign in.
+ * What this server lacks, so that the dashboard offers nothing that cannot work; absent while
+ * they have to sign in.
  */
 lacks?: Array<Lack>, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The hosts that a page shows. Each `look` replaces the one before.
+ * The hosts that the dashboard shows. Each `look` replaces the one before.
  */
 export type Look = { 
 /**
@@ -12,6 +12,7 @@ rows: Array<number>,
  */
 detail: Array<string>, 
 /**
- * Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at most 16.
+ * Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at
+ * most 16.
  */
 metrics?: Array<string>, };

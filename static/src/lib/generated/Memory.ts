@@ -4,19 +4,18 @@
  */
 export type Memory = { 
 /**
- * All there is, in bytes.
+ * The total size, in bytes.
  */
 total_bytes: number, 
 /**
- * The total less what is available to programs, in bytes; at most the total.
+ * The total minus the memory that is available to programs, in bytes.
  */
 used_bytes: number, 
 /**
- * Copies of what is on disks, in bytes; at most the total. The system drops them when programs
- * need the room.
+ * The file cache, in bytes; at most the total. The kernel frees it when programs need memory.
  */
 cached_bytes?: number, 
 /**
- * Holds nothing, in bytes; at most the total.
+ * Completely unused memory, in bytes; at most the total.
  */
 free_bytes?: number, };

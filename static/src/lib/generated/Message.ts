@@ -11,7 +11,7 @@ import type { Series } from "./Series";
 import type { Snapshot } from "./Snapshot";
 
 /**
- * One text frame to a page. `A` is an analysis as it arrived over the bus.
+ * One text frame to the dashboard. `A` is an analysis as it arrived over the bus.
  */
 export type Message = { "type": "snapshot" } & Snapshot | { "type": "resumed" } & Resumed | { "type": "changes" } & Changes | { "type": "link", 
 /**
@@ -59,7 +59,7 @@ number: number,
  */
 server_time_ms: number, 
 /**
- * Changes with each vote, so that a page knows when to request the checks again.
+ * Changes with each vote, so that the dashboard knows when to request the checks again.
  */
 revision: number, 
 /**

@@ -23,6 +23,7 @@ units: Array<string | null>,
  */
 replaces: boolean, 
 /**
- * Hosts with a value for each name; `null` when it is unknown. A pattern has its highest match.
+ * Hosts with a value for each name; `null` when it is unknown. A pattern has its highest
+ * match.
  */
 hosts: Array<[HostName, Array<number | null>]>, };

@@ -12,7 +12,8 @@ resource: string,
  */
 unit: string, 
 /**
- * The distance from `before` to `peak`, in standard deviations of the day before; at most a million.
+ * The distance from `before` to `peak`, in standard deviations of the day before; at most a
+ * million.
  */
 score: number, 
 /**

@@ -16,7 +16,7 @@ received_bytes_per_second: number,
  */
 transmitted_bytes_per_second: number, 
 /**
- * Whether other interfaces of the host count the same traffic: those below a bridge, bond,
- * VLAN or tunnel. Totals leave it out.
+ * Whether other interfaces of the host count the same traffic, as those below a bridge, bond,
+ * VLAN or tunnel do. Totals exclude this interface.
  */
 duplicate?: boolean, };

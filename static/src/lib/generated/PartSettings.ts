@@ -3,7 +3,8 @@ import type { Editing } from "./Editing";
 
 /**
  * `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
- * `is_missing` the secret must be entered again.
+ * `is_masked` the hint has a mark in place of a part of the secret. With `is_missing` the secret
+ * must be entered again.
  */
 export type PartSettings = { 
 /**

@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A time that ends now.
+ * A period that ends now.
  */
 export type Period = "24h" | "7d" | "30d" | "365d";

@@ -19,10 +19,10 @@ from_ms: number,
  */
 step_ms: number, 
 /**
- * The whole period.
+ * The times of the whole period.
  */
 total: Times, 
 /**
- * Its parts, the oldest first.
+ * The times of each bar, oldest first.
  */
 bars: Array<Times>, };

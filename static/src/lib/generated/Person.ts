@@ -11,7 +11,7 @@ export type Person = {
  */
 name: string, 
 /**
- * How somebody proves to be it.
+ * How its holder authenticates.
  */
 kind: AccountKind, 
 /**

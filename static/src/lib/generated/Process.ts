@@ -12,10 +12,10 @@ pid: number,
  */
 name: string, 
 /**
- * CPU it uses, as a percentage of all cores, 0–100.
+ * CPU usage as a percentage of all cores, 0–100.
  */
 cpu_percentage: number, 
 /**
- * Memory resident, in bytes.
+ * Resident memory, in bytes.
  */
 memory_bytes: number, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What the hub's operator can do about a refusal.
+ * What the hub's operator can do about a rejected request.
  */
 export type Remedy = { 
 /**

@@ -10,7 +10,7 @@ export type Repeat = {
  */
 days?: Array<Weekday>, 
 /**
- * A day of each month, 1–31. In a month that is too short it is the last day.
+ * A day of each month, 1–31. In a shorter month the last day is used.
  */
 day_of_month?: number, 
 /**

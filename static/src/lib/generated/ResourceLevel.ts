@@ -14,6 +14,6 @@ name: string,
  */
 percentage: number, 
 /**
- * Its level by the thresholds that hold for this host.
+ * Its level according to this host's thresholds.
  */
 level: Level, };

@@ -8,10 +8,10 @@ export type ResourceThresholds = {
  */
 resource: string, 
 /**
- * Percentage from which it is MEDIUM; at most `high`.
+ * The percentage from which the resource is MEDIUM; at most `high`.
  */
 medium: number, 
 /**
- * Percentage from which it is HIGH.
+ * The percentage from which the resource is HIGH.
  */
 high: number, };

@@ -5,7 +5,7 @@ import type { Link } from "./Link";
 import type { Pipeline } from "./Pipeline";
 
 /**
- * The response to a page that was away for a moment and has the messages up to `number`.
+ * The response to a dashboard that was briefly disconnected and has the messages up to `number`.
  */
 export type Resumed = { 
 /**

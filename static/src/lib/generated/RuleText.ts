@@ -1,19 +1,19 @@
 // Generated from the code by `make reference`; do not edit.
-import type { RuleLimit } from "./RuleLimit";
+import type { RuleThreshold } from "./RuleThreshold";
 
 /**
- * One line of `resources observer check`.
+ * The description of one rule: a line in the output of `resources observer check`.
  */
 export type RuleText = { 
 /**
- * What it is about, such as `cpu`.
+ * What the rule is about, such as `cpu`.
  */
 name: string, 
 /**
- * The rule in words.
+ * The description of the rule.
  */
 text: string, 
 /**
- * Its limit, if the rule is about a figure.
+ * The threshold, if the rule is about a metric.
  */
-limit?: RuleLimit, };
+limit?: RuleThreshold, };

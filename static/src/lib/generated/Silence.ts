@@ -52,7 +52,8 @@ maintenance?: boolean,
  */
 notice?: string, 
 /**
- * When the running or next occurrence begins. Only for a silence that repeats or has not begun.
+ * When the running or next occurrence begins. Only for a silence that repeats or has not
+ * begun.
  */
 next_from_ms?: number, 
 /**

@@ -59,6 +59,6 @@ checks: CheckCounts,
  */
 hosts: Array<[number, Info]>, 
 /**
- * All figures of each host.
+ * All metrics of each host's row.
  */
 rows: Array<Row>, };

@@ -12,7 +12,8 @@ resource: string,
  */
 unit?: string, 
 /**
- * The period of its list. Values that are less than three periods apart have no gap between them.
+ * The period of its list. Values that are less than three periods apart have no gap between
+ * them.
  */
 every_ms?: number, 
 /**

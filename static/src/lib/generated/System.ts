@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What hardly ever changes about a host.
+ * Facts about a host that rarely change.
  */
 export type System = { 
 /**

@@ -4,7 +4,7 @@
  */
 export type Temperature = { 
 /**
- * What the sensor calls itself.
+ * The sensor's label.
  */
 label: string, 
 /**

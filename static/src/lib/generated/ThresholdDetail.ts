@@ -1,29 +1,29 @@
 // Generated from the code by `make reference`; do not edit.
+import type { EffectiveThreshold } from "./EffectiveThreshold";
 import type { HostName } from "./HostName";
-import type { Threshold } from "./Threshold";
 
 /**
- * What a change of one threshold would meet.
+ * One threshold, with the other entries that a change of it has to take into account.
  */
 export type ThresholdDetail = { 
 /**
  * What applies now.
  */
-effective: Threshold, 
+effective: EffectiveThreshold, 
 /**
  * Its keys without the dashboard's entry.
  */
 inherited: Record<string, unknown>, 
 /**
- * The entries that would still win, on some of its hosts or metrics.
+ * The entries that would still take precedence, on some of its hosts or metrics.
  */
-overrides: Array<Threshold>, 
+overrides: Array<EffectiveThreshold>, 
 /**
  * How many known hosts its scope has.
  */
 hosts: number, 
 /**
- * Those on which an override replaces it wholly.
+ * The hosts on which an override replaces it entirely.
  */
 overridden_hosts: Array<HostName>, 
 /**

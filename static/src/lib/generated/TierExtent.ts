@@ -12,7 +12,7 @@ tier: string,
  */
 kept_ms: number, 
 /**
- * Where it begins, if that is later: older values were deleted to make room, or are from a format
- * without this tier.
+ * Where the tier begins, if that is later than its retention implies: older values were
+ * deleted to free space, or come from a file format without this tier.
  */
 since_ms?: number, };

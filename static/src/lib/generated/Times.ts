@@ -1,25 +1,26 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How a time divides.
+ * How much of a time span was up, down, unknown or in maintenance.
  */
 export type Times = { 
 /**
- * Up, outside maintenance.
+ * Time up, outside maintenance.
  */
 up_ms: number, 
 /**
- * Down, outside maintenance.
+ * Time down, outside maintenance.
  */
 down_ms: number, 
 /**
- * Nobody knows, also before the first result.
+ * Time without a known state, including the time before the first result.
  */
 unknown_ms: number, 
 /**
- * In maintenance.
+ * Time in maintenance.
  */
 maintenance_ms: number, 
 /**
- * Up of up and down, rounded down to three decimals; absent when both are zero.
+ * `up_ms` as a percentage of `up_ms` plus `down_ms`, rounded down to three decimals; absent if
+ * both are zero.
  */
 percent?: number, };

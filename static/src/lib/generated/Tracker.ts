@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A host's tracker beside the version of the server; for an offline host the last known one.
+ * A host's tracker compared with the version of the server. For an offline host it is the last
+ * known tracker.
  */
 export type Tracker = { "state": "outdated", 
 /**

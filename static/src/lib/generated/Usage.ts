@@ -1,10 +1,10 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How much of something countable in bytes is in use.
+ * The size of a resource such as swap, and how much of it is in use.
  */
 export type Usage = { 
 /**
- * All there is, in bytes.
+ * The total size, in bytes.
  */
 total_bytes: number, 
 /**

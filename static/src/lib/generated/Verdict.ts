@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What the places agree on.
+ * The state of a check that its locations agree on.
  */
 export type Verdict = "up" | "down" | "unknown";

@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What one place says about one check.
+ * What one location reports about one check.
  */
 export type Vote = "up" | "down" | "cut_off" | "unknown";

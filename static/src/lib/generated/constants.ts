@@ -9,7 +9,7 @@ export const MAX_TIME_MS = 253402300799999;
 /** Most characters of the name of a host. */
 export const MAX_HOST_BYTES = 200;
 
-/** Most active alerts that a page is sent. */
+/** The maximum number of active alerts sent. */
 export const MAX_ACTIVE = 1000;
 
 /** Most rows in one `look`. */
@@ -54,7 +54,7 @@ export const MAX_NOTE_CHARACTERS = 500;
 /** An alert keeps every sample from this long before its start until this long after it. */
 export const ALERT_MINUTES_MS = 600000;
 
-/** The figures of a row, in the order of their bits in the mask. */
+/** The metrics of a row, in the order of their bits in the mask. */
 export const ROW_FIELDS = [
   'timestamp',
   'received',

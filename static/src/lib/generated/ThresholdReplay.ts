@@ -4,7 +4,7 @@ import type { ReplayedMetric } from "./ReplayedMetric";
 /**
  * The alerts that a threshold would have raised, and how much history that count rests on.
  */
-export type LimitReplay = { 
+export type ThresholdReplay = { 
 /**
  * The start of the replayed time.
  */
@@ -26,7 +26,7 @@ alerts: number,
  */
 raised_ms: number, 
 /**
- * How often the limit was exceeded for too short a time to raise an alert.
+ * How often the threshold was exceeded for too short a time to raise an alert.
  */
 brief_peaks: number, 
 /**
@@ -58,8 +58,8 @@ truncated: boolean,
  */
 is_coarse: boolean, 
 /**
- * Whether values were worked out from a percentage or a load, with the size or the cores that the
- * host has now.
+ * Whether values were worked out from a percentage or a load, with the size or the cores that
+ * the host has now.
  */
 is_estimated: boolean, 
 /**
@@ -67,7 +67,7 @@ is_estimated: boolean,
  */
 lacks_history: boolean, 
 /**
- * How many matching metrics were skipped because the unit of the limit does not fit them.
+ * How many matching metrics were skipped because the unit of the threshold does not fit them.
  */
 misfits: number, 
 /**

@@ -1,8 +1,8 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A figure that a script of the user measures.
+ * A custom metric: a number that a user's script measures.
  */
-export type Figure = { 
+export type CustomMetric = { 
 /**
  * 1–64 ASCII letters, digits, `_`, `-` and `.`.
  */
@@ -12,6 +12,6 @@ name: string,
  */
 value: number, 
 /**
- * Shown behind the value, such as `ms`; at most 16 characters.
+ * The unit that is shown after the value, such as `ms`; at most 16 characters.
  */
 unit?: string, };

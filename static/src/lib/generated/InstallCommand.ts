@@ -1,13 +1,13 @@
 // Generated from the code by `make reference`; do not edit.
 import type { HostName } from "./HostName";
-import type { NewOffer } from "./NewOffer";
-import type { OfferLines } from "./OfferLines";
-import type { OfferStage } from "./OfferStage";
+import type { InstallCommandLines } from "./InstallCommandLines";
+import type { InstallStage } from "./InstallStage";
+import type { NewInstallCommand } from "./NewInstallCommand";
 
 /**
  * The install command for one host, and how far that host has come.
  */
-export type Offer = { 
+export type InstallCommand = { 
 /**
  * Names it in `DELETE /api/v1/machines/offers/{id}`.
  */
@@ -15,7 +15,7 @@ id: number,
 /**
  * What was asked for.
  */
-asked: NewOffer, 
+asked: NewInstallCommand, 
 /**
  * Who asked for it.
  */
@@ -27,17 +27,18 @@ ends_ms: number,
 /**
  * How far the host has come.
  */
-stage: OfferStage, 
+stage: InstallStage, 
 /**
  * Secrets, while they work.
  */
-lines?: OfferLines, 
+lines?: InstallCommandLines, 
 /**
  * The hub's address in the install commands. If it is unknown, they have `HUB` instead.
  */
 address?: string, 
 /**
- * The hub's TCP ports that the host must reach: the installer's and the broker's. Absent with the relay.
+ * The hub's TCP ports that the host must reach: the installer's and the broker's. Absent with
+ * the relay.
  */
 ports?: [number, number], 
 /**

@@ -6,10 +6,10 @@ import type { UnknownReason } from "./UnknownReason";
 /**
  * The newest list of one kind of a host.
  */
-export type HeldList = { 
+export type HostList = { 
 /**
- * The list as it holds now. The items of an unknown list, and those that a shortened list left
- * out, have no values and the state `unknown`.
+ * The list in its current state. The items of an unknown list, and those that a shortened list
+ * left out, have no values and the state `unknown`.
  */
 list: List, 
 /**

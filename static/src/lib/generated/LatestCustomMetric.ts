@@ -1,8 +1,8 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The last value of a figure of a script.
+ * The last value of a custom metric from a script.
  */
-export type LatestFigure = { 
+export type LatestCustomMetric = { 
 /**
  * Its series in history is `figure:<name>`.
  */

@@ -1,11 +1,12 @@
 // Generated from the code by `make reference`; do not edit.
+import type { CauseCode } from "./CauseCode";
 import type { HostName } from "./HostName";
 import type { Vote } from "./Vote";
 
 /**
  * The last result of a check at one location.
  */
-export type CheckPlace = { 
+export type CheckLocation = { 
 /**
  * The location. Its metrics `check:<name>:<column>` have the history of the numbers.
  */
@@ -18,6 +19,10 @@ vote: Vote,
  * The cause of a failure or a warning, or why the location has no vote.
  */
 text?: string, 
+/**
+ * The cause in `text` as a code for programs; absent for a cause that has no code.
+ */
+cause_code?: CauseCode, 
 /**
  * The scheme, host and port that it calls.
  */

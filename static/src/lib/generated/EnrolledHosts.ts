@@ -1,11 +1,11 @@
 // Generated from the code by `make reference`; do not edit.
-import type { MachineLogin } from "./MachineLogin";
-import type { Offer } from "./Offer";
+import type { EnrolledHost } from "./EnrolledHost";
+import type { InstallCommand } from "./InstallCommand";
 
 /**
  * `GET /api/v1/machines`: the hosts with credentials, and the install command for a new one.
  */
-export type Machines = { 
+export type EnrolledHosts = { 
 /**
  * Changes with each step of an offer, and with each removal.
  */
@@ -26,11 +26,11 @@ hub?: string,
 /**
  * The hosts that were added to the hub, by name.
  */
-logins: Array<MachineLogin>, 
+logins: Array<EnrolledHost>, 
 /**
  * The newest offer, also after its end.
  */
-offer?: Offer, 
+offer?: InstallCommand, 
 /**
  * Why settings of a renamed or removed host still have its former name. The server retries.
  */

@@ -1,14 +1,14 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How the notifications of one reaction fare. Times are milliseconds since the Unix epoch, UTC.
+ * The delivery status of one notification channel. Times are milliseconds since the Unix epoch.
  */
-export type TargetStatus = { 
+export type ChannelStatus = { 
 /**
- * The name of the reaction in the rules file.
+ * The channel's name in the rules file.
  */
 name: string, 
 /**
- * Its type, such as `ntfy`.
+ * The channel's type, such as `ntfy`.
  */
 kind: string, 
 /**
@@ -24,6 +24,7 @@ last_failure_ms?: number,
  */
 last_failure?: string, 
 /**
- * Since when it keeps failing; absent while it works, and after a passing failure.
+ * Since when the channel has kept failing; absent while it works, and after a transient
+ * failure.
  */
 failing_since_ms?: number, };

@@ -5,7 +5,7 @@ import type { ThresholdTarget } from "./ThresholdTarget";
 /**
  * The threshold that applies to a target.
  */
-export type Threshold = { 
+export type EffectiveThreshold = { 
 /**
  * What it applies to.
  */

@@ -2,9 +2,10 @@
 /**
  * What a removal did, besides deleting history and alerts.
  */
-export type RemovedMachine = { 
+export type RemovedHost = { 
 /**
- * Whether it had a login, which has ended now. If not, it comes back unless its tracker is stopped.
+ * Whether it had a login, which has ended now. If not, it comes back unless its tracker is
+ * stopped.
  */
 has_lost_login: boolean, 
 /**

@@ -2,7 +2,7 @@
 /**
  * A host that has credentials at the broker.
  */
-export type MachineLogin = { 
+export type EnrolledHost = { 
 /**
  * Its name.
  */

@@ -2,7 +2,7 @@
 /**
  * The result of a trial.
  */
-export type Tried = { 
+export type TrialResult = { 
 /**
  * Whether it succeeded.
  */

@@ -4,4 +4,4 @@ import type { Look } from "./Look";
 /**
  * One text frame from the dashboard.
  */
-export type PageMessage = { "type": "look" } & Look;
+export type DashboardMessage = { "type": "look" } & Look;

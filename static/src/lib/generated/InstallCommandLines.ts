@@ -2,7 +2,7 @@
 /**
  * One install command for each way to run the tracker.
  */
-export type OfferLines = { 
+export type InstallCommandLines = { 
 /**
  * For Linux, with systemd, OpenRC or neither.
  */

@@ -4,7 +4,7 @@ import type { HostName } from "./HostName";
 /**
  * `POST /api/v1/machines/offers`: asks for the command that adds, renames or upgrades a host.
  */
-export type NewOffer = { 
+export type NewInstallCommand = { 
 /**
  * The name of the host; by default what it calls itself.
  */
@@ -32,7 +32,8 @@ checker?: boolean,
  */
 no_inspector?: boolean, 
 /**
- * Has the host send the last log lines of failed units and containers. That needs the inspector.
+ * Has the host send the last log lines of failed units and containers. That needs the
+ * inspector.
  */
 failure_logs?: boolean, 
 /**
@@ -40,11 +41,12 @@ failure_logs?: boolean,
  */
 replace?: boolean, 
 /**
- * Finishes a rename after which the host sends under its new name already. There is no install command.
+ * Finishes a rename after which the host sends under its new name already. There is no install
+ * command.
  */
 merge?: boolean, 
 /**
- * Asks for the command that upgrades trackers. It works on any number of hosts, so the offer stays
- * `ready` until it ends. Only `address` and `relay` can be given with it.
+ * Asks for the command that upgrades trackers. It works on any number of hosts, so the offer
+ * stays `ready` until it ends. Only `address` and `relay` can be given with it.
  */
 upgrade?: boolean, };
