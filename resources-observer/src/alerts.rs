@@ -1,13 +1,14 @@
-//! The alert engine: evaluates analyses against the rules, and publishes the alerts that follow.
+//! The alert engine: evaluates *analyses*, which are samples with their levels, against the rules,
+//! and publishes the alerts that follow.
 //!
 //! - [`Rules`] say what raises an alert, and for which hosts.
 //! - [`Engine`] takes analyses and the time, and returns alerts. It does no I/O.
 //! - [`run`] is the service around the engine.
 //!
-//! The service stores the engine's state, its position in the stream and the new alerts in one
-//! transaction (`checkpoint`), and only then publishes the alerts (`publish`). So a process that is
-//! killed loses no alert and raises none twice. `evaluator` decides when each of these steps
-//! happens.
+//! The service stores the engine's state, its position in the broker's stream of analyses and the
+//! new alerts in one transaction (`checkpoint`), and only then publishes the alerts (`publish`). So
+//! a process that is killed loses no alert and raises none twice. `evaluator` decides when each of
+//! these steps happens.
 
 mod checkpoint;
 mod engine;

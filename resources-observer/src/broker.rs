@@ -46,13 +46,13 @@ pub(crate) enum BrokerState {
     Problem(String),
 }
 
-/// Learns the broker's state from the links, and from the messages that are published through
-/// [`publish`](Self::publish). All clones share what they learn.
+/// Learns the broker's state from the observer's connections (*links*), and from the messages that
+/// are published through [`publish`](Self::publish). All clones share what they learn.
 #[derive(Debug, Clone)]
 pub(crate) struct Broker {
     bus: watch::Receiver<Link>,
-    /// The link of the heartbeat. RabbitMQ reports an alarm only to links that publish, which this
-    /// one does regularly.
+    /// The link on which the heartbeat is published. RabbitMQ reports a disk or memory alarm only
+    /// to links that publish, which this one does regularly.
     reports: Option<watch::Receiver<Link>>,
     history: Arc<Mutex<PublishHistory>>,
 }
@@ -81,7 +81,7 @@ impl Broker {
         loop {
             self.history().waiting_since.get_or_insert_with(Instant::now);
             match publisher.publish(message).await {
-                // The next attempt waits for the link.
+                // No pause is needed, as the next attempt itself waits until the link is up.
                 Err(PublishError::LinkDown) => {}
                 Err(PublishError::NotAccepted) => {
                     self.history().is_full = true;

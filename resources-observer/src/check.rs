@@ -76,7 +76,8 @@ fn check(
 ) -> Result<Checked, Failure> {
     let service_source = unit.and_then(rules_of);
     let source = given.as_ref().or(service_source.as_ref());
-    // Anybody may check their own file, even without the permission to read the dashboard's.
+    // If the caller names a file, the dashboard's file is skipped when it cannot be read. So
+    // anybody can check their own file, even without permission to read the dashboard's.
     let is_there = |file: &PathBuf| match std::fs::File::open(file) {
         Ok(_) => true,
         Err(error) => error.kind() != ErrorKind::NotFound && given.is_none(),

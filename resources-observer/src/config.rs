@@ -99,7 +99,7 @@ pub struct ReloadingSettings {
     pub(crate) dry_run: bool,
 }
 
-/// The rules then never change.
+/// Converts fixed settings, whose rules are never reloaded.
 impl From<Settings> for ReloadingSettings {
     fn from(Settings { rules, reactions: channels, state, dry_run }: Settings) -> Self {
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: Some(channels) });
@@ -145,7 +145,8 @@ impl ObserverArgs {
         if let (Some(source), Location::File(path)) = (&mut source, &state) {
             source.copy = Some(path.with_added_extension("rules"));
         }
-        // A dry run must not take the dashboard's requests away from the real observer.
+        // A dry run reads the rules only once. Watching them includes handling the dashboard's
+        // requests to edit them, which it must not take away from the real observer.
         let active_config = if self.dry_run && settings_dir.settings_dir.is_some() {
             watch::channel(editing::read(&RulesFile, source.as_ref(), settings_dir)?).1
         } else {

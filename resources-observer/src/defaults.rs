@@ -4,13 +4,14 @@ pub(crate) use resources_rules::defaults::*;
 
 // Hosts
 
-/// Items that are not urgent raise no alert for this long after a boot, as they are still starting.
+/// For this long after a boot, failed containers, services and other items raise no alert, as they
+/// are still starting. Urgent items, such as a UPS, do.
 pub(crate) const BOOT_WAIT_MS: u64 = 2 * MINUTE_MS;
 /// How long a renamed host keeps the rules of its former name, unless the new name gets rules of
 /// its own before that.
 pub(crate) const RENAMED_RULES_MS: u64 = 10 * MINUTE_MS;
-/// An average counts as unusual for this long after the last unusual value, once its alert is open
-/// or if the rule has no hold time.
+/// For the rule `unusual`: a metric's average only counts as unusual for this long after its last
+/// unusual raw value. This applies while the alert is open, or if the rule has no hold time.
 pub(crate) const UNUSUAL_ECHO_MS: u64 = HOUR_MS;
 /// The shortest hold time of `unusual` for a metric that has always had the same value.
 pub(crate) const UNUSUAL_CONSTANT_HOLD_MS: u64 = 15 * MINUTE_MS;
@@ -27,11 +28,13 @@ pub(crate) const CHECK_RESULT_WAIT_MS: u64 = 5 * MINUTE_MS;
 /// The order of two times from different hosts is only known if they differ by more than this.
 pub(crate) const CLOCK_MARGIN_MS: u64 = SECOND_MS;
 
-/// A dependent waits this much longer than its parent host needs to raise an alert.
+/// A host or check that depends on another host (its *parent*) delays its alert until the parent
+/// has had time to raise its own, plus this margin.
 pub(crate) const PARENT_MARGIN_MS: u64 = 30 * SECOND_MS;
 /// How long a host may stay offline after its parent has returned.
 pub(crate) const RECONNECT_WAIT_MS: u64 = 2 * MINUTE_MS;
-/// How long a parent without an alert counts as down after its own parent has returned.
+/// In a chain of dependencies, only the topmost parent raises an alert. A parent below it that is
+/// still failing counts as down for this long after that alert has ended.
 pub(crate) const CHAIN_RETURN_WAIT_MS: u64 = 10 * MINUTE_MS;
 
 // Notifications
@@ -41,19 +44,22 @@ pub(crate) const GROUP_MS: u64 = 30 * SECOND_MS;
 /// A failed check waits for other alerts only if another check failed within this time, and is
 /// still down.
 pub(crate) const RELATED_CHECKS_MS: u64 = MINUTE_MS;
-/// After a host has restarted, the checks that failed with it have this long to pass again.
+/// After a host has rebooted, notifications wait for up to this long, so that the checks that
+/// failed with it can pass again.
 pub(crate) const REBOOT_WAIT_MS: u64 = 3 * MINUTE_MS;
-/// A check has failed with a reboot if it failed at most this long before the host's return.
+/// A check's failure is attributed to a reboot if it began at most this long before the host's
+/// return.
 pub(crate) const MAX_REBOOT_MS: u64 = 10 * MINUTE_MS;
-/// A check has also failed with a reboot if it failed at most this long after the host's return.
+/// It is also attributed to the reboot if it began at most this long after the host's return.
 pub(crate) const AFTER_REBOOT_MS: u64 = 30 * SECOND_MS;
 /// After the observer's start, the engine has this long to end an alert before it is escalated.
 pub(crate) const ESCALATION_GRACE_MS: u64 = 30 * SECOND_MS;
-/// The longest `group` of a route.
+/// The longest grouping delay that a route can set with `group`.
 pub(crate) const MAX_GROUP_MS: u64 = DAY_MS;
 /// How many alerts one notification lists.
 pub(crate) const DEFAULT_LISTED: usize = 100;
-/// The default rate of a webhook or a program. A preset has the rate of its service.
+/// The default rate limit of a webhook or a program, in notifications per minute. Channels for
+/// services such as ntfy have that service's own limit.
 pub(crate) const PER_MINUTE: usize = 60;
 pub(crate) const EMAILS_PER_MINUTE: usize = 10;
 /// How long a notification is retried by default.
@@ -71,10 +77,11 @@ pub(crate) const MAX_HOSTS: usize = 100_000;
 pub(crate) const WEB_HEARTBEAT_TIMEOUT_MS: u64 = 300 * SECOND_MS;
 /// The most runs of one job in progress at a time. With one more, the oldest counts as unfinished.
 pub(crate) const MAX_OPEN_RUNS: usize = 16;
-/// A job is down when this many outages of the hub have each hidden a run, with no ping between
-/// them.
+/// A job counts as down once this many separate outages of the hub have each covered the time of an
+/// expected run, with no ping in between.
 pub(crate) const MAX_UNKNOWN_RUNS: usize = 3;
-/// An unconfirmed run raises no alert if the next one is expected within this time.
+/// A run that was due while the hub could not receive pings raises no alert if the next run is
+/// expected within this time.
 pub(crate) const NEXT_RUN_WAIT_MS: u64 = 10 * MINUTE_MS;
 /// How many of a job's latest pings are remembered, to recognize one that is delivered twice.
 pub(crate) const KNOWN_PINGS: usize = 16;

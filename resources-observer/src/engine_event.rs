@@ -11,8 +11,9 @@ use resources_store::FallbackReason;
 /// in the engine's database.
 pub(crate) const MAX_WAITING: usize = 4_096;
 
-/// How long an alert from this queue waits for its copy in the stream. The stream also has the
-/// silences, so its order counts while the broker works.
+/// The notifier gets each alert twice: through this queue, and from the broker's stream. The copy
+/// from this queue waits for this long, so that the stream's copy comes first while the broker
+/// works. That matters because only the stream has alerts and silences in their true order.
 pub(crate) const ALERT_DELAY: Duration = Duration::from_secs(3);
 
 /// An alert, with the trace context of the message that caused it.
@@ -35,12 +36,13 @@ pub(crate) enum EngineEvent {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct EngineStatus {
-    /// The engine does not know alerts whose last message is older.
+    /// How far back the engine knows alerts. It does not know an alert whose last message is older
+    /// than this time.
     pub(crate) known_since_ms: u64,
-    /// Whether the link to the stream of analyses is up.
+    /// Whether the broker connection for the stream of analyses is up.
     pub(crate) is_reading: bool,
-    /// Whether the engine has raised a `pipeline` alert. The notifier gets that alert seconds
-    /// later, and must not raise a second one meanwhile.
+    /// Whether the engine has raised a `pipeline` alert, which says that no samples arrive from any
+    /// host. The notifier gets that alert seconds later, and must not raise a second one meanwhile.
     pub(crate) has_pipeline_alert: bool,
     /// Why the engine's state is in memory instead of its file.
     pub(crate) displaced: Option<FallbackReason>,

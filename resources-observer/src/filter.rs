@@ -137,8 +137,8 @@ impl Term {
     }
 }
 
-/// The value of `kind` that stands for every alert that a host or check is down. No filter could
-/// select those otherwise, as terms cannot be joined with "or".
+/// The value of `kind` that stands for every alert saying that a host or a check is down. Without
+/// it no filter could select those alerts, as terms cannot be joined with "or".
 const DOWN: &str = "down";
 
 fn is_down(key: &str, body: &Value) -> bool {
@@ -160,7 +160,7 @@ fn any_at(value: &Value, path: &str, test: &dyn Fn(&Value) -> bool) -> bool {
     let (name, rest) = path.split_once('.').unwrap_or((path, ""));
     match value.get(name) {
         Some(below) if any_at(below, rest, test) => true,
-        // The name of a label may have dots.
+        // Also try the rest of the path as a single key, as the name of a label may have dots.
         _ => !rest.is_empty() && value.get(path).is_some_and(|below| any_at(below, "", test)),
     }
 }

@@ -24,8 +24,8 @@ const MIN_PAUSE: Duration = Duration::from_secs(1);
 pub(crate) struct HeartbeatPublisher {
     /// The notifier sends a status here regularly, while it and the engine work.
     pub(crate) statuses: mpsc::Receiver<WorkerStatus>,
-    /// It is isolated, as the credentials may lack the permission for reports, and alerts must
-    /// still be published.
+    /// Has its own connection, as the credentials may lack the permission to publish heartbeats,
+    /// and alerts must still be published.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
     pub(crate) config_errors: watch::Receiver<Vec<ConfigError>>,
@@ -63,7 +63,9 @@ impl HeartbeatPublisher {
             };
             tokio::select! {
                 next = self.statuses.recv() => (status, received_at) = (next?, Instant::now()),
-                // An error in a settings file is shown at once, unless the workers have stopped.
+                // A new error in a settings file is published at once, by repeating the last status
+                // without the deliveries that it has already reported. That is not done if the
+                // status is old, as the engine or the notifier may then have stopped.
                 true = has_new_error => status.heartbeat.deliveries.clear(),
             }
         }
@@ -79,8 +81,8 @@ fn log_failure(error: &PublishError) {
     );
 }
 
-/// The report that carries a heartbeat. If it would be too large, it lists fewer channels, and
-/// keeps the failing ones.
+/// Builds the message that carries a heartbeat. If it would be too large, it lists fewer
+/// notification channels, and keeps the failing ones.
 pub(crate) fn message(status: WorkerStatus, timestamp_ms: u64) -> Option<Message> {
     let WorkerStatus { known_since_ms, mut heartbeat } = status;
     let topic = Topic::new(Report::KEY).ok()?;

@@ -2,9 +2,9 @@
 //!
 //! The crate has three parts:
 //!
-//! - **The event library** calls your functions with the events on the exchange, and takes care of
-//!   queues, connections and retries. Begin at [`Observer::on`] in [`observer`]. [`filter`] selects
-//!   events by their fields, and [`program`] runs a program for an event.
+//! - **The event library** calls your functions with the events that are published to the broker,
+//!   and takes care of queues, connections and retries. Begin at [`Observer::on`] in [`observer`].
+//!   [`filter`] selects events by their fields, and [`program`] runs a program for an event.
 //! - **The alert engine**, [`alerts`], raises and clears alerts by rules, and publishes them as
 //!   `<host>.alert`.
 //! - **Notifications**, [`notifications`], sends alerts to webhooks, email, programs and other

@@ -9,8 +9,8 @@ use resources_core::text::escape_direction_marks;
 use resources_observer::{CommandLine, check_rules_with_dashboard};
 use tokio_util::sync::CancellationToken;
 
-/// An analysis takes about 40 allocations, which are made on one thread and freed on another. The
-/// system's allocator is slow at that.
+/// The program uses mimalloc. Each analysis takes about 40 allocations, which are made on one
+/// thread and freed on another, and the system's allocator is slow at that.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -1,4 +1,4 @@
-//! The event library: an [`Observer`] subscribes to events on the exchange, and calls your async
+//! The event library: an [`Observer`] subscribes to events at the broker, and calls your async
 //! functions, the *handlers*, with them.
 //!
 //! ```no_run
@@ -236,7 +236,8 @@ impl Observer {
 
     /// Runs until `stop` resolves. The observer then receives no more events, gives running
     /// handlers the [grace time](Self::grace) to finish, and returns the other events to the queue.
-    /// An observer without a name has no durable queue, so its handlers still get those events.
+    /// An observer without a name has no durable queue, so its handlers are still called with the
+    /// events that it has already received.
     ///
     /// # Errors
     ///
@@ -267,7 +268,8 @@ impl Observer {
                 reason = self.bus.refused() => Err(ObserverError::Refused(reason)),
                 () = stop => {
                     stopping.cancel();
-                    // On a link that has stopped responding, even an acknowledgement may hang.
+                    // Limit the wait, as even an acknowledgement may hang on a connection that has
+                    // stopped responding.
                     let bound = self.grace.saturating_add(Duration::from_secs(1));
                     tokio::time::timeout(bound, work).await.unwrap_or(Ok(()))
                 }
@@ -304,8 +306,8 @@ impl Observer {
                 Some(name) => Source::Named { name: name.clone(), patterns },
                 None => Source::Patterns(patterns),
             };
-            // The publisher is isolated, as handlers choose their own keys and the broker may
-            // refuse one.
+            // The publisher has its own connection, as handlers choose their own routing keys and
+            // the broker may refuse one.
             let publisher = self.bus.isolated_publisher();
             let counts = Arc::clone(&self.counts);
             let dispatcher = Dispatcher::new(handlers, publisher, counts, self.name.clone());

@@ -143,7 +143,7 @@ impl Program {
             (child.stdin.take(), child.stdout.take(), child.stderr.take());
         let feed = async {
             if let Some(mut stdin) = stdin {
-                // A program need not read its input.
+                // A failed write is ignored, as a program need not read its input.
                 stdin.write_all(input).await.ok();
             }
         };

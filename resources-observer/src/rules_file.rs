@@ -41,8 +41,9 @@ impl Format for RulesFile {
         named_files(text)
     }
 
-    /// Parses only the alert rules. The saved copy of the last valid file has no secrets, so this
-    /// is all that works at a start while a secret is missing.
+    /// Parses only the alert rules, without the channels. This is the fallback when the observer
+    /// starts while a secret cannot be read: the saved copy of the last valid file does not include
+    /// the secrets, so only its rules can be used.
     fn parse_part(&self, path: &str, text: &str) -> Option<(ActiveConfig, &'static str)> {
         let part = ActiveConfig { rules: Rules::parse(path, text).ok()?, channels: None };
         Some((part, "Alerts are raised by the previous rules, but nobody is notified"))

@@ -72,7 +72,7 @@ async fn observe(
             .await
     };
     // The engine is polled first, so its database is opened first. If two observers start with the
-    // same files, one of them then gets both.
+    // same files, one of them then gets both databases, instead of each locking one.
     let (engine, notifier) = tokio::join!(biased; engine, notifier);
     engine.and(notifier)
 }

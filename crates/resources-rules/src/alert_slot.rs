@@ -3,10 +3,12 @@
 //!
 //! This module alone decides whether a change notifies people or only updates the dashboard.
 //! `episodes` keeps the alert of a recurring problem open, and `published` notices a changed text
-//! or a higher severity.
+//! or a higher severity. An *episode* is one occurrence of a problem. Between two episodes, the
+//! alert of a recurring problem is *dormant*: it is still open, although the problem is absent.
 //!
-//! A time called `at_ms` is by the clock that times the condition, which may be the host's.
-//! `now_ms` is always by the observer's clock.
+//! A time called `at_ms` is by the clock that measures hold times: the host's clock for anything
+//! that the host measures, and otherwise the observer's. `now_ms` is always by the observer's
+//! clock.
 
 mod episodes;
 mod published;
@@ -59,15 +61,15 @@ impl<'a> Subject<'a> {
     }
 }
 
-/// Holds at most one open alert, or the episodes of the last one. The alert is boxed, as most slots
-/// are empty.
+/// Holds at most one alert. After that alert is cleared, the slot may keep it to remember its
+/// episodes. The alert is boxed, as most slots are empty.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
 impl AlertContext<'_> {
-    /// Runs `evaluate`, and adds `details` to the alerts that it publishes. Usually there are none,
-    /// so the details are only computed on demand.
+    /// Runs `evaluate`, and adds `details` to the alerts that it publishes. It usually publishes no
+    /// alert, so the details are only computed on demand.
     pub fn with_details(
         &mut self,
         details: impl FnOnce() -> AlertDetails,
@@ -152,21 +154,22 @@ impl AlertSlot {
         }
     }
 
-    /// Takes over an alert of an earlier engine, unless one is already open.
+    /// Takes over an alert that an earlier observer process raised, unless this slot already has an
+    /// open alert.
     pub fn adopt(&mut self, raised: RaisedAlert) {
         if !self.is_open() {
             self.0 = Some(Box::new(raised));
         }
     }
 
-    /// Drops the alert without a message if `has_changed` is true for its id. Returns whether it
-    /// did.
+    /// Drops the alert without a message if `has_changed` is true for its id, which means that the
+    /// stored copy of the alert is out of date. Returns whether the alert was dropped.
     pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
         self.0.take_if(|alert| has_changed(&id_text(alert.id))).is_some()
     }
 
-    /// The observer's clock was set back to `now_ms`, so the last message cannot be later than
-    /// that.
+    /// Handles the observer's clock being set back to `now_ms`: the time of the last message is
+    /// lowered so that it does not lie in the future.
     pub fn handle_clock_set_back(&mut self, now_ms: u64) {
         if let Some(raised) = &mut self.0 {
             raised.message_ms = raised.message_ms.min(now_ms);
@@ -212,7 +215,8 @@ impl AlertSlot {
         context: &mut AlertContext<'_>,
     ) {
         let since_ms = rule.since_ms.unwrap_or(at_ms.saturating_sub(lasted_ms));
-        // Readers would reject the time of a host whose clock started at 1970.
+        // A host whose clock started at 1970 can have a time that looks like seconds instead of
+        // milliseconds. Readers reject such a time, so the observer's is used instead.
         let since_ms = if is_in_seconds(since_ms) { context.now_ms } else { since_ms };
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Dormant) {
             (alert.phase, alert.episodes.follows_outage) = (Phase::Failing, false);
@@ -236,15 +240,16 @@ impl AlertSlot {
         alert.publish(None, rule.subject, context);
     }
 
-    /// Skips a gap of `by_ms` without data, which is no evidence that a recurring problem has
-    /// calmed down.
+    /// Skips a gap of `by_ms` in which no data arrived. Such a gap must not count as time in which
+    /// a recurring problem was absent.
     pub fn shift(&mut self, by_ms: i64) {
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.is_dormant()) {
             alert.episodes.seen_ms = alert.episodes.seen_ms.saturating_add_signed(by_ms);
         }
     }
 
-    /// Records that the problem is absent, but not yet for its clear hold.
+    /// Records that the problem is absent, but not yet for the *clear hold*: the time for which it
+    /// must be absent before its alert is cleared.
     pub fn pause(&mut self) {
         if let Some(alert) = &mut self.0 {
             alert.episodes.has_paused = true;
@@ -274,7 +279,8 @@ impl AlertSlot {
             && (flaps || !episodes.is_calm(at_ms, rule));
         let is_forgotten = episodes.is_forgotten(at_ms, rule);
         let ended_ms = rule.ended_ms.unwrap_or(at_ms);
-        // Readers would reject the time of a host whose clock started at 1970.
+        // A host whose clock started at 1970 can have a time that looks like seconds instead of
+        // milliseconds. Readers reject such a time, so the observer's is used instead.
         let ended_ms = if is_in_seconds(ended_ms) { context.now_ms } else { ended_ms };
         let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
         let ended_ms = (alert.phase == Phase::Failing).then_some(ended_ms);

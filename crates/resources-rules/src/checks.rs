@@ -41,7 +41,8 @@ const CHECKER_KEYS: &str = "url every timeout retry address family authority ver
 #[derive(Debug, Clone)]
 pub struct CheckRule {
     pub enabled: bool,
-    /// How many locations must agree. `None` stands for a majority of those that are reporting.
+    /// How many locations must agree. `None` stands for a majority of the locations that are
+    /// reporting.
     pub locations: Option<NonZeroU16>,
     pub hold_ms: u64,
     pub clear_hold_ms: u64,
@@ -84,7 +85,7 @@ impl CheckRule {
         set(&mut self.depends_on, table.depends_on.clone());
     }
 
-    /// Describes the rule: the line for the check, that for its certificate, and its dependencies.
+    /// Describes the rule in one line each for the check, its certificate and its dependencies.
     pub(super) fn lines(&self) -> Vec<RuleText> {
         let locations = match self.locations.map(NonZeroU16::get) {
             None => "most of the locations that are reporting".to_owned(),
@@ -225,7 +226,8 @@ impl CheckTables {
         Ok(Self(tables))
     }
 
-    /// The rule from the tables whose pattern is `chosen`. `repeat_ms` is the file's default.
+    /// Merges the tables for whose pattern `chosen` is true into one rule. `repeat_ms` is the
+    /// file's default reminder interval.
     pub(super) fn rule(&self, chosen: impl Fn(&Glob) -> bool, repeat_ms: Option<u64>) -> CheckRule {
         let mut rule = CheckRule { repeat_ms, ..CheckRule::default() };
         let tables = self.0.iter().filter(|(pattern, _)| chosen(pattern));
@@ -233,7 +235,8 @@ impl CheckTables {
         rule
     }
 
-    /// The quorum, hold time and certificate threshold of each table that sets any of them.
+    /// The quorum (how many locations must agree), the hold time and the certificate threshold of
+    /// each table that sets any of them.
     pub(super) fn quorums(&self) -> Vec<contract::CheckRule> {
         let quorum = |(pattern, table): &(Glob, CheckTable)| {
             let locations = table.locations.and_then(|locations| locations.0);

@@ -1,5 +1,8 @@
 //! The units of the columns that the tracker's built-in collectors report, to warn about a
 //! threshold in the wrong unit. A test in `resources-cli` compares this table with the collectors.
+//!
+//! A collector reports a list of items, such as containers. A column is a number that each of those
+//! items has, such as `memory`.
 
 /// Each kind of list, with the name and the unit of each column.
 const UNITS: &[(&str, &[(&str, &str)])] = &[

@@ -1,8 +1,8 @@
 //! A [`Condition`] turns a series of yes-or-no observations into an alert.
 //!
 //! The alert is raised when the condition has been met for the hold time, and cleared when it has
-//! not been met for the clear hold. A condition that changes too often is flapping, and keeps one
-//! alert for that whole time.
+//! been over for a second waiting time, the *clear hold*. A condition that changes too often is
+//! flapping, and keeps one alert for that whole time.
 //!
 //! A time called `at_ms` is by the clock that times the condition: the host's for anything that the
 //! host measures, and otherwise the observer's.
@@ -17,9 +17,9 @@ use super::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 pub use super::alert_slot::{ConditionRule, is_default};
 use crate::Flapping;
 
-/// A condition that was met for less than this must be over for this long, whatever its rule says.
-/// So a condition that changes each second is one alert from its first change on. This only applies
-/// if flapping detection is enabled.
+/// If a condition was met for less than this time, it must be over for at least this time before
+/// its alert is cleared, even if its clear hold is shorter. So a condition that changes each second
+/// has a single alert from the start. This only applies if flapping detection is enabled.
 const BRIEF_MS: u64 = 5_000;
 
 /// The time between two values is never a gap if it is shorter than this.
@@ -46,8 +46,8 @@ pub struct Condition {
     /// Since when the value has been unknown, or 0 while it is known.
     #[serde(skip_serializing_if = "is_default")]
     unknown_since_ms: u64,
-    /// For how many seconds the condition was met recently, as of `since_ms`. Older times count
-    /// less.
+    /// For how many seconds the condition was met recently, as of `since_ms`. The sum decays
+    /// exponentially, so older periods count less.
     #[serde(rename = "held_s", skip_serializing_if = "is_default")]
     met_s: f32,
     /// The times of its recent changes. A `ThinVec` saves memory, as a host has a dozen conditions,
@@ -58,8 +58,8 @@ pub struct Condition {
     pub alert: AlertSlot,
 }
 
-/// Why good values may not mean that a raised alert has recovered. A later variant takes
-/// precedence.
+/// A reason why values that look healthy may not prove a recovery. If both reasons apply, the later
+/// variant takes precedence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Unconfirmed {
     /// A new tracker may just be unable to read the values.
@@ -143,7 +143,8 @@ impl Condition {
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
         let has_lasted = is_met && lasted_ms >= rule.hold_ms;
         let is_quiet = |context: &AlertContext<'_>| rule.host_rules.is_quiet(context.now_ms);
-        // A metric that has settled beyond its threshold gets an ordinary alert instead.
+        // A metric that has stopped flapping and stays beyond its threshold gets an ordinary alert
+        // instead of the flapping one.
         if self.alert.kind() == Some(AlertKind::Flapping)
             && !self.flapping
             && has_lasted
@@ -168,7 +169,8 @@ impl Condition {
             };
             self.alert.fail(at_ms, 0, &rule, context);
         } else if is_met && (is_raised || has_lasted || adds_up()) {
-            // A host with a long interval has already been offline for long when that is noticed.
+            // An offline host's problem is timed from its last sample: with a long sample interval,
+            // the host has already been offline for a long time when that is noticed.
             let offline_ms = rule
                 .since_ms
                 .filter(|_| rule.kind == AlertKind::Silent)
@@ -206,8 +208,8 @@ impl Condition {
         }
     }
 
-    /// Records whether the condition is met, and counts its changes. After too many it is flapping,
-    /// until it has been stable for a while.
+    /// Records whether the condition is met, and counts its changes. After too many changes it is
+    /// flapping, until it has been stable for a while.
     fn record_state(&mut self, is_met: bool, rule: &Flapping, at_ms: u64) {
         let changed = self.is_met != is_met;
         if changed {
@@ -257,7 +259,7 @@ impl Condition {
     }
 
     /// Continues `former`, which is the same condition under the host's former name. If both have
-    /// an alert, the older one stays.
+    /// an alert, the alert of `former` stays.
     pub fn inherit(&mut self, former: Self, subject: Subject<'_>, context: &mut AlertContext<'_>) {
         if former.alert.is_open() || !(former.is_idle() || self.alert.is_open()) {
             self.end(subject, EndReason::Replaced, context);
@@ -265,8 +267,10 @@ impl Condition {
         }
     }
 
-    /// Updates a stored state that is older than the stream of alerts: forgets a running hold time,
-    /// and the alert if `has_changed` is true for its id. Returns whether it forgot either.
+    /// Corrects a condition that was restored from an outdated state, such as a backup. It forgets
+    /// a running hold time. It also forgets the alert if `has_changed` is true for its id, which
+    /// means that a later process has changed or cleared that alert. Returns whether it forgot
+    /// anything.
     pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
         let is_outdated =
             self.alert.forget_outdated(has_changed) || (self.is_met && !self.alert.is_raised());
@@ -285,8 +289,8 @@ impl Condition {
         }
     }
 
-    /// Compensates for a jump of a script's clock. Its last two values have the times `before_ms`
-    /// and `sampled_ms`, and were received `waited_ms` apart.
+    /// Compensates for a jump in the clock of a script that sends custom metrics. The script's last
+    /// two values have the times `before_ms` and `sampled_ms`, and were received `waited_ms` apart.
     pub fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
         let expected_ms = before_ms.saturating_add(waited_ms);
         if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(MIN_GAP_MS) {
@@ -301,7 +305,8 @@ impl Condition {
         }
     }
 
-    /// Adopts an alert of an earlier engine, unless one is already raised.
+    /// Takes over an alert that an earlier observer process raised, unless this condition already
+    /// has a raised alert.
     pub fn adopt(&mut self, raised: RaisedAlert) {
         if self.alert.is_raised() {
             return;

@@ -1,6 +1,10 @@
 //! The default values of all rules, and the limits of the rules file.
 //!
 //! `rules.example.toml` shows the same defaults with their keys, and a test compares the two.
+//!
+//! A *hold time* is how long a problem must last before its alert is raised, and a *clear hold* is
+//! how long it must be over before the alert is cleared. A *list* is what one collector reports,
+//! such as all containers. It has *items*, and each *column* is a number that every item has.
 
 pub const SECOND_MS: u64 = 1_000;
 pub const MINUTE_MS: u64 = 60 * SECOND_MS;
@@ -26,7 +30,7 @@ pub(crate) const METRICS: &[MetricDefault] = &[
     MetricDefault { pattern: "load", threshold: Some([2.0, 1.5]), hold_ms: 15 * MINUTE_MS },
     MetricDefault { pattern: "cpu_iowait", threshold: Some([50.0, 30.0]), hold_ms: 15 * MINUTE_MS },
     MetricDefault { pattern: "temperature", threshold: Some([90.0, 85.0]), hold_ms: 5 * MINUTE_MS },
-    // Links differ in speed.
+    // Network traffic has no default threshold, as interfaces differ in speed.
     MetricDefault { pattern: "network:*", threshold: None, hold_ms: 5 * MINUTE_MS },
 ];
 
@@ -50,7 +54,8 @@ impl ColumnDefault {
     }
 }
 
-/// The default rules of columns. A ZFS pool needs none, as the tracker also reports it as a disk.
+/// The default rules of columns. A ZFS pool needs no rule here, as the tracker also reports it as a
+/// disk.
 pub const COLUMNS: &[ColumnDefault] = &[
     ColumnDefault {
         kind: "container",
@@ -86,9 +91,10 @@ impl StateDefault {
 }
 
 pub const STATES: &[StateDefault] = &[
-    // The container engine has already waited before it reports a container as unhealthy.
+    // The hold time is short, as the container engine has already waited before it reports a
+    // container as unhealthy.
     StateDefault { kind: "container", hold_ms: 15 * SECOND_MS, is_urgent: false },
-    // A battery lasts only minutes, and may also power the hub.
+    // A UPS notifies at once, as its battery lasts only minutes and may also power the hub.
     StateDefault { kind: "ups", hold_ms: 0, is_urgent: true },
 ];
 
@@ -104,10 +110,11 @@ pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
 /// The hold time of a list or item that used to work and is now unknown, unless a rule names the
 /// list.
 pub(crate) const UNKNOWN_HOLD_MS: u64 = 10 * MINUTE_MS;
-/// The kinds under `lists` that stand for file systems and sensors that have stopped responding. No
-/// real list may use them.
+/// The names that the rules file uses under `lists` for file systems and sensors that have stopped
+/// responding. No collector may use them as the kind of its list.
 pub const UNREADABLE_KINDS: [&str; 2] = ["disk", "temperature"];
-/// The kinds of lists whose items each produce another list, and are named after that list.
+/// The kinds of lists whose items are the sources of other lists. For example, the item `smart` in
+/// the list `inspector` produces the list `smart`.
 pub const SOURCE_KINDS: [&str; 2] = ["exporter", "inspector"];
 /// From this percentage on, a disk or memory counts as full. File systems refuse writes before the
 /// last byte is used.
@@ -150,31 +157,36 @@ pub(crate) const FLAPPING_CALM_MS: u64 = 10 * MINUTE_MS;
 pub(crate) const RECURRING_MEMORY_MS: u64 = 26 * HOUR_MS;
 /// The alert of the episode with this number stays open for the following episodes.
 pub(crate) const RECURRING_EPISODES: u32 = 3;
-/// A metric that is known to recur is remembered this many times as long, as jobs pause at
-/// weekends.
+/// The episodes of a metric that is known to recur are remembered this many times as long as other
+/// episodes, as the jobs that cause them pause at weekends.
 pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
-/// A recurring alert ends after this many times the longest gap between its episodes.
+/// A recurring alert ends once its problem has been absent for this many times the longest gap
+/// between its episodes.
 pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
 /// A recurring alert does not end before its problem has been absent for this long.
 pub(crate) const RECURRING_MIN_CALM_MS: u64 = 2 * HOUR_MS;
-/// The usual length of an episode follows from this many of the longest ones within
-/// [`USUAL_EPISODE_MEMORY_MS`].
+/// How many of the longest episodes within [`USUAL_EPISODE_MEMORY_MS`] are kept, to derive the
+/// usual length of an episode.
 pub(crate) const USUAL_EPISODES: usize = 4;
 pub(crate) const USUAL_EPISODE_MEMORY_MS: u64 = 28 * DAY_MS;
-/// The longest episode counts for at most this many times the second longest.
+/// When the usual length is derived, the longest episode counts for at most this many times the
+/// second longest.
 pub(crate) const OUTLIER_FACTOR: u64 = 4;
-/// An outage of ten minutes always notifies. This is a minute less, as noticing it takes time.
+/// An outage of ten minutes always notifies. This value is a minute less, as it takes time to
+/// notice an outage.
 pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
-/// The minute that [`OUTAGE_MS`] allows for noticing, plus a margin for a late result. A check with
-/// a longer period notifies earlier by the difference.
+/// The time that may pass before an outage is noticed: the minute that [`OUTAGE_MS`] allows, plus a
+/// margin for a late result. If a check's period is longer than this, [`OUTAGE_MS`] is shortened by
+/// the difference.
 pub(crate) const OUTAGE_NOTICE_MS: u64 = 75 * SECOND_MS;
 /// Replaces [`OUTAGE_MS`] for an urgent kind of item.
 pub(crate) const URGENT_OUTAGE_MS: u64 = 30 * SECOND_MS;
 /// Replaces [`OUTAGE_MS`] for an episode with breaks that are too short or too uncertain to end it.
 pub(crate) const BROKEN_OUTAGE_MS: u64 = 30 * MINUTE_MS;
-/// A metric that was a step better for this long notifies when it gets worse again.
+/// If a metric's severity has been a step lower for this long, the metric notifies again when it
+/// gets worse.
 pub(crate) const EASED_MS: u64 = HOUR_MS;
-/// After an alert has notified of a higher severity this often, its metric must be better for
+/// After an alert has notified of a higher severity this often, its severity must stay lower for
 /// [`RECURRING_MEMORY_MS`] instead of [`EASED_MS`].
 pub(crate) const PROMPT_WORSENINGS: u8 = 4;
 
@@ -200,9 +212,9 @@ pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
 pub(crate) const MAX_DEFAULT_GRACE_MS: u64 = HOUR_MS;
 /// An event counts for a scheduled time if it is at most this early.
 pub(crate) const EVENT_MAX_EARLY_MS: u64 = HOUR_MS;
-/// The most times of day in a schedule: one for each quarter of an hour.
+/// The maximum number of times of day in a schedule: one for each quarter of an hour.
 pub(crate) const MAX_SCHEDULE_TIMES: usize = 96;
-/// The most `[job.NAME]` tables. All their names must fit into one message.
+/// The maximum number of `[job.NAME]` tables. All their names must fit into one message.
 pub(crate) const MAX_JOBS: usize = 1_000;
 
 /// The pipeline alert is raised after this time without a sample from any host.
@@ -212,10 +224,11 @@ pub(crate) const PIPELINE_MIN_MS: u64 = 5 * SECOND_MS;
 
 // Rules for checks and dependencies
 
-/// The checker has already retried a failure.
+/// A check has no hold time, as the checker has already retried the failure.
 pub(crate) const CHECK_HOLD_MS: u64 = 0;
 pub(crate) const CHECK_CLEAR_HOLD_MS: u64 = 0;
-/// Old and new certificates alternate during a roll-out.
+/// The clear hold of a certificate is long, as old and new certificates alternate during a
+/// roll-out.
 pub(crate) const CERTIFICATE_CLEAR_HOLD_MS: u64 = HOUR_MS;
 
 // Limits
@@ -223,11 +236,12 @@ pub(crate) const CERTIFICATE_CLEAR_HOLD_MS: u64 = HOUR_MS;
 /// The longest duration in a rule.
 pub(crate) const MAX_DURATION_MS: u64 = 366 * DAY_MS;
 
-/// A host without an alert, the value of a custom metric and a stale list are forgotten after this
-/// time.
+/// After this time without new data, the observer forgets a host that has no alert, the last value
+/// of a custom metric, and a stale list.
 pub const FORGET_AFTER_MS: u64 = 7 * DAY_MS;
 
-/// The most `[check.NAME]` tables. All of them must fit into the observer's heartbeat message.
+/// The maximum number of `[check.NAME]` tables. All of them must fit into the observer's heartbeat
+/// message.
 pub(crate) const MAX_CHECK_RULES: usize = 1_000;
 
 /// The longest pattern of such a table, in bytes.
@@ -237,10 +251,10 @@ pub(crate) const MAX_CHECK_PATTERN: usize = 128;
 /// alert, and the log and the host's report say so.
 pub const MAX_PROBLEMS: usize = 512;
 
-/// The most metrics matched by patterns that a host's report names. The dashboard draws no
-/// threshold for further ones.
+/// A host's report tells the dashboard which metrics the patterns in the rules match. It names at
+/// most this many, and the dashboard draws no threshold for further metrics.
 pub(crate) const MAX_REPORTED_METRICS: usize = 128;
-/// The most locations. Further ones raise no alert, and the log says so.
+/// The maximum number of locations. Further locations raise no alert, and the log says so.
 pub const MAX_LOCATIONS: usize = 256;
-/// The same limit for the checks of all locations together.
+/// The maximum number of checks, over all locations. Further checks raise no alert either.
 pub const MAX_CHECKS: usize = 10_000;

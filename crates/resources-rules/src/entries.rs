@@ -1,8 +1,10 @@
 //! Resolves the rule of a metric, item or list from a host's list of entries.
 //!
-//! Every entry that matches a name sets its keys, and overrides the entries before it. Most values
-//! need no matching at all, as each metric family has a precomputed safe range in which no entry
-//! raises an alert.
+//! An *entry* is one table of the rules file, such as `disks."/var"`, or a built-in default. Every
+//! entry that matches a name sets its keys, and overrides the entries before it.
+//!
+//! Most values need no matching at all. Each metric *family*, such as the usage of all disks, has a
+//! precomputed *safe range* of values for which no entry raises an alert.
 
 use std::ops::Range;
 use std::sync::{Arc, LazyLock};
@@ -68,9 +70,9 @@ impl Entries {
         Self(std::iter::once(all).chain(kind_entries).map(Arc::new).collect())
     }
 
-    /// The built-in entries for lists. Most lists may be unreadable just for lack of a permission,
-    /// and raise no alert. The list of checks does, as a dead checker would hide that a target is
-    /// down.
+    /// The built-in entries for lists that cannot be read. Most such lists raise no alert, as the
+    /// tracker may just lack a permission. The list of checks does raise an alert, as a dead
+    /// checker would hide that a target is down.
     pub(super) fn built_in_lists() -> Self {
         let threshold = Some(Threshold::State(ItemState::Unknown));
         let checks_entry = Entry::new(Selector::name(List::CHECKS));
@@ -150,7 +152,8 @@ impl Entries {
                 Some(Threshold::Values { upper, lower }) => {
                     lower.map_or(f64::MIN, |it| it.raise)..upper.map_or(f64::MAX, |it| it.raise)
                 }
-                // With a level, or a custom metric's unknown unit, no value is known to be safe.
+                // No value is known to be safe if the threshold is a level, or if its unit cannot
+                // be converted, as for a custom metric.
                 _ => 0.0..0.0,
             }
         });
@@ -162,7 +165,8 @@ impl Entries {
 #[derive(Debug, Clone)]
 pub struct MetricRules {
     pub rules: Entries,
-    /// The families that have a threshold and no level, each with its safe range.
+    /// The families that have a threshold and to which the analyzer gives no level, each with its
+    /// safe range.
     pub families: Vec<(&'static Family, Range<f64>)>,
     /// The safe range for each of [`Family::WITH_LEVEL`].
     usage: Vec<Range<f64>>,
@@ -192,8 +196,8 @@ impl MetricRules {
     }
 }
 
-/// The metric that a resource of an analysis stands for. `None` if that name belongs to a metric
-/// without a level.
+/// Converts the name of a resource in an analysis, such as `cpu` or `disk:/var`, to the name of its
+/// metric. Returns `None` for a metric to which the analyzer gives no level.
 pub fn usage_metric(resource: &str) -> Option<MetricName<'_>> {
     if let Some(mount_point) = resource.strip_prefix("disk:") {
         return Some(MetricName::new("disk", Some(mount_point), None));

@@ -7,20 +7,21 @@ use resources_model::threshold::{Conversion, Unit};
 use super::selector::Selector;
 use super::threshold::{Keys, Threshold, ThresholdRule};
 
-/// A key that an entry does not set is inherited from earlier entries.
+/// One entry. Any key that it does not set is inherited from earlier entries.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Entry {
     /// Its key in the rules file, such as `networks.eth0`. Empty for a built-in entry.
     pub(super) key: Box<str>,
     /// The same key, split into its parts. Only entries for metrics have it.
     pub(super) path: Vec<String>,
-    /// `None` matches everything.
+    /// The name or pattern that it applies to. `None` matches everything.
     pub(super) selector: Option<Selector>,
     /// The families of the metrics that it can match.
     pub(super) families: Vec<&'static Family>,
     /// Whether it only passes its keys on to other matching entries, and is no rule by itself.
     pub(super) is_inherited: bool,
-    /// Whether a host's report lists the matches of this entry.
+    /// Whether the observer records what this entry matches on each host, so that the dashboard can
+    /// point out an entry that matches nothing.
     pub(super) is_surveyed: bool,
     pub(super) threshold: Option<Threshold>,
     /// The unit of `threshold`. Without one, the threshold is in the unit of each metric.
@@ -58,7 +59,8 @@ impl Entry {
 
     /// Whether it can match a metric of `family`.
     pub(super) fn covers(&self, family: &Family) -> bool {
-        // `Family::ALL` is a constant, so its elements cannot be compared by address.
+        // Families are compared by name, as `Family::ALL` is a constant and so has no fixed
+        // address.
         let name = |family: &Family| (family.kind, family.item, family.column);
         self.families.iter().any(|covered| name(covered) == name(family))
     }
@@ -71,7 +73,7 @@ impl Entry {
         (!is_open && self.families.iter().all(is_same)).then_some(unit)
     }
 
-    /// Whether all metrics that it can match have a level.
+    /// Whether the analyzer gives a level (LOW, MEDIUM or HIGH) to every metric that it can match.
     pub(super) fn has_only_levels(&self) -> bool {
         let covered = Family::WITH_LEVEL.iter().filter(|family| self.covers(family));
         self.unit_of_metrics().is_some() && covered.count() == self.families.len()
@@ -85,8 +87,9 @@ impl Entry {
         Some(threshold.converted(by?))
     }
 
-    /// If this entry matches `temperature`, the hottest sensor, returns a copy from which single
-    /// sensors inherit.
+    /// The metric `temperature` is the value of the hottest sensor. If this entry matches that
+    /// metric, returns a copy for `temperature:*`, from which the rules of single sensors inherit
+    /// their keys.
     pub(super) fn for_sensors(&self) -> Option<Self> {
         self.matches(MetricName::new("temperature", None, None)).then(|| {
             let Self { selector, families, .. } = Self::new(Selector::built_in("temperature:*"));

@@ -46,8 +46,8 @@ pub struct Window {
 
 pub(super) type Period = DurationWithin<SECOND_MS, MAX_DURATION_MS>;
 
-/// One validated `events.NAME` table. Each of `every`, `cron` and `at` replaces the whole period or
-/// schedule of an earlier table.
+/// One validated `events.NAME` table. If it sets `every`, `cron` or `at`, that replaces the whole
+/// period or schedule of an earlier table.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "EventText")]
 pub(super) struct EventTable {
@@ -163,8 +163,8 @@ impl EventRule {
         set(&mut self.repeat_ms, table.repeat.map(|repeat| repeat.0));
     }
 
-    /// How late the event may be. Some grace is the default, as a job that starts every 24 hours
-    /// does not end every 24 hours.
+    /// How late the event may be. There is a grace time even by default, as a job that starts every
+    /// 24 hours does not always take equally long.
     pub fn grace_ms(&self) -> u64 {
         self.grace_or_share_ms(10)
     }
@@ -183,8 +183,9 @@ impl EventRule {
         self.grace.map_or(usual_ms, |grace| grace.0)
     }
 
-    /// When the event becomes missing, if it last arrived at `last_ms`. A schedule only expects
-    /// times after `since_ms`. If the two are equal, the event has not arrived yet.
+    /// When the event becomes missing, if it last arrived at `last_ms`. With a schedule, the event
+    /// is only expected at the scheduled times after `since_ms`. If `last_ms` equals `since_ms`,
+    /// the event has never arrived.
     pub fn due_ms(&self, last_ms: u64, since_ms: u64) -> u64 {
         let expected_ms = match &self.when {
             When::Every(_) => self.next_after(last_ms),
@@ -207,15 +208,15 @@ impl EventRule {
         Window { opens_ms, expected_ms }
     }
 
-    /// The window of the event that follows one at `last_ms`.
+    /// The window of the next event, if the last event arrived at `last_ms`.
     pub fn window_after(&self, last_ms: u64) -> Window {
         let next_ms = self.next_after(last_ms);
         let (expected_ms, early_ms) = match &self.when {
             When::Every(every_ms) => (next_ms, self.grace_ms().min(every_ms / 2)),
             When::At(schedule) => (self.next_after(last_ms.saturating_add(schedule.early_ms())), 0),
             When::Cron(..) => {
-                // As with `at`, an event in the last quarter between two times counts for the
-                // second.
+                // As with `at`, an event that arrives in the last quarter of the gap between two
+                // scheduled times counts as early for the later time.
                 let early_ms = next_ms - last_ms;
                 let was_early = early_ms <= defaults::EVENT_MAX_EARLY_MS
                     && self.next_after(next_ms.saturating_sub(4 * early_ms)) == next_ms;
@@ -251,8 +252,9 @@ impl EventRule {
         }
     }
 
-    /// Earlier versions stored the description of the times as the key. If `stored`
-    /// begins with this rule's description, replaces it with the [`timing_key`](Self::timing_key).
+    /// Upgrades a `stored` key from an earlier version, which used the description of the times as
+    /// the key. If `stored` begins with this rule's description, that part is replaced with the
+    /// [`timing_key`](Self::timing_key).
     pub fn upgrade_timing_key(&self, stored: &mut String) {
         if let Some(rest) = stored.strip_prefix(&self.times()) {
             *stored = self.timing_key() + rest;
@@ -336,8 +338,8 @@ impl Schedule {
         all.flatten().min()
     }
 
-    /// How early an event may be. Most of the gap between two times belongs to the first, so that a
-    /// late event does not count for the next time.
+    /// How early an event may be. Most of the gap between two scheduled times belongs to the
+    /// earlier time, so that a late event does not count for the next time.
     fn early_ms(&self) -> u64 {
         let next_day = self.times_ms.first().map(|first_ms| first_ms + DAY_MS);
         let later = self.times_ms.iter().copied().skip(1).chain(next_day);

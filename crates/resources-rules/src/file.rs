@@ -63,7 +63,7 @@ pub(super) struct RulesFile {
     #[serde(skip)]
     pub(super) jobs: BTreeMap<Box<str>, JobRule>,
     time_zone: Option<Zone>,
-    // The observer's notifications read the following keys.
+    // The following keys are ignored here, as the observer's notification code parses them.
     page_url: Option<IgnoredAny>,
     heartbeat: Option<IgnoredAny>,
     reaction: Option<IgnoredAny>,
@@ -91,25 +91,26 @@ pub(super) struct Table {
     memory: Option<ThresholdTable>,
     swap: Option<ThresholdTable>,
     disk: Option<ThresholdTable>,
-    /// By mount point.
+    /// Thresholds for single disks, by mount point.
     #[serde(deserialize_with = "by_mount_point")]
     disks: BTreeMap<Box<str>, ThresholdTable>,
     load: Option<ThresholdTable>,
     iowait: Option<ThresholdTable>,
     inodes: Option<ThresholdTable>,
     temperature: Option<ThresholdTable>,
-    /// By the label of the sensor.
+    /// Thresholds for single sensors, by label.
     temperatures: BTreeMap<Box<str>, ThresholdTable>,
     network: Option<ThresholdTable>,
-    /// By interface.
+    /// Thresholds for single network interfaces, by name.
     networks: BTreeMap<Box<str>, ThresholdTable>,
     figures: BTreeMap<CustomMetricName, ThresholdTable>,
     /// Rules by item pattern. `services` is a shorthand for `service:*`.
     states: BTreeMap<Spanned<String>, StateTable>,
     pub(super) services: Option<ServicesTable>,
-    /// Rules by a pattern of the kinds of lists.
+    /// Rules for collectors that cannot be read. Each key is a pattern for the collector's kind,
+    /// such as `container`.
     lists: BTreeMap<Spanned<String>, ListTable>,
-    /// All keys above, after validation.
+    /// The rules from all fields above, after validation.
     #[serde(skip)]
     pub(super) entries: TableEntries,
     pub(super) filling: FillingTable,
@@ -209,7 +210,8 @@ impl Table {
 }
 
 /// Builds the entry for the key `written` in `table`, which stands for the pattern `text`. The
-/// matches of such an entry are listed in the reports of hosts.
+/// entry is *surveyed*: the observer records what it matches on each host, and reports that to the
+/// dashboard.
 fn surveyed(
     table: &str,
     written: &Spanned<String>,

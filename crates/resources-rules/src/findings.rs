@@ -1,5 +1,6 @@
-//! Records what the patterns in the rules match on one host. The host's report shows that, so that
-//! people notice a rule that matches nothing or has the wrong unit.
+//! Records what the patterns in the rules match on one host. The observer publishes this in the
+//! host's *report*, which describes the host's rules for the dashboard, so that people notice a
+//! rule that matches nothing or has the wrong unit.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +21,11 @@ pub struct Findings {
     pub(super) matched: BTreeMap<Box<str>, u64>,
     /// The unit of each matched metric, by its resource name.
     pub(super) metrics: BTreeMap<Box<str>, (Box<str>, u64)>,
-    /// For the key of an entry, a metric whose unit is incompatible with the entry's threshold, and
-    /// that unit.
+    /// The entries whose threshold is in the wrong unit, by key. Each has the name and the unit of
+    /// a metric that it matches and does not fit.
     pub(super) unit_mismatches: BTreeMap<Box<str>, (Box<str>, Box<str>)>,
-    /// The kinds of the host's lists whose items are not known yet. `None` until the host has had
-    /// time to send.
+    /// The kinds of the host's lists, such as `container`, whose items are not known yet. `None`
+    /// until the host has had time to send its lists.
     pub(super) awaited: Option<Vec<Box<str>>>,
     /// Whether the host has more problems or lists than the observer keeps.
     pub is_over_capacity: bool,
@@ -33,8 +34,8 @@ pub struct Findings {
 }
 
 impl Findings {
-    /// Whether there are no findings, so that the host's report equals that of others with the same
-    /// rules.
+    /// Whether there are no findings, so that the host's report equals the reports of other hosts
+    /// with the same rules.
     pub fn is_empty(&self) -> bool {
         self.matched.is_empty() && self.awaited.is_none() && !self.is_over_capacity
     }
@@ -55,7 +56,8 @@ impl Findings {
                     self.unit_mismatches.insert(entry.key.clone(), unit_mismatch).is_none();
             }
         }
-        // Processes come and go, and no chart shows processes or single cores.
+        // Processes and single cores are not recorded: no chart shows them, and processes come and
+        // go.
         if is_matched && !metric.is_duplicate && !["process", "core"].contains(&metric.name.kind) {
             let resource = metric.name.resource();
             let has_space =
@@ -104,8 +106,9 @@ impl Findings {
         }
     }
 
-    /// Forgets old matches. From the first call on, an entry without a match is reported, unless it
-    /// may match a list that is still `awaited`.
+    /// Forgets old matches. From the first call on, the report points out each entry that matches
+    /// nothing, unless the entry may match one of the `awaited` lists, whose items are not known
+    /// yet.
     pub fn settle(&mut self, awaited: Vec<Box<str>>, now_ms: u64) {
         let is_old = |seen_ms: u64| now_ms.saturating_sub(seen_ms) >= FORGET_AFTER_MS;
         self.drop_metrics(|_, seen_ms| is_old(seen_ms));
@@ -122,7 +125,7 @@ impl Findings {
             && self.awaited.as_ref().is_some_and(|kinds| !kinds.iter().any(|kind| may_come(kind)))
     }
 
-    /// The warning for a host that is [over capacity](Self::is_crowded).
+    /// The warning for a host that has more problems or lists than the observer keeps.
     pub fn over_capacity_message() -> String {
         format!(
             "only {MAX_PROBLEMS} problems and {} lists of a host are followed, and further ones raise no \

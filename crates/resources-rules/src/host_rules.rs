@@ -1,4 +1,7 @@
 //! The effective rules of one host, merged from all tables of the rules file that apply to it.
+//!
+//! A *list* is what one collector reports, such as all containers, and its *items* are the single
+//! containers, services or drives.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -33,8 +36,8 @@ pub struct HostRules {
     pub(super) ignored_services: ServicePatterns,
     /// The rules for lists that are stale or cannot be read, by kind.
     pub(super) lists: Entries,
-    /// Whether any rule has a pattern whose matches the host's report must list. See
-    /// [`Findings`](crate::Findings).
+    /// Whether any rule has a pattern, so that the observer must record what it matches on the
+    /// host. See [`Findings`](crate::Findings).
     pub needs_survey: bool,
     pub filling: FillingRule,
     pub unusual: UnusualRule,
@@ -204,15 +207,15 @@ impl HostRules {
             |entry: &Entry| entry.text().split_once(':').is_some_and(|it| it.0 == kind);
         let is_ignored = match kind {
             SERVICE => self.ignored_services.match_name(item),
-            // Checks raise their alerts by a quorum. A single location only does so if a rule names
-            // `check`.
+            // Checks normally raise their alerts only when enough locations agree. A failure at a
+            // single location raises an alert only if a rule under `states` names `check`.
             List::CHECKS => !self.states.entries().any(|it| names_kind(it) && it.matches(name)),
             _ => false,
         };
         self.states.enabled_rule(name, None).filter(|_| !is_ignored)
     }
 
-    /// The rule for a list that is unknown, if it can raise an alert.
+    /// The rule for a list that is stale or cannot be read, if that can raise an alert.
     pub fn list_rule(&self, kind: &str) -> Option<ThresholdRule> {
         self.lists.enabled_rule(MetricName::new(kind, None, None), None)
     }

@@ -22,15 +22,15 @@ pub struct JobRule {
     pub post_only: bool,
     /// When its runs are expected.
     pub runs: EventRule,
-    /// The time zone for its messages: that of its schedule, or else that of the file.
+    /// The time zone for its messages: the schedule's zone, or else the file's `time_zone`.
     pub zone: Zone,
 }
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table, as in [job.NAME]")]
 pub(super) struct JobTable {
-    /// The token is a secret, so the observer reads it together with those of the notification
-    /// channels.
+    /// The token is ignored here. It is a secret, so the observer reads it together with the
+    /// secrets of the notification channels.
     token: Option<IgnoredAny>,
     every: Option<Period>,
     cron: Option<Cron>,

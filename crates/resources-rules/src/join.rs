@@ -1,4 +1,5 @@
-//! Merges the operator's settings file with the dashboard's.
+//! Merges two settings files: the *operator's*, which is edited by hand, and the one that the
+//! dashboard writes.
 //!
 //! In a table that both files have, such as `[host.db-1]`, a key of the dashboard replaces the
 //! operator's.
@@ -10,8 +11,8 @@ use toml::{Table, Value};
 use crate::file::{ITEM_ALIASES, METRIC_ALIASES};
 use crate::threshold_table::BOUNDS;
 
-/// Keys that only make sense together. If the dashboard sets one, it replaces all of the
-/// operator's.
+/// Sets of keys that only make sense together. If the dashboard sets any key of a set, all of the
+/// operator's keys in that set are dropped.
 const TOGETHER: [&[&str]; 3] = [
     &BOUNDS,
     &["every", "cron", "at", "days", "day_of_month", "zone"],
@@ -34,8 +35,9 @@ pub fn rules(mut operator: Table, mut dashboard: Table) -> Table {
         }
     }
     let groups = [take_list(&mut operator, "group"), take_list(&mut dashboard, "group")].concat();
-    // The dashboard's routes never stop the search. In front, they cut off none of the operator's
-    // routes, and are not cut off by one.
+    // The dashboard's routes come first, so that an operator's route with `stop` cannot keep alerts
+    // from them. They cannot have `stop` themselves, so they keep no alerts from the operator's
+    // routes.
     let routes = [take_list(&mut dashboard, "route"), take_list(&mut operator, "route")].concat();
     operator.insert("group".to_owned(), Value::Array(groups));
     operator.insert("route".to_owned(), Value::Array(routes));
@@ -50,8 +52,8 @@ fn take_list(table: &mut Table, key: &str) -> Vec<Value> {
     }
 }
 
-/// Removes those keys from one of the operator's tables that the dashboard's table for the same
-/// hosts replaces.
+/// Takes the operator's and the dashboard's table for the same hosts, and removes each of the
+/// operator's keys that the dashboard replaces.
 fn remove_replaced_keys(operator: Option<&mut Value>, dashboard: Option<&Value>) {
     let operator = operator.and_then(Value::as_table_mut);
     let (Some(operator), Some(mut dashboard)) =
@@ -73,7 +75,8 @@ fn replaces(rule: &Table, key: &str) -> bool {
     rule.contains_key(key) || together.copied().flatten().any(|key| rule.contains_key(*key))
 }
 
-/// Each rule of a table, with a normalised subject: `cpu` and `metrics.cpu` get the same one.
+/// Each rule of a table, with a normalised name for what it is about. For example, `cpu` and
+/// `metrics.cpu` get the same name.
 fn rules_in(table: &mut Table) -> Vec<(String, &mut Table)> {
     let mut rules = Vec::new();
     for (key, value) in table.iter_mut() {
@@ -117,7 +120,8 @@ pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, EditError>
     if operator.get("host").is_some_and(Value::is_array)
         && let Some(groups) = operator.remove("host")
     {
-        // Parsing has lost the order between the two forms, which decides who wins an overlap.
+        // A file with both forms is rejected: their order decides which group wins for a host that
+        // is in several, and parsing has lost that order.
         if operator.contains_key("group") {
             let reason =
                 "the thresholds file has both [[host]] and [[group]]; write [[group]] for all";

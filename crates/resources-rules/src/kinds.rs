@@ -63,8 +63,8 @@ rule! {
 rule! {
     /// The rule for a host that sends no samples.
     OfflineRule, OfflineTable, enabled = true {
-        /// The host is offline after this many intervals without a sample. After three it is only
-        /// late.
+        /// The host is offline after this many intervals without a sample. The minimum is 4, as a
+        /// host only counts as late after three intervals.
         intervals: NumberWithin<4, 10_000> => intervals: usize = defaults::OFFLINE_INTERVALS,
         at_least: Time => at_least_ms: u64 = defaults::OFFLINE_AT_LEAST_MS,
         /// How long the host must send again before the alert is cleared.
@@ -125,8 +125,8 @@ rule! {
     /// The rule for a disk that will be full soon.
     FillingRule, FillingTable, enabled = true {
         within: DurationWithin<MINUTE_MS, { 30 * DAY_MS }> => within_ms: u64 = defaults::FILLING_WITHIN_MS,
-        /// Only disks from this usage on count. An emptier disk may fill for hours, as during a
-        /// backup.
+        /// Only disks that are at least this full can raise the alert. An emptier disk may fill
+        /// quickly for hours without harm, as during a backup.
         above: NumberWithin<0, 99> => above_percentage: usize = defaults::FILLING_ABOVE_PERCENTAGE,
         hold: Time => hold_ms: u64 = defaults::FILLING_HOLD_MS,
         clear_hold: Time => clear_hold_ms: u64 = defaults::FILLING_CLEAR_HOLD_MS,
@@ -145,8 +145,8 @@ rule! {
 }
 
 impl FlappingTable {
-    /// Whether the table defines flapping without setting `memory`. That turns the grouping of
-    /// recurring problems off.
+    /// Whether the table sets a key of flapping, but not `memory`. In that case `memory` becomes 0,
+    /// so the episodes of a recurring problem are no longer grouped into one alert.
     pub(super) const fn replaces_memory(&self) -> bool {
         self.memory.is_none()
             && (self.changes.is_some() || self.window.is_some() || self.calm.is_some())

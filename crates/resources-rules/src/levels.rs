@@ -87,9 +87,9 @@ impl LevelTable {
 
 /// The level thresholds for all hosts, for groups and for single hosts.
 ///
-/// For one resource of one host, the first table that names the resource applies. The order is the
-/// host's table, its groups from the last to the first, and the default. The key `disk` names every
-/// disk.
+/// For one resource of one host, the first table that names the resource applies. The tables are
+/// searched in this order: the host's own table, its groups from the last to the first, and the
+/// default. The key `disk` counts as naming every disk.
 #[derive(Debug, Clone, Default)]
 pub struct LevelRules {
     /// The table for all hosts. Command-line flags override it.

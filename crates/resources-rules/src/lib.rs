@@ -1,5 +1,5 @@
-//! Reads the alert rules and the levels, resolves which rule applies to a host or a metric, and
-//! times hold times, flapping and recurring problems.
+//! Reads the alert rules and the thresholds of levels, and resolves which rule applies to a host or
+//! a metric. It also tracks hold times, flapping and recurring problems.
 //!
 //! Start with [`Rules`], which is a parsed rules file, and [`HostRules`], which is the result for
 //! one host. The observer evaluates them with a [`condition::Condition`] for each possible problem.
@@ -106,7 +106,8 @@ impl Rules {
         explain::default_rules()
     }
 
-    /// Describes the rules of a host that no table names, and how each group and host differs.
+    /// Describes the rules of a host that is in no group and has no table of its own, and how each
+    /// group and host differs from that.
     #[must_use]
     pub fn explain(&self) -> String {
         explain::whole_file(self)
@@ -149,7 +150,8 @@ impl Rules {
         self.file.tables().flat_map(|table| table.events.keys()).map(|name| &*name.0).collect()
     }
 
-    /// The hosts whose `[host.NAME]` table expects an event. Such a host needs no tracker.
+    /// The hosts whose `[host.NAME]` table expects an event. Such a host is monitored even if it
+    /// has no tracker.
     #[doc(hidden)]
     pub fn hosts_with_events(&self) -> impl Iterator<Item = &HostName> {
         self.file.host.iter().filter(|(_, table)| !table.events.is_empty()).map(|(host, _)| host)
@@ -192,7 +194,8 @@ impl Rules {
         self.file.checks.rule(chosen, repeat_ms)
     }
 
-    /// The quorums and hold times of checks, which the web server needs to reach the same verdicts.
+    /// The rules of checks that the web server needs to reach the same verdicts as the observer:
+    /// how many locations must agree (the quorum), the hold time, and the certificate threshold.
     #[doc(hidden)]
     pub fn quorums(&self) -> Vec<contract::CheckRule> {
         self.file.checks.quorums()
@@ -204,7 +207,8 @@ impl Rules {
         &self.file.jobs
     }
 
-    /// Every parent that a `depends_on` names, without duplicates.
+    /// Every *parent*, without duplicates: each host, check or set of labels that a `depends_on`
+    /// names.
     #[doc(hidden)]
     pub fn parents(&self) -> Vec<Parent> {
         let from_hosts = self.file.tables().map(|table| &table.depends_on);
@@ -222,7 +226,8 @@ impl Rules {
         warnings::all(self)
     }
 
-    /// The additional warnings for a program without a broker, which no event or script can reach.
+    /// Additional warnings for an observer that runs without a broker, and so cannot receive events
+    /// or the metrics of scripts.
     #[doc(hidden)]
     pub fn warnings_without_broker(&self) -> Vec<String> {
         warnings::without_broker(self)

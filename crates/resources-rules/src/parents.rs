@@ -1,4 +1,5 @@
-//! Parses the key `depends_on`, which names the parents of a host or a check.
+//! Parses the key `depends_on`, which names the *parents* of a host or a check: the hosts and
+//! checks that it depends on.
 
 use std::fmt;
 use std::sync::Arc;
@@ -29,7 +30,8 @@ pub enum ParentKind {
 }
 
 impl ParentKind {
-    /// Stored states contain this text, so it must stay as it is. Messages use `Display`.
+    /// The text for [`Parent::key`]. The observer's stored state contains it, so it must never
+    /// change. Messages use `Display` instead, which may be reworded.
     fn key(&self) -> String {
         match self {
             Self::Host(host) => format!("the host {host}"),
@@ -42,7 +44,8 @@ impl ParentKind {
     }
 }
 
-/// The parents of one host or check. Any one of them that is down suppresses its alerts.
+/// The parents of one host or check. While any parent is down, the host or check raises no alert
+/// that it is down too.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(try_from = "Value")]
 pub struct Parents(pub Arc<[Parent]>);

@@ -35,6 +35,7 @@ const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 impl From<QuietHoursText> for QuietHours {
     fn from(text: QuietHoursText) -> Self {
         let mut days = text.days.map_or([true; 7], |days| days.0);
+        // A span from 24:00 begins on the next day.
         days.rotate_right(usize::from(text.from.is_end_of_day));
         Self {
             from: text.from.time,
@@ -56,7 +57,8 @@ impl QuietHours {
 
     /// A warning if these quiet hours probably do not do what their author meant.
     pub(super) fn warning(&self) -> Option<String> {
-        // One day in January and one in July 2026, as some zones equal UTC only in winter.
+        // Whether the zone differs from UTC. This tests one day in January and one in July 2026, as
+        // some zones equal UTC only in winter.
         let differs = [1_768_000_000_000, 1_784_000_000_000]
             .into_iter()
             .any(|time_ms| !self.zone.at(time_ms).offset().is_zero());

@@ -14,7 +14,7 @@ use crate::entry::Entry;
 use crate::resolver::{Tables, Values};
 use crate::{HostRules, Rules, ThresholdRule};
 
-/// A threshold that is not saved yet.
+/// A threshold that is being previewed, and is not saved yet.
 #[derive(Debug)]
 pub struct Draft {
     rules: Rules,
@@ -43,7 +43,7 @@ impl Draft {
         self.entry.matches(name)
     }
 
-    /// The `rules` of a host, with this threshold overriding all others.
+    /// Resolves `rules` for one host, with this threshold overriding all others.
     pub fn for_host(&self, rules: &Rules, host: &HostName, labels: &Labels) -> HostRules {
         HostRules::of(rules.tables_of(host, labels).chain([&self.rules.file.default]))
     }
@@ -151,11 +151,12 @@ impl Replay<'_> {
         outcome
     }
 
-    /// Whether the threshold is exceeded in `step`. With samples on both sides, its average
-    /// decides.
+    /// Whether the threshold is exceeded in `step`. If the step has samples on both sides of the
+    /// threshold, its average decides.
     fn is_met(&self, was_exceeded: bool, step: &ReplayStep) -> bool {
         let extremes = [step.lowest, step.highest];
-        // One sample beyond `raise` is enough, if no sample of the step returns to `clear`.
+        // The average does not matter if a sample is beyond `raise` and no sample of the step
+        // returns to `clear`.
         let stays = || extremes.iter().all(|value| self.exceeds(true, *value));
         let earlier =
             &self.memory[..self.memory.partition_point(|it| it.start_ms <= step.start_ms)];

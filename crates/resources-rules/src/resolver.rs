@@ -3,6 +3,9 @@
 //!
 //! This serves the settings API, for alert thresholds and for levels. The dashboard only displays
 //! these results, and computes none itself.
+//!
+//! A *target* is a metric, or a pattern of metrics, on a set of hosts (its *scope*). An *entry* is
+//! one table of a settings file that sets keys for a target, such as `cpu` under `[host.db-1]`.
 
 mod index;
 mod settings;
@@ -26,7 +29,8 @@ use crate::scope::{Hosts, Scope};
 use crate::selector::{Selector, is_pattern};
 use crate::threshold_table::BOUNDS;
 
-/// The tables of the operator's file and of the dashboard's.
+/// The contents of the two settings files: the operator's, which is edited by hand, and the one
+/// that the dashboard writes.
 #[derive(Debug, Clone)]
 pub struct Tables {
     pub operator: Value,
@@ -94,6 +98,8 @@ impl<'a> Resolver<'a> {
             let mut written = setting.values.clone();
             if setting.entry.threshold.is_some() {
                 let fits = family.is_none_or(|it| setting.entry.threshold_in(it.unit).is_some());
+                // A threshold replaces the inherited one as a whole, unless its unit does not fit
+                // the metric. In that case the threshold itself is dropped.
                 let loser = if fits { &mut values } else { &mut written };
                 loser.retain(|key, _| !BOUNDS.contains(&key.as_str()));
             }
@@ -116,7 +122,8 @@ impl<'a> Resolver<'a> {
     pub fn detail(&self, target: &ThresholdTarget) -> Result<ThresholdDetail, EditError> {
         let (ThresholdTarget { metric, scope }, hosts) = (target, self.hosts);
         let members: Vec<_> = hosts.keys().filter(|host| scope.has(host, hosts)).collect();
-        // A trial entry shows where the parser places this target among the other settings.
+        // Add a dummy entry for this target, to find out which other settings the parser places
+        // before it and after it.
         let any = if self.part == Part::Levels {
             json!({"medium": 0, "high": 0})
         } else {
@@ -156,7 +163,7 @@ impl<'a> Resolver<'a> {
         &self,
         settings: impl Iterator<Item = &'s Setting>,
     ) -> Vec<EffectiveThreshold> {
-        // A scope cannot be hashed, but equal scopes have equal JSON.
+        // Targets are compared by their JSON, as a scope cannot be hashed.
         let mut seen = HashSet::new();
         settings
             .filter(|setting| seen.insert(json!(setting.target).to_string()))
@@ -207,7 +214,8 @@ impl<'a> Resolver<'a> {
     fn merged(&self, target: &ThresholdTarget, mut values: Values, changed: Values) -> Values {
         let together: &[&str] =
             if self.part == Part::Levels { &["medium", "high"] } else { &BOUNDS };
-        // Any of these keys replaces all inherited ones, so the others must be written too.
+        // Setting any key in `together` drops all inherited keys of that set. So the inherited
+        // values that are to stay must be written too.
         if together.iter().any(|key| changed.contains_key(*key)) {
             let mut kept = self.effective(target).values;
             for (raise, clear) in [("raise", "clear"), ("raise_below", "clear_above")] {
@@ -267,7 +275,8 @@ impl<'a> Resolver<'a> {
 /// Whether `selector` matches `metric`. If `metric` is a pattern it is treated as a name, so a
 /// wider pattern covers it.
 fn covers(selector: Option<&Selector>, metric: &str) -> bool {
-    // A `?` would match the star itself, although it matches fewer names.
+    // A selector with `?` or `[` could match the literal `*` in `metric`. It must not count as
+    // covering it, as it matches fewer names than `*` does.
     let is_narrower = |it: &Selector| metric.contains('*') && it.text.contains(['?', '[']);
     selector.is_none_or(|it| {
         *it.text == *metric || (it.matches(MetricName::of_resource(metric)) && !is_narrower(it))

@@ -18,22 +18,23 @@ pub enum Scope {
     /// Every host.
     #[default]
     All,
-    /// A `[[group]]`.
+    /// A group of hosts, selected by name patterns and labels, as in a `[[group]]` table.
     Group(HostGroup),
     /// One host.
     Host {
-        /// Its name.
+        /// The host's name.
         host: HostName,
     },
 }
 
-/// The hosts that match one of the patterns, if there are any, and have all the labels.
+/// A group of hosts. A host belongs to it if it has all the `labels`, and its name matches one of
+/// the patterns in `hosts`. Without patterns, any name matches.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct HostGroup {
-    /// Patterns of host names.
+    /// Patterns of host names, such as `db-*`.
     pub(crate) hosts: Vec<String>,
-    /// Labels by name.
+    /// The labels that a host must have, as a map from name to value.
     pub(crate) labels: Labels,
     #[serde(skip)]
     globs: std::sync::OnceLock<Vec<Glob>>,

@@ -1,4 +1,8 @@
-//! A selector is the name or pattern that says to which metrics, items or lists an entry applies.
+//! A selector is the name or pattern that says to which metrics, items or lists a rule applies.
+//!
+//! A name has up to three parts, `kind:item:column`, as in `container:db:memory`. The kind names a
+//! list that a collector reports, the item is one member of that list, and the column is one of the
+//! item's metrics.
 
 use resources_model::contract::{Column, CustomMetric, List};
 use resources_model::glob::{Glob, GlobError};
@@ -42,8 +46,8 @@ impl Selector {
 
     pub(super) fn matches(&self, name: MetricName<'_>) -> bool {
         let Some(pattern) = &self.pattern else { return name.is(&self.text) };
-        // The column `state` is 100 for a healthy item, and `container:*:*` is not meant to put a
-        // threshold on that.
+        // The column `state` only matches if the pattern names it. Its value is 100 for a healthy
+        // item, and `container:*:*` is not meant to put a threshold on that.
         pattern.matches(name)
             && (name.column != Some(Column::STATE) || self.parts()[2] == Some(Column::STATE))
     }
@@ -62,7 +66,8 @@ impl Selector {
         [kind.or(Some(&self.text)), item.or(rest), column]
     }
 
-    /// The families of the metrics that it can match.
+    /// The built-in families of metrics that it can match. A family is one metric of a host, or the
+    /// same metric of each of its disks, interfaces or sensors.
     pub(super) fn families(&self) -> Vec<&'static Family> {
         if self.is_name() {
             return MetricName::of_resource(&self.text).family().into_iter().collect();
@@ -76,8 +81,8 @@ impl Selector {
             (pattern, column) => pattern.is_none() && column.is_none(),
         };
         let families: Vec<_> = same_kind.clone().filter(has_column).collect();
-        // The second colon may be part of an item's name, as in `network:eth0:*`, but hardly in
-        // `disk:*:free`.
+        // If no family has such a column, the second colon may be part of an item's name, as in
+        // `network:eth0:*`. That is unlikely after a `*`, as in `disk:*:free`.
         let is_in_item = families.is_empty() && item != Some("*") && !kind.is_some_and(is_pattern);
         if is_in_item {
             same_kind.filter(|family| family.column.is_none()).collect()

@@ -1,5 +1,5 @@
-//! Rates how far a value is beyond its threshold. An open alert notifies again when its severity
-//! rises by a whole step.
+//! Computes the *severity* of a value: how far it is beyond its threshold, measured in steps. An
+//! open alert notifies again when its severity rises by a whole step.
 
 use resources_model::metric::MetricName;
 
@@ -7,7 +7,8 @@ use crate::ThresholdRule;
 use crate::defaults::FULL_PERCENTAGE;
 use crate::threshold::Threshold;
 
-/// The most steps beyond a threshold. This limits the notifications about one alert.
+/// The highest severity of a value that is not a capacity. This limits how often one alert
+/// notifies.
 const MAX_STEPS: f64 = 3.0;
 /// The severity of a resource that is full.
 pub(crate) const FULL: f64 = 6.0;
@@ -18,18 +19,21 @@ pub fn of_ratio(ratio: f64) -> f64 {
     ratio.max(1.0).log(3.0).min(MAX_STEPS)
 }
 
-/// One step each time the free capacity shrinks to 40 %, and one when it is full: at 90, 96 and 99
-/// %.
+/// The severity of a capacity, such as a disk. It rises by one step each time the free space
+/// shrinks to 40 % of what it was, and jumps to [`FULL`] when the capacity is full. So an alert
+/// that is raised at 90 % notifies again at 96 % and at 99 %.
 fn of_capacity(percentage: f64) -> f64 {
     if percentage >= FULL_PERCENTAGE {
-        // Half a step more at 100 % updates the value in the alert, but does not notify.
+        // The severity rises by another half step up to 100 %. That updates the value in the alert,
+        // but does not notify.
         FULL + (percentage - FULL_PERCENTAGE).min(1.0) / 2.0
     } else {
         (100.0 / (100.0 - percentage).max(2.0)).log(2.5)
     }
 }
 
-/// Whether something breaks at 100 %. A busy CPU is only slow.
+/// Whether `resource` is a capacity, which means that something breaks when it reaches 100 %. The
+/// CPU is not one, as a busy CPU is only slow.
 fn is_capacity(resource: &str) -> bool {
     let name = MetricName::of_resource(resource);
     matches!(name.kind, "disk" | "inodes" | "memory" | "swap")

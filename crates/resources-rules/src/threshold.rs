@@ -1,5 +1,6 @@
 //! The rule of one metric, item or list: the threshold at which it raises and clears an alert, and
-//! its hold times.
+//! its hold times. An item is a container, service or drive, and a list is all items of one
+//! collector.
 
 use resources_model::contract::{ItemState, Level, ResourceLevel};
 use resources_model::threshold::{Bound, Conversion, is_exceeded};
@@ -104,8 +105,8 @@ impl ThresholdRule {
         matches!(self.threshold, Some(Threshold::State(least)) if state >= least)
     }
 
-    /// Whether so much memory is free that full swap does no harm: the system leaves pages in swap
-    /// long after it needed to. False if memory usage is unknown.
+    /// Whether so much memory is free that full swap does no harm. The system leaves pages in swap
+    /// long after memory has stopped being short. Returns false if memory usage is unknown.
     pub fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
         let margin = if was_exceeded { defaults::SWAP_MEMORY_CLEARS_BELOW } else { 0 };
         let plenty_below = self.memory_above.saturating_sub(margin);

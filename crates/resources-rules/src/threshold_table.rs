@@ -18,8 +18,8 @@ type Written = Spanned<Value>;
 /// The keys that define a threshold. A table that sets any of them replaces all inherited ones.
 pub(crate) const BOUNDS: [&str; 4] = ["raise", "clear", "raise_below", "clear_above"];
 
-/// Declares a table that has the keys common to all these rules. serde's `flatten` would lose the
-/// line numbers for errors.
+/// Declares a table that has the keys common to all these rules. This is a macro because serde's
+/// `flatten` would lose the line numbers for errors.
 macro_rules! table {
     ($(#[$about:meta])* $Table:ident, $example:literal { $($(#[$of:meta])* $vis:vis $key:ident: $Value:ty,)* }) => {
         $(#[$about])*
@@ -55,7 +55,8 @@ table! {
         raise: Written,
         clear: Written,
         raise_below: Written,
-        /// Clears an alert of `raise_below`. In a table without `raise`, `clear` means the same.
+        /// The value from which an alert that `raise_below` has raised is cleared. In a table
+        /// without `raise`, `clear` means the same.
         clear_above: Written,
         /// Only allowed for swap.
         memory_above: Spanned<NumberWithin<0, 100>>,
@@ -186,8 +187,8 @@ struct Reader<'a> {
 impl Reader<'_> {
     fn lower(&mut self, raise: &Written, clear: Option<&Written>) -> Result<Bound, SpannedError> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
-        // By default it clears at the threshold itself, as some values never get above it, such as
-        // one that is either 0 or 1.
+        // By default the alert clears at the threshold itself, as some metrics never rise above it.
+        // An example is a metric that is either 0 or 1.
         let clear = clear.map_or(Ok(raise), |clear| self.value(clear))?;
         check(clear >= raise, at, "the value that clears is at least raise_below")?;
         let never = "no value is below 0, so the alert would never be raised: write a higher \
@@ -256,7 +257,7 @@ impl Reader<'_> {
         let Some(known) = known else { return Some((value, unit)) };
         let value = match unit {
             Some(unit) => unit.to_metric(known)?.of(value),
-            // A bare number could mean bits or bytes.
+            // A rate needs a unit, as a bare number could mean bits or bytes.
             None if known == "B/s" => return None,
             None => value,
         };
@@ -264,8 +265,8 @@ impl Reader<'_> {
             .then_some((value, None))
     }
 
-    /// Whether the entry's metrics are at most 100 %. That of a process is not, as it may use
-    /// several cores.
+    /// Whether the entry's metrics are at most 100 %. A process's CPU usage can be higher, as the
+    /// process may use several cores.
     fn is_share(&self) -> bool {
         self.entry.unit_of_metrics() == Some("%")
             && self.entry.families.iter().all(|family| family.kind != "process")

@@ -48,7 +48,8 @@ impl TryFrom<Vec<Box<str>>> for UnusualMetrics {
             let name = MetricName::of_resource(text);
             let is_item = |item: &str| match name.kind {
                 "figure" => CustomMetric::is_name(item),
-                // Such names have always been accepted, so they must stay valid.
+                // Any interface name is valid, even with a `*`: earlier versions accepted that, and
+                // existing files must keep working.
                 "network" => true,
                 _ => !item.contains('*'),
             };
@@ -104,7 +105,8 @@ impl TryFrom<String> for EventName {
     type Error = String;
 
     fn try_from(name: String) -> Result<Self, String> {
-        // The prefix reserves the length of the pattern that subscribes to the event of every host.
+        // The observer subscribes to `#.NAME`, to get the event from every host. The prefix `h.`
+        // has the same length, so a name that is too long for that pattern is rejected here.
         let key = Topic::new(&format!("h.{name}"));
         let Ok(key) = key else {
             return Err(format!(

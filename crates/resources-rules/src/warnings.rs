@@ -15,7 +15,7 @@ use super::threshold::Threshold;
 
 /// The range of values that a sample may have for a temperature.
 const CELSIUS: (f64, f64) = (-273.15, 10_000.0);
-/// The same for a custom metric.
+/// The range of values that a custom metric may have.
 const CUSTOM_METRIC: (f64, f64) = (-(MAX_INTEGER as f64), MAX_INTEGER as f64);
 
 /// See [`Rules::warnings`].
@@ -58,8 +58,8 @@ pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
     events.chain(custom_metrics).collect()
 }
 
-/// Warnings about rules in `table` that can match nothing, or that lack a key which no other table
-/// sets either.
+/// Warnings about rules in `table` that can match nothing, or that only work with a key that no
+/// table sets, such as a threshold or `enabled`.
 fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
     let any = |has: &dyn Fn(&Table) -> bool| rules.file.tables().any(has);
     let built_in = Entries::built_in_metrics();

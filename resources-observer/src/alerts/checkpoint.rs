@@ -1,5 +1,8 @@
 //! Stores the engine's state in SQLite, with its position in the stream of analyses and the alerts
 //! that the broker has not confirmed yet. Each write is one transaction.
+//!
+//! *Reports* wait for the broker in the same table as alerts. They are the messages that tell the
+//! dashboard about the status of a job, or about a host that was removed or renamed.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -45,9 +48,10 @@ const FORMAT: &Format = &Format {
     log_bytes: 16 << 20,
 };
 
-/// How `resources repair` repairs this database. It saves only the hourly values. With only some of
-/// the hosts restored, the alerts of the others would stay raised, whereas an empty state adopts
-/// all alerts from the stream.
+/// How `resources repair` repairs this database. It saves only the hourly values of metrics, and
+/// drops the state of all hosts. If only some hosts were restored, the alerts of the other hosts
+/// would stay raised forever. An engine with an empty state instead takes over all open alerts from
+/// the broker's stream.
 pub(crate) const REPAIR: DatabaseKind = DatabaseKind {
     name: "the observer's state of alerts",
     format: FORMAT,
@@ -69,8 +73,8 @@ pub(crate) const REPAIR: DatabaseKind = DatabaseKind {
 pub(crate) struct StoredAlert {
     /// Numbers the rows in the order in which they were stored.
     pub(crate) number: i64,
-    /// The alert's host. A report about jobs has [`Report::KEY`] here, and a report about a removal
-    /// has [`REMOVAL`](Self::REMOVAL).
+    /// The alert's host. For a report about jobs this is [`Report::KEY`], and for a report about a
+    /// removal it is [`REMOVAL`](Self::REMOVAL).
     pub(super) host: Box<str>,
     pub(super) body: Vec<u8>,
     pub(super) timestamp_ms: u64,
@@ -130,6 +134,7 @@ impl Checkpoint {
         Ok(Self { state, position, is_new, unconfirmed, last_number: Cell::new(0) })
     }
 
+    /// Why the state is in memory instead of its file, if it is.
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
         self.state.fallback_reason()
     }
@@ -151,8 +156,9 @@ impl Checkpoint {
     ) -> rusqlite::Result<()> {
         let position = position.or(self.position);
         let added = alerts.len() + removals.len() + engine.jobs.reports.len();
-        // Alerts must survive a power cut, as evaluating again would give them other ids. Pings
-        // must survive it too.
+        // Only a write with new alerts or reports waits for the disk. Alerts must survive a power
+        // cut, as evaluating the samples again would give them different ids. So must the reports
+        // about the pings of jobs.
         let synchronous = if added == 0 { "NORMAL" } else { "FULL" };
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
@@ -270,8 +276,9 @@ fn write_jobs(connection: &Connection, engine: &Engine) -> rusqlite::Result<()> 
     reports.try_for_each(|message| write_report(connection, Report::KEY, message, &message.report))
 }
 
-/// Makes sure that new alerts get numbers above `last`. A state that has moved into memory from an
-/// unreadable file would count from 1 again, and the readers are already past those numbers.
+/// Makes sure that new alerts get numbers above `last`. If the file becomes unreadable, the state
+/// continues in an empty in-memory database, which would count from 1 again. The publisher and the
+/// notifier would then skip the new alerts, as they have already read past those numbers.
 fn continue_numbers(connection: &Connection, last: i64) -> rusqlite::Result<()> {
     let mut restore = connection.prepare_cached(
         "INSERT INTO sqlite_sequence (name, seq) SELECT 'alerts', ?1
@@ -315,8 +322,8 @@ fn delete_confirmed(connection: &Connection, numbers: &[i64]) -> rusqlite::Resul
     numbers.iter().map(|number| delete.execute([number])).sum()
 }
 
-/// Adds alerts, and returns how many older ones they replaced. Only an alert's last reminder and
-/// its last update wait for the broker.
+/// Adds alerts, and returns how many older ones they replaced. A new reminder or update replaces
+/// the alert's previous one, if that is still waiting for the broker.
 fn write_alerts(connection: &Connection, alerts: &[Traced]) -> rusqlite::Result<usize> {
     let mut add = connection.prepare_cached(
         "INSERT INTO alerts (host, body, timestamp_ms, trace, reminds_of)
@@ -325,7 +332,8 @@ fn write_alerts(connection: &Connection, alerts: &[Traced]) -> rusqlite::Result<
     let mut delete = connection.prepare_cached("DELETE FROM alerts WHERE reminds_of = ?1")?;
     let mut replaced = 0;
     for (alert, trace) in alerts {
-        // An update replaces only other updates, and never one that ends an episode.
+        // An update replaces only other updates, and never an update that ends an episode of a
+        // recurring problem.
         let reminds_of = match alert.is_update {
             true => (!alert.progress().is_dormant()).then(|| format!("update of {}", alert.id)),
             false => alert.repeat.map(|_| alert.id.to_string()),

@@ -7,13 +7,15 @@
 //! - `checks` collects the results of all locations, and `check_alerts` raises their alerts.
 //! - `jobs` tracks the runs of jobs.
 //! - `dependencies` suppresses alerts while a parent is down.
-//! - `pipeline` raises one alert when no host can be received, with the state in `fleet`.
+//! - `pipeline` raises a single alert when no samples arrive from any host. Its state is in
+//!   `fleet`, with everything else that concerns all hosts together.
 //!
 //! Two kinds of clock occur. Hold times of metrics run on the host's clock, which is the time in
 //! its samples. Everything else runs on the observer's clock, `now_ms`. Either may jump.
 //!
-//! To *adopt* an alert is to take it over from the stream of alerts after the state was lost.
-//! `outdated` does the same for a state that is older than the stream.
+//! To *adopt* an alert is to take it over from the broker's stream of alerts, after the engine's
+//! stored state was lost. `outdated` does the same for a state that is merely older than the
+//! stream, such as a backup.
 
 mod check_alerts;
 mod checks;
@@ -55,7 +57,7 @@ use self::step::{HUB_HOST, Step};
 use crate::defaults::MAX_HOSTS;
 use crate::engine_event::SummaryInput;
 
-/// The most new hours that wait to be stored. Further ones are dropped.
+/// The maximum number of [`NewHour`] records that wait to be stored. Further records are dropped.
 const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;
 
 /// Evaluates the alert rules for every host.
@@ -71,7 +73,8 @@ pub struct Engine {
     checks: Checks,
     pub(super) jobs: Jobs,
     dependencies: Dependencies,
-    /// The hours that metrics of the rule `unusual` have begun since the state was stored.
+    /// The rule `unusual` keeps hourly values of metrics in the database. This has a record for
+    /// each metric that has entered a new hour since the state was stored.
     hours: Vec<NewHour>,
     /// The former and the new name of each host that was renamed since the state was stored.
     pub(super) renames: Vec<(HostName, HostName)>,
@@ -134,14 +137,15 @@ impl Engine {
     }
 
     /// Forgets a removed host and clears its alerts. The alerts of a renamed host continue under
-    /// its new name. A host that has sent a sample since its removal was added again, and stays.
+    /// its new name. If the host has sent a sample since the time of the removal, it was added
+    /// again, and nothing changes.
     pub fn remove(&mut self, removal: &Removal, now_ms: u64, alerts: &mut Vec<Alert>) {
         without_reasons(alerts, |messages| {
             self.evaluate_removal(removal, now_ms, messages);
         });
     }
 
-    /// Records whether the link to the broker is up.
+    /// Records whether the connection to the broker is up.
     pub fn link(&mut self, is_up: bool, now_ms: u64) {
         if !is_up {
             self.fleet.link_down_ms.get_or_insert(now_ms);
@@ -168,7 +172,8 @@ impl Engine {
         self.take_dropped()
     }
 
-    // Inputs. Unlike the public methods above, these return whole messages, and also updates.
+    // Inputs. The public methods above return plain `Alert`s. These return whole `AlertMessage`s,
+    // including the updates that notify nobody.
 
     /// Evaluates all samples of a message, oldest first.
     pub(super) fn evaluate_message(
@@ -205,7 +210,8 @@ impl Engine {
             return;
         }
         checks.record_sample(sample, hosts, step);
-        // Checks wait for the last sample of the message, which may say that a failure is over.
+        // Checks are only evaluated after the last sample of the message, which may say that a
+        // failure is over.
         if !sample.is_earlier && std::mem::take(&mut checks.has_unevaluated_list) {
             let first_alert = step.alerts.len();
             CheckAlerts { checks, hosts, dependencies }.evaluate(Some(name), step);
@@ -317,7 +323,7 @@ impl Engine {
         self.jobs.reload(token_of, step);
     }
 
-    /// Records whether the link that receives events is up.
+    /// Records whether the broker connection that receives events is up.
     pub(super) fn set_events_link(&mut self, is_up: bool, now_ms: u64) {
         self.fleet.events_up_ms = self.fleet.events_up_ms.or(Some(now_ms)).filter(|_| is_up);
     }
@@ -334,7 +340,7 @@ impl Engine {
     }
 
     /// Takes over `alert` from an earlier engine whose state is lost, to clear it when its problem
-    /// is over. An alert that no engine has raised is ignored.
+    /// is over. An alert that another program has published is ignored.
     pub(super) fn adopt(&mut self, alert: &AlertMessage, now_ms: u64) {
         let Some(raised) = RaisedAlert::read(alert, now_ms) else { return };
         let raised = raised.with_progress(alert.progress(), now_ms);
@@ -365,8 +371,9 @@ impl Engine {
 
     // Queries
 
-    /// Adds the labels and the display name of its host to `alert`, and marks it if a pause of the
-    /// host has ended it. The alert of a check already has the check's display name.
+    /// Adds the host's labels and display name to `alert`. If the alert has ended because its host
+    /// was paused, also marks it as paused. The alert of a check already has the check's display
+    /// name.
     pub(super) fn annotate(&self, alert: &mut AlertMessage) {
         let host = self.hosts.get(&alert.host);
         alert.labels = host.map(Host::labels).filter(|labels| !labels.is_empty()).map(Box::new);
@@ -392,7 +399,8 @@ impl Engine {
         self.fleet.absence_ms(now_ms)
     }
 
-    /// The latest time that may be used to decide what is old, whatever the system clock says.
+    /// The current time by a clock that ignores jumps of the system clock. It decides what is old
+    /// enough to delete.
     pub(super) fn steady_ms(&self) -> u64 {
         self.fleet.steady.cap(u64::MAX)
     }
@@ -403,10 +411,11 @@ impl Engine {
         self.fleet.adopted_ms
     }
 
-    /// The engine does not know alerts whose last message is older than this, and never clears
-    /// them.
+    /// How far back the engine knows alerts. It does not know an alert whose last message is older
+    /// than this time, and so never clears it.
     pub(super) const fn known_since_ms(&self) -> u64 {
-        // A stored time may come from an alert with a time in seconds, which readers would reject.
+        // The stored value may come from an alert whose time was wrongly in seconds. Readers would
+        // reject a message with such a time, so 0 is returned instead.
         if is_in_seconds(self.fleet.known_since_ms) { 0 } else { self.fleet.known_since_ms }
     }
 
@@ -475,7 +484,7 @@ impl Engine {
 
     pub(super) fn restore_fleet(&mut self, fleet: Fleet) {
         self.fleet = fleet;
-        // The stored link belonged to an earlier process.
+        // The stored state of the broker connection belonged to an earlier process.
         self.fleet.link_down_ms = None;
     }
 
@@ -513,7 +522,7 @@ impl Engine {
         self.max_hours = MAX_NEW_HOURS;
     }
 
-    /// The hours that began since [`stored`](Self::stored) was called.
+    /// The metrics that have entered a new hour since [`stored`](Self::stored) was called.
     pub(super) fn new_hours(&self) -> &[NewHour] {
         &self.hours
     }
@@ -528,7 +537,7 @@ impl Engine {
     }
 }
 
-/// Gives the time to each host that has something to do.
+/// Evaluates the time-based rules of each host that is due.
 fn tick_hosts(
     hosts: &mut Hosts,
     checks: &Checks,
@@ -544,7 +553,8 @@ fn tick_hosts(
         };
         hosts.tick(name, suppressed, step);
     }
-    // A hash table has no order, but the same input must give the same output.
+    // Sort the alerts, as the hosts come from a hash table, and the same input must give the same
+    // output.
     step.alerts[first_alert..].sort_by(|one, other| one.host.cmp(&other.host));
 }
 

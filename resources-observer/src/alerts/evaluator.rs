@@ -32,16 +32,16 @@ pub(super) const TICK: Duration = Duration::from_secs(1);
 /// period, so that the status is never late.
 const STATUS_EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS).saturating_sub(TICK);
 
-/// How long a change waits to be stored if it is neither an alert nor a routine sample. An alert
-/// must wait for a write in progress, so batches should be small.
+/// How long a change waits to be stored if it is neither an alert nor a routine sample. The wait is
+/// short so that each write stays small, as an alert must wait for a write in progress. It grows on
+/// a slow disk.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(5);
 
 /// Evaluates messages, stores what follows, and then hands out the alerts.
 #[derive(Debug)]
 pub(crate) struct Evaluator {
     persistent: PersistentEngine,
-    /// Whether the engine has read what the stream of alerts says about the time before
-    /// `started_ms`.
+    /// Whether the engine has read the alerts that earlier observers published before `started_ms`.
     has_caught_up: bool,
     started_ms: u64,
     /// `None` if this process has no notifier.
@@ -50,9 +50,9 @@ pub(crate) struct Evaluator {
     /// How many alerts are being published.
     unconfirmed: usize,
     is_publishing_removal: bool,
-    /// Whether the link to the stream of analyses is up.
+    /// Whether the broker connection for the stream of analyses is up.
     is_reading: bool,
-    /// Whether a heartbeat has tested the broker since hosts became late.
+    /// Whether a heartbeat was sent to test the broker since samples stopped arriving.
     has_probed: bool,
     started_at: Instant,
     stored_at: Instant,
@@ -138,7 +138,8 @@ impl Evaluator {
         }
     }
 
-    /// Until it has caught up, the evaluator must get only ticks, and no analyses or events.
+    /// Whether [`catch_up`](Self::catch_up) has been called. Until then, the evaluator must get
+    /// only ticks, and no analyses or events.
     pub(super) const fn has_caught_up(&self) -> bool {
         self.has_caught_up
     }
@@ -163,7 +164,8 @@ impl Evaluator {
     /// Applies `config`, and causes all hosts and jobs to be reported again.
     pub(crate) fn reload(&mut self, config: &ActiveConfig, now: Now) {
         self.persistent.set_rules(config.rules.clone());
-        // Reports are published only if there is a notifier, and once the state is up to date.
+        // Reloading jobs publishes their status for the dashboard. That is done only if there is a
+        // notifier, and once the state is up to date.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_caught_up) {
             self.persistent.reload_jobs(config.channels.as_ref(), now.ms);
             notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
@@ -179,8 +181,9 @@ impl Evaluator {
         self.persistent.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
         notifier.absence_ms += absence_ms.unwrap_or(0);
-        // Only publishing reveals that the broker blocks, and the next regular heartbeat may come
-        // too late. A new status makes the notifier send a heartbeat at once.
+        // If samples stop arriving, test the broker at once. Only publishing reveals that the
+        // broker blocks, and the next regular heartbeat may come too late. Clearing `status` sends
+        // the notifier a new status, which makes it publish a heartbeat.
         let is_suspected = self.persistent.engine.suspects_broker(now.ms);
         if !std::mem::replace(&mut self.has_probed, is_suspected) && is_suspected {
             notifier.status = None;
@@ -193,8 +196,8 @@ impl Evaluator {
         chunk.deliveries.iter().for_each(|delivery| self.persistent.evaluate(delivery, now.ms));
     }
 
-    /// Receives awaited events and pings. Returns whether they must be stored before they are
-    /// acknowledged.
+    /// Receives the events that rules expect, and the pings of jobs. Returns whether they must be
+    /// stored before they are acknowledged.
     pub(crate) fn receive_events(
         &mut self,
         events: &[Delivery],
@@ -256,8 +259,8 @@ impl Evaluator {
         }
         let mut alerts =
             self.published.read(&self.persistent, MAX_PUBLISHING - self.unconfirmed)?;
-        // The alerts of different hosts are published concurrently. A rename concerns two hosts, so
-        // a removal is published on its own.
+        // The alerts of different hosts are published concurrently. The message about a removal or
+        // rename may concern two hosts, so nothing else is published at the same time.
         let removal = alerts.iter().position(|alert| &*alert.host == StoredAlert::REMOVAL);
         self.is_publishing_removal = removal == Some(0) && self.unconfirmed == 0;
         let count = removal.map_or(alerts.len(), |at| at + usize::from(self.is_publishing_removal));
@@ -324,6 +327,7 @@ impl Evaluator {
         self.persistent.engine.host_count()
     }
 
+    /// Why the state is in memory instead of its file, if it is.
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
         self.persistent.checkpoint.displaced()
     }

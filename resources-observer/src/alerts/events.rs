@@ -11,7 +11,8 @@ use tokio::sync::{mpsc, oneshot, watch};
 
 use crate::notifications::ActiveConfig;
 
-/// Names the queue `<exchange>.on.observer-events`, which keeps events while no observer runs.
+/// The listener name that gives the queue `<exchange>.on.observer-events`. That queue keeps events
+/// while no observer runs.
 const LISTENER: &str = "observer-events";
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(256).expect("not zero");
@@ -19,7 +20,7 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(256).expect("not zero");
 /// A batch of events for the worker.
 #[derive(Debug)]
 pub(super) struct EventChunk {
-    /// Empty if only the state of the link has changed.
+    /// Empty if only the state of the broker connection has changed.
     pub(super) deliveries: Vec<Delivery>,
     pub(super) link_is_up: bool,
     /// The worker signals here that it has stored the events, which are then acknowledged.
@@ -61,7 +62,8 @@ pub(super) fn subscribe_and_forward(
                     active_config.wait_for(|new| patterns_of(&new.rules) != patterns).await;
                 changed.ok().map(|new| patterns_of(&new.rules))
             };
-            // Events that were not acknowledged are delivered again.
+            // Dropping the old subscription loses nothing: events that were not acknowledged are
+            // delivered again.
             patterns = tokio::select! {
                 ended = reading => return ended,
                 Some(new) = renamed => new,

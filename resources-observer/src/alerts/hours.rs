@@ -29,7 +29,8 @@ pub(super) fn store_and_load_ranges(
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
             put.execute((host, metric, ended, mean, low, high))?;
-            // Use the earliest clock, so that a wrong one cannot delete the whole baseline.
+            // Use the earlier of the host's and the observer's clock, so that a clock that is far
+            // ahead cannot delete all stored hours.
             let newest = steady_hour.min(*ended.min(hour));
             delete_old.execute((host, metric, newest.saturating_sub(HOURS_BACK)))?;
         }

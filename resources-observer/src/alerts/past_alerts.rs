@@ -1,5 +1,5 @@
-//! Reads from the stream of alerts what earlier observers have published, and the engine's stored
-//! state lacks. A new state lacks everything.
+//! Reads the messages that earlier observers have published to the stream of alerts, and that the
+//! engine's stored state lacks. A new, empty state lacks all of them.
 
 use std::num::NonZeroU16;
 use std::ops::Range;
@@ -20,7 +20,7 @@ use super::engine::LaterMessages;
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// If no message arrives for this long, the whole stream has been read. An empty stream is
-/// recognized sooner.
+/// recognized without this wait.
 const QUIET_TIME: Duration = Duration::from_secs(3);
 
 /// Reading starts this much earlier than needed, as the broker selects messages by its own clock
@@ -34,7 +34,8 @@ const MAX_RECENT_AGE: Duration = Duration::from_secs(60);
 /// The alerts, removals and job reports of earlier observers that the stored state lacks.
 #[derive(Debug, Default)]
 pub(crate) struct PastAlerts {
-    /// The time between the last commit and the start of this process; `None` for a new state.
+    /// The period whose messages the state lacks: from when it was last stored to the start of this
+    /// process. `None` for a new state.
     lacking: Option<Range<u64>>,
     /// The periods within `lacking` whose messages the state does have.
     known: Vec<Range<u64>>,
@@ -103,8 +104,9 @@ impl PastAlerts {
             self.active.clear(&alert.id);
         } else if let Some(known) = self.active.get_mut(&alert.id).filter(|_| alert.is_update) {
             (known.timestamp_ms, known.progress) = (alert.timestamp_ms, alert.progress);
-        // A new state adopts no alert from an update alone. The stream no longer has its first
-        // message, so the stream's readers end it.
+        // A new state does not take over an alert for which it has seen only an update. The stream
+        // no longer has the message that raised that alert, so the web server and the notifier end
+        // the alert themselves.
         } else if (self.lacking.is_some() || !alert.is_update)
             && self.active.raise(&alert) != Raised::Ended
         {
@@ -146,8 +148,8 @@ impl PastAlerts {
 
 /// Reads the stream of alerts into `past` until it has caught up; `None` if `stop` came first.
 ///
-/// A recent message does not mean that the stream has been read: one from just before a restart may
-/// have others after it.
+/// Reading does not stop at the first message with a recent time, as further messages from just
+/// before the restart may follow it.
 pub(super) async fn read(
     bus: Bus,
     past: PastAlerts,
@@ -191,7 +193,7 @@ async fn read_past(
                     break;
                 }
             }
-            // While the link is down, a pause does not mean that the stream has ended.
+            // While the connection is down, a pause does not mean that the stream has ended.
             Ok(()) = link.changed() => {
                 catch_up = past.catch_up();
                 catch_up.received();

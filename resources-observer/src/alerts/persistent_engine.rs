@@ -22,11 +22,12 @@ use super::past_alerts::PastAlerts;
 use crate::defaults::{MAX_CHECKS, MAX_LOCATIONS};
 use crate::notifications::Channels;
 
-/// How far back in the stream a first start reads. Trackers send their labels once a minute.
+/// How far back in the stream a first start reads. That is enough to learn the labels of all hosts,
+/// which trackers send once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);
 
-/// Asked for messages from some time on, the broker may deliver ones that are this much older. It
-/// counts in seconds, and in segments of its stream.
+/// When the broker is asked for the messages from some time on, it may deliver messages that are up
+/// to this much older. It counts in whole seconds, and in whole segments of its stream.
 const LOOK_BACK_ERROR: Duration = Duration::from_secs(2);
 
 /// The engine with its database. Alerts are stored here before they are published.
@@ -36,8 +37,9 @@ pub(super) struct PersistentEngine {
     pub(super) checkpoint: Checkpoint,
     /// The names of the events that the rules expect.
     event_names: Vec<Box<str>>,
-    /// The offset and body of the last message that was evaluated and not yet stored. Only its
-    /// fingerprint is needed, but computing one for every message would take a tenth of the time.
+    /// The offset and body of the last message that was evaluated and not yet stored. Only the
+    /// body's fingerprint is needed, but it is computed when the state is stored: doing so for
+    /// every message would take a tenth of the processing time.
     last: Option<(u64, Bytes)>,
     /// Removals that are not yet stored, each with the number of `alerts` before it.
     removals: Vec<(usize, ReportMessage)>,
@@ -118,7 +120,8 @@ impl PersistentEngine {
         self.engine.set_rules(rules);
     }
 
-    /// Adopts the alerts and jobs that an earlier observer has published and that the state lacks.
+    /// *Adopts* the alerts and jobs that an earlier observer has published and that the state
+    /// lacks: takes them over as its own.
     pub(super) fn catch_up(&mut self, past: &PastAlerts, now_ms: u64) {
         let (raised, mut alerts) = (past.active(), Vec::new());
         past.later.apply_to(&mut self.engine, &raised, now_ms, &mut alerts);
@@ -164,8 +167,8 @@ impl PersistentEngine {
                 self.engine.evaluate_message(message, now_ms, &mut alerts);
             }),
         };
-        // It is only counted here. `resources-web` rejects it, or shows it if it is merely
-        // incomplete.
+        // An invalid message is only counted here. `resources-web` rejects it, or shows it if it is
+        // merely incomplete.
         self.invalid += u64::from(decoded.is_err());
         span.end_process(delivery, decoded.err().map(|rejection| rejection.kind().into()));
         self.evaluation_time.observe(begun.elapsed().as_secs_f64());
@@ -213,7 +216,8 @@ impl PersistentEngine {
         if &*delivery.topic == PING_KEY {
             return self.evaluate_ping(delivery, now_ms);
         }
-        // The event may have waited in its queue, so its own time counts. That is in whole seconds.
+        // The event's own time counts, as it may have waited in its queue. That time is in whole
+        // seconds, so the end of the second is used.
         let sent_ms =
             delivery.timestamp_ms.map_or(now_ms, |sent_ms| now_ms.min(sent_ms.saturating_add(999)));
         let (mut alerts, mut is_expected) = (Vec::new(), false);
@@ -261,8 +265,9 @@ impl PersistentEngine {
         !self.alerts.is_empty() || !self.removals.is_empty() || !self.engine.jobs.reports.is_empty()
     }
 
-    /// Whether changes other than routine samples wait to be stored. Storing also fetches the usual
-    /// range for a new hour, and moves a state that is in memory back to its file.
+    /// Whether changes other than routine samples wait to be stored. Two other reasons count too,
+    /// as only storing handles them: a metric of the rule `unusual` needs the usual range for a new
+    /// hour, or the state is in memory and must move back to its file.
     pub(super) fn has_pressing_changes(&self) -> bool {
         !self.confirmed.is_empty()
             || !self.engine.new_hours().is_empty()

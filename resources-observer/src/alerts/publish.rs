@@ -60,7 +60,9 @@ pub(super) async fn publish(
 
 struct AlertPublisher {
     publisher: Publisher,
-    /// Publishes reports. It is isolated, as the credentials may lack the permission for them.
+    /// Publishes *reports*: updates of alerts, the status of jobs, and removals of hosts. It has
+    /// its own connection, as the credentials may lack the permission for reports, and a refusal
+    /// must not affect alerts.
     reports: Publisher,
     broker: Broker,
     /// Whether the broker has no stream of alerts at the moment.
@@ -73,7 +75,8 @@ impl AlertPublisher {
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
         match alert.message() {
             Some(message) if message.topic.as_str() == Report::KEY => {
-                // An update may be lost, but no later message repeats a job's runs or a rename.
+                // The update of an alert may be lost. Other reports must arrive, as no later
+                // message repeats a job's runs or a rename.
                 self.publish_report(&message, alert.is_report()).await?;
             }
             Some(message) => self.publish_alert(&message).await?,
@@ -89,8 +92,9 @@ impl AlertPublisher {
             match self.reports.publish_until_confirmed(message).await {
                 Err(PublishError::Closed) => return None,
                 Err(PublishError::Unroutable(_)) if must_arrive => sleep(backoff.next_wait()).await,
-                // A refused report must not hold up alerts. The broker then refuses the heartbeat
-                // too, which logs the remedy.
+                // A refused report is dropped, as it must not hold up alerts. It is not logged
+                // here: the broker then refuses the heartbeat too, and that failure is logged with
+                // the remedy.
                 _ => return Some(()),
             }
         }

@@ -1,7 +1,9 @@
-//! Publishes the rules of each host, so that the dashboard can show them.
+//! Publishes the rules of each host in a message called a *report*, so that the dashboard can show
+//! them.
 //!
 //! Only the observer has the rules file, and services do not call each other. A report also says
-//! how far back the engine knows alerts, so that readers can end older ones.
+//! how far back the engine knows alerts, so that readers can end older alerts, which the engine
+//! will never clear.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -18,8 +20,8 @@ use super::engine::Reported;
 use crate::broker::publish_until_accepted;
 use crate::notifications::{ActiveConfig, Channels};
 
-/// The most hosts in one report, and in one second. So many fit into a message even with the
-/// longest names.
+/// The maximum number of hosts in one report. It is also the most that are reported each second.
+/// This many fit into a message even with the longest names.
 pub(super) const MAX_HOSTS: usize = 500;
 
 /// How often all hosts are reported again. The stream keeps a report for a week, so a web server
@@ -32,8 +34,9 @@ pub(super) struct UnreportedHosts {
     pub(super) known_since_ms: u64,
 }
 
-/// Publishes reports about `hosts` until that queue closes. `publisher` must be isolated: older
-/// credentials lack the permission for reports, and alerts must still be published.
+/// Publishes reports about `hosts` until that queue closes. `publisher` must have its own
+/// connection: older credentials lack the permission for reports, and alerts must still be
+/// published.
 pub(super) async fn publish(
     mut hosts: mpsc::Receiver<UnreportedHosts>,
     active_config: watch::Receiver<ActiveConfig>,
@@ -99,7 +102,8 @@ fn host_settings(rules: &HostRules) -> HostSettings {
     let mut settings = HostSettings::default();
     settings.paused = rules.paused;
     settings.display_name.clone_from(&rules.display_name);
-    // A dismissal is a rule, and no rule applies to a paused host.
+    // A paused host reports no dismissed items, as dismissing an item is a rule, and no rule
+    // applies to a paused host.
     if !rules.paused {
         settings.dismissed = rules.dismissed.keys().cloned().collect();
     }

@@ -50,7 +50,8 @@ pub async fn run(
 /// The engine's connections to the other parts of the observer.
 #[derive(Debug)]
 pub(crate) struct Wiring {
-    /// An isolated publisher for reports, such as the rules of each host.
+    /// Publishes reports for the dashboard, such as the rules of each host. It has its own
+    /// connection, as the broker may refuse reports.
     pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
@@ -85,8 +86,8 @@ pub(crate) async fn run_with(
     let Wiring { reports, is_dry_run, broker, to_notifier } =
         wiring.unwrap_or_else(|| Wiring::standalone(&alerts_bus));
 
-    // Subscribe before any link is up, so that credentials without the permission for events are
-    // refused at every start.
+    // Subscribe before any connection is up, so that credentials without the permission for events
+    // are refused at every start.
     let (to_worker, events) = mpsc::channel(1);
     let receiving =
         events::subscribe_and_forward(bus.clone(), active_config.clone(), is_dry_run, to_worker);
@@ -104,7 +105,8 @@ pub(crate) async fn run_with(
     let start = evaluator.start_of_analyses(Now::read());
     tracing::info!(hosts = evaluator.host_count(), state = %state, "evaluating hosts, state in {state}");
 
-    // Both queues hold all alerts that can be outstanding, so neither side waits.
+    // Both queues have space for all alerts that can be unconfirmed at a time, so neither side
+    // waits.
     let (to_publish, alerts) = mpsc::channel(MAX_PUBLISHING);
     let (confirmed, confirms) = mpsc::channel(MAX_PUBLISHING);
     let publisher = alerts_bus.publisher();
@@ -272,8 +274,9 @@ impl Worker {
         self.writer.write(|| self.evaluator.store(Now::read())).await
     }
 
-    /// Sends stored alerts to the publisher and to the notifier. No more are taken than their
-    /// queues can hold, and those close only when the service stops.
+    /// Sends stored alerts to the publisher and to the notifier. The results of `try_send` can be
+    /// ignored: no more alerts are taken than the queues can hold, and the queues close only when
+    /// the service stops.
     async fn send_stored(&mut self) -> Result<(), Stopped> {
         let Self { evaluator, writer, to_publish, to_notifier, .. } = self;
         for alert in writer.write(|| evaluator.take_unpublished()).await? {

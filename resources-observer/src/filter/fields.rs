@@ -25,7 +25,8 @@ pub(crate) enum FieldType {
     Host,
     /// `cpu`, `memory`, `swap` or `disk:<mount point>`.
     Resource,
-    /// A resource, or any other value that the `resource` of an alert can have.
+    /// Like `Resource`, or any other value that an alert's field `resource` can have, such as
+    /// `check:shop`.
     Subject,
     /// A routing key with this suffix.
     Key(&'static str),
@@ -171,7 +172,8 @@ fn check_values(term: &Term, values: FieldType) -> Result<(), String> {
     if can_match { Ok(()) } else { Err(format!("filter: `{term}`: {allowed}")) }
 }
 
-/// Whether `field` can be on that side of `operand`, and the hint for the error if it cannot.
+/// Whether a comparison of `field` with `operand`, such as `>= 90`, can ever be true. Also returns
+/// the hint for the error if it cannot.
 fn check_order(field: &str, values: FieldType, order: Order, operand: &Operand) -> (bool, String) {
     match (values, operand) {
         (FieldType::Number, Operand::Number(_)) | (FieldType::Levels, Operand::Level(_)) => {
@@ -253,14 +255,15 @@ fn is_in_host_names(character: char) -> bool {
     character.is_ascii_alphanumeric() || "-_.".contains(character)
 }
 
-/// The forms of resources that analyses have, or else those that only alerts have.
+/// The forms that the name of a resource can have, such as `cpu` or `disk:…`. With `are_analysed`
+/// these are the forms that occur in analyses, and otherwise the forms that occur only in alerts.
 fn resources(are_analysed: bool) -> impl Iterator<Item = &'static AlertResource> {
     let all = AlertResource::ALL.iter();
     all.filter(move |form| (form.scope == ResourceScope::Analysis) == are_analysed)
 }
 
-/// Lists the forms of resources that only alerts have: either those that are followed by a name, or
-/// the others.
+/// Lists the forms of resources that occur only in alerts. With `have_name` these are the prefixes
+/// that a name follows, such as `event:`, and otherwise the complete names.
 fn other_prefixes(have_name: bool) -> String {
     let forms = resources(false).filter(|form| form.has_name() == have_name);
     forms.map(|form| form.prefix).collect::<Vec<_>>().join(", ")
@@ -291,7 +294,8 @@ fn can_be_metric_or_item(text: &Text) -> bool {
         Some((kind, _)) => {
             List::validate_kind(kind).is_ok() || Family::ALL.iter().any(|it| it.kind == kind)
         }
-        // A list may have any kind, so any valid name can be the start of one.
+        // A collector's items are named `kind:item`, and the kind may be any valid name. So any
+        // such name can be the start of a match.
         None => CustomMetric::is_name(&prefix),
     }
 }

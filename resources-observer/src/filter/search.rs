@@ -1,8 +1,9 @@
 //! Translates the syntax of the dashboard's search into that of filters, so that routes accept
 //! both.
 //!
-//! Only terms that no alert could match as a filter get a new meaning. The search and this module
-//! are tested with the same cases, in `static/src/lib/cases/filters.json`.
+//! A term that is already a useful filter keeps its meaning. Only terms that no alert could match
+//! get a new one. The search and this module are tested with the same cases, in
+//! `static/src/lib/cases/filters.json`.
 
 use resources_core::metric::MetricName;
 use resources_model::filter_syntax;
@@ -30,7 +31,8 @@ pub(super) fn parse(text: &str) -> Result<Filter, FilterError> {
 fn translated(term: &str) -> Option<String> {
     let plain = term.strip_prefix(['-', '!']).unwrap_or(term);
     let label = plain.strip_prefix("label:");
-    // No label has a comma in its name, so `label:a,b` would never match and notify nobody.
+    // `label:a,b` is not translated: no label has a comma in its name, so the route would never
+    // match, and nobody would be notified.
     if let Some(name) = label.filter(|name| !name.contains([':', '=', '!', '<', '>', ','])) {
         return Some(format!("labels.{name}{}*", if plain == term { "=" } else { "!=" }));
     }

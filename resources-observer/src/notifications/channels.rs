@@ -117,7 +117,8 @@ impl Channels {
         self.0.channels.iter().any(|channel| channel.summary.is_some())
     }
 
-    /// Calls the heartbeat URL of the rules file, if it has one, while `link` is up.
+    /// Calls the heartbeat URL of the rules file, if it has one, while `link`, the connection to
+    /// the broker, is up.
     pub(crate) async fn call_heartbeat_url(self, link: watch::Receiver<Link>) {
         if let Some(heartbeat) = &self.0.heartbeat {
             heartbeat.run(link).await;

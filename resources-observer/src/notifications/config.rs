@@ -27,8 +27,8 @@ use super::values::{HttpUrl, config_error, read};
 use crate::defaults::{self, DEFAULT_LISTED, MAX_GROUP_MS, MAX_RETRY_MS};
 use crate::filter::Filter;
 
-/// The most alerts that a channel's notifications in flight may list in total. They are all stored
-/// again whenever one of them changes.
+/// The maximum total number of alerts in the notifications that a channel is sending at a time. It
+/// is limited because all of them are written to the database again whenever one changes.
 const MAX_LISTED_IN_FLIGHT: usize = 2_000;
 
 /// The notification settings of a rules file. Channels and receivers are referred to by their index
@@ -65,7 +65,7 @@ impl Config {
 }
 
 /// One destination of a channel. An email channel has one for each address, and other channels have
-/// one. Each has its own outbox, so that one full mailbox delays no other.
+/// one. Each has its own queue of notifications, so that one full mailbox delays no other.
 #[derive(Debug)]
 pub(super) struct Receiver {
     /// The index of its channel.
@@ -85,7 +85,7 @@ pub(super) struct ReceiverConfig {
 }
 
 impl ReceiverConfig {
-    /// One for each receiver of `config`, in order.
+    /// The configuration of each receiver of `config`, in order.
     pub(super) fn all(config: &Arc<Config>) -> impl Iterator<Item = Self> {
         (0..config.receivers.len()).map(|index| Self { whole: Arc::clone(config), index })
     }
@@ -136,7 +136,8 @@ pub(super) struct Channel {
     pub(super) limits: Limits,
     /// How long a notification is retried.
     pub(super) retry_for: Duration,
-    /// Whether it was created in the dashboard. Its errors then quote nothing of a response.
+    /// Whether it was created in the dashboard. Its errors then never quote the server's response,
+    /// so that the dashboard cannot be used to read other servers.
     pub(super) is_from_dashboard: bool,
     /// Whether it gets the log lines of failures, which may hold secrets.
     pub(super) has_log_lines: bool,

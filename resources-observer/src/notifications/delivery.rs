@@ -1,8 +1,10 @@
-//! Sends the notifications of one receiver: the stages "deliver" and "retry".
+//! Sends the notifications of one *receiver*, which is a notification channel or one address of an
+//! email channel. These are the stages "deliver" and "retry" in `notifier`.
 //!
 //! A [`DeliveryWorker`] splits a notification that is too long, and retries each part until the
 //! channel's `retry_for` is over. It *rejects* a part that cannot be delivered, which means that it
-//! puts it into the broker's queue `resources.rejected`. Then it reports a [`DeliveryEvent`].
+//! puts it into the broker's queue `resources.rejected`. Then it reports a [`DeliveryEvent`]. A
+//! notification is *settled* once all of it is delivered or rejected.
 
 mod event;
 mod pool;
@@ -38,10 +40,12 @@ const MAX_WAIT: Duration = Duration::from_secs(60);
 /// How long an attempt may go on after the service was told to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// A receiver keeps failing once attempts have failed for this long.
+/// A receiver's failure counts as lasting, which raises an alert, once attempts have failed for
+/// this long.
 const LASTING_FAILURE: Duration = Duration::from_secs(20);
 
-/// A receiver also keeps failing if it asks for a pause this long, as nobody is notified meanwhile.
+/// The failure also counts as lasting if the receiver asks for a pause this long, as nobody is
+/// notified meanwhile.
 const LASTING_PAUSE: Duration = Duration::from_secs(5 * 60);
 
 /// How long rejecting a notification may hold up the next one. The broker may be down.
@@ -66,11 +70,11 @@ struct DeliveryWorker<T> {
     transport: T,
     /// Identifies the worker in its events. The index of its receiver may change with a reload.
     number: u64,
-    /// The current settings. The channel closes when the receiver is removed.
+    /// The current settings. This `watch` channel closes when the receiver is removed.
     config: watch::Receiver<ReceiverConfig>,
     mode: Mode,
-    /// For channels of the type `publish`, and for rejecting. It is isolated from the publisher of
-    /// alerts, which must not wait when the broker refuses either.
+    /// Used by channels of the type `publish`, and to reject notifications. It has its own
+    /// connection, so that alerts are not held up if the broker refuses one of those messages.
     publisher: Publisher,
     events: mpsc::Sender<(u64, DeliveryEvent)>,
     metrics: ChannelMetrics,
@@ -142,8 +146,9 @@ impl<T: Transport> DeliveryWorker<T> {
                     max_count = count.div_ceil(2);
                     continue;
                 }
-                // A single alert may be refused for its content. After two refusals in a row, the
-                // rest would be refused as well.
+                // If a single alert is refused for its content, only that alert is rejected. After
+                // any other error, or after two refusals in a row, all remaining alerts are
+                // rejected too, as they would fail as well.
                 let is_second_refusal = undelivered.listed.last().is_some_and(|at| at + 1 == from);
                 if !is_about_content || is_second_refusal {
                     listed.end = total;
@@ -183,14 +188,16 @@ impl<T: Transport> DeliveryWorker<T> {
                 tokio::select! {
                     () = self.stop.cancelled() => return Err(Stopped),
                     () = sleep_until(until) => {}
-                    // The settings may have been corrected.
+                    // Retry at once after a reload, as the settings may have been corrected.
                     _ = config_updates.changed() => next_attempt = None,
                 }
-                // The receiver may have asked for a further pause, in response to another request.
+                // Check again, as the receiver may have asked for a further pause in response to
+                // another request.
                 continue;
             }
 
-            // The text grows once it says that it is late, and may then no longer fit.
+            // Check the length before each attempt: a delayed notification gains the remark "sent …
+            // late", and may then no longer fit.
             let current = self.for_attempt(notification);
             if current.alerts.len() > 1 && !sender.fits(&current) {
                 let error =
@@ -203,7 +210,8 @@ impl<T: Transport> DeliveryWorker<T> {
                 return Ok(Ok(()));
             };
 
-            // The failure says nothing about settings that have changed during the attempt.
+            // If the settings have changed during the attempt, the failure says nothing about the
+            // new ones, so retry at once.
             if config_updates.has_changed().unwrap_or(true) && !retry_for.is_zero() {
                 continue;
             }
@@ -221,7 +229,7 @@ impl<T: Transport> DeliveryWorker<T> {
                     "notification channel {name} failed and is retried: {error}"
                 );
             }
-            // The last attempt comes when `retry_for` is over, and not long before.
+            // Shorten the last wait, so that the last attempt is made when `retry_for` is over.
             let remaining = retry_for.saturating_sub(elapsed).max(FIRST_WAIT);
             next_attempt = Some(Instant::now() + backoff.next_wait().min(remaining));
         }
@@ -259,8 +267,10 @@ impl<T: Transport> DeliveryWorker<T> {
                 if let Retry::After(pause) = error.retry {
                     self.pause_for(pause);
                 }
-                // The dashboard must see no text of a response. A server may also quote log lines
-                // that it refuses, and the cause goes on to channels that must not get them.
+                // Replace the cause with a text that does not quote the response, in two cases. A
+                // channel from the dashboard must not reveal what a server responds. And a server
+                // may quote the log lines that it refuses, while the cause is passed on to channels
+                // that must not get log lines.
                 if *is_from_dashboard || (notification.has_log_lines() && sender.has_server()) {
                     error.cause = error.kind.short_reason();
                 }
@@ -356,14 +366,15 @@ impl<T: Transport> DeliveryWorker<T> {
     }
 }
 
-/// Whether a receiver keeps failing, given its latest `error` after failing for `elapsed`.
+/// Whether a receiver's failure counts as lasting, given its latest `error` after failing for
+/// `elapsed`.
 fn is_lasting(error: &SendError, elapsed: Duration) -> bool {
     error.kind.is_misconfiguration()
         || elapsed >= LASTING_FAILURE
         || matches!(error.retry, Retry::After(pause) if pause >= LASTING_PAUSE)
 }
 
-/// When `channel` is sent the alerts again that were given up with `error`.
+/// Decides when `channel` is sent alerts again after their delivery was given up with `error`.
 fn resend_policy(channel: &Channel, error: &SendError) -> ResendPolicy {
     if matches!(channel.sender, Sender::Exec(_)) && error.kind != FailureKind::ProgramStart {
         return ResendPolicy::Never;

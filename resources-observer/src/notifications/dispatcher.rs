@@ -1,8 +1,10 @@
 //! Decides when the notifier gets which input, and connects it to the delivery workers.
 //!
-//! The [`Dispatcher`] delays the engine's alerts until the stream has had time to bring their
-//! silences, reports the hub's health to the notifier, and says when a heartbeat is due. It reads
-//! no clock and waits for nothing, so the service and the simulation drive the same code.
+//! The notifier gets each alert both straight from the engine and from the broker's stream of
+//! alerts, which also has the silences. The [`Dispatcher`] delays the engine's copy until a silence
+//! for it has had time to arrive. It also reports the hub's health to the notifier, and says when a
+//! heartbeat is due. It reads no clock and waits for nothing, so the service and the simulation
+//! drive the same code.
 
 mod startup;
 
@@ -27,8 +29,8 @@ use crate::engine_event::{
 };
 use crate::now::Now;
 
-/// The longest time between two ticks. The wall clock may be set meanwhile, and the health check
-/// must see that the worker runs.
+/// The longest time between two ticks. Ticks are needed even without work, to notice that the wall
+/// clock was set, and to show the health check that the notifier runs.
 pub(super) const MAX_SLEEP: Duration = Duration::from_secs(5);
 
 /// After an old message from the stream, more of the backlog is expected for this long.
@@ -54,7 +56,7 @@ pub(super) struct HubHealth<'a> {
     pub(super) certificates: Option<&'a str>,
 }
 
-/// The part of a heartbeat that comes from the two workers.
+/// The part of a heartbeat that comes from the engine and the notifier.
 #[derive(Debug, Clone)]
 pub(crate) struct WorkerStatus {
     /// See [`EngineStatus::known_since_ms`].
@@ -258,8 +260,8 @@ impl<T: Transport> Dispatcher<T> {
         self.is_publishing = false;
     }
 
-    /// Whether a heartbeat is due. It says that both workers run, so it needs a recent status from
-    /// an engine that is reading analyses.
+    /// Whether a heartbeat is due. It says that both the engine and the notifier run, so it needs a
+    /// recent status from an engine that is reading analyses.
     pub(super) fn has_heartbeat(&self, now: Now) -> bool {
         let works = |(status, at): &(EngineStatus, Instant)| {
             status.is_reading && now.instant - *at <= ENGINE_TIMEOUT
@@ -274,6 +276,7 @@ impl<T: Transport> Dispatcher<T> {
         WorkerStatus { known_since_ms, heartbeat }
     }
 
+    /// Why the notifier's state is in memory instead of its file, if it is.
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
         self.notifier.displaced()
     }

@@ -108,7 +108,8 @@ pub(super) fn lines_of_host(
     rules.examples().into_iter().map(line).collect()
 }
 
-/// Describes which channels get `alert`, and which get its reminders and its end if those differ.
+/// Describes which channels get `alert`, and, if they differ, which get its reminders and the
+/// message that clears it.
 fn describe_alert(config: &Config, name: &str, alert: &AlertMessage) -> RuleText {
     let routes = &config.routes;
     let raised = targets(routes, alert, None);

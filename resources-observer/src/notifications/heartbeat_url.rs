@@ -42,8 +42,8 @@ impl HeartbeatUrl {
         })
     }
 
-    /// Calls the URL while the observer works: `link` is up, and no part of the process has a
-    /// problem.
+    /// Calls the URL while the observer works: its `link` to the broker is up, and no part of the
+    /// process has a problem.
     pub(super) async fn run(&self, mut link: watch::Receiver<Link>) {
         let mut beats = interval(self.every);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);

@@ -1,5 +1,8 @@
 //! Defines [`Notification`], one message to a receiver about one or more alerts. Its JSON is a
 //! released interface: webhooks, programs and templates get it.
+//!
+//! A notification *lists* its first alerts in full, and only *counts* any further ones. An *end* is
+//! a message that clears an alert. The *leading* alert is the worst one, which the title names.
 
 mod listed;
 mod text;
@@ -34,7 +37,7 @@ const MAX_TITLE_CHARACTERS: usize = 100;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Notification {
     version: u32,
-    /// It is the same for each attempt, even after a restart, so that receivers can drop
+    /// The id is the same for each attempt, even after a restart, so that receivers can drop
     /// duplicates.
     pub(super) id: Box<str>,
     /// The name of the channel.
@@ -152,7 +155,8 @@ impl Notification {
         self.traceparent.as_deref().and_then(|trace| trace.parse().ok())
     }
 
-    /// An end that is only counted has no known reason, and so does not count as a recovery.
+    /// Whether the notification raises alerts, or ends them all. An end that is counted but not
+    /// listed has no known reason, and so does not count as a recovery.
     pub(super) fn outcome(&self) -> Outcome {
         if self.group.raised > 0 {
             Outcome::Raised
@@ -252,7 +256,7 @@ impl Notification {
         sent
     }
 
-    /// Updates the link, as another alert may lead by now.
+    /// Updates the link to the dashboard, as another alert may be the leading one by now.
     pub(super) fn with_link_updated(self, dashboard_url: Option<&Url>) -> Self {
         let dashboard_url =
             dashboard_url.filter(|_| !self.test).map(|url| link_to(url, &self.alerts));
@@ -400,7 +404,9 @@ fn id_of(channel: &str, group: Counts, alerts: &[ListedAlert]) -> Box<str> {
             digest.update(&[0]);
             digest.update(part.as_bytes());
         }
-        // The incident of a replaced alert gets a second end, which must not look like a duplicate.
+        // A service such as PagerDuty gets two ends for a replaced alert: one when it is replaced,
+        // and one that resolves its incident. They need different ids, so that the second is not
+        // dropped as a duplicate.
         if alert.end_reason() == Some(EndReason::Replaced) {
             digest.update(b"\0replaced");
         }
@@ -413,11 +419,12 @@ pub(super) fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// The link to the leading alert's view, which also lists the alerts that began with it.
+/// The link to the leading alert's page in the dashboard, which also lists the alerts that began
+/// with it.
 fn link_to(dashboard_url: &Url, alerts: &[ListedAlert]) -> Box<str> {
     let mut dashboard_url = dashboard_url.clone();
-    // Not every alert has a view: those of a removed host are deleted, and other publishers may use
-    // ids that would need escaping.
+    // Link to the list of alerts if this alert has no page: the alerts of a removed host are
+    // deleted, and other publishers may use ids that would need escaping.
     let has_view = |it: &&AlertMessage| {
         it.reason != Some(EndReason::HostRemoved) && CustomMetric::is_name(&it.id)
     };

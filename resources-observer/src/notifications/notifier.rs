@@ -1,4 +1,6 @@
-//! Turns alerts into stored notifications. This file shows the whole pipeline.
+//! Turns alerts into stored notifications. This file shows the whole pipeline. A *receiver* is a
+//! notification channel, or one address of an email channel. Each has an *outbox* with the alerts
+//! and notifications that wait to be sent.
 //!
 //! | Stage          | What happens                                           | Where            |
 //! |----------------|--------------------------------------------------------|------------------|
@@ -51,8 +53,9 @@ use super::triage::{NotifiedAlert, Triage};
 use crate::broker::BrokerState;
 use crate::engine_event::{SummaryInput, Traced};
 
-/// The most reports that are read again after a restart: ten minutes of heartbeats. A report that
-/// changes nothing is not worth a synchronous write.
+/// The stream of alerts also has *reports*, most of which are heartbeats. A report that changes
+/// nothing is not worth a synchronous write, so the position in the stream is only stored after
+/// this many of them: ten minutes of heartbeats. A restart reads them again.
 const MAX_UNSTORED_REPORTS: u32 = 40;
 
 /// Decides which receivers are notified of an alert, and stores that before anything is sent.
@@ -77,7 +80,7 @@ pub(super) struct Notifier {
     alert_lag: metrics::Histogram,
 }
 
-/// The pipeline.
+/// The stages of the pipeline.
 impl Notifier {
     /// Takes an alert through stages 1 to 4.
     fn process_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
@@ -337,13 +340,15 @@ impl Notifier {
         self.announce(ends, now_ms);
     }
 
-    /// The state must be up to date for this, as the stream may already have such an alert.
+    /// Raises an alert for each channel that keeps failing. Call this only after the stream has
+    /// been read, as an earlier process may already have raised such an alert.
     fn raise_channel_alerts(&mut self, now_ms: u64) {
         for channel in 0..self.config.channels.len() {
             let alert = self.hub.alerts.raise_channel_alert(channel, &self.receivers, now_ms);
             if alert.is_some() {
                 self.announce(alert, now_ms);
-                // An earlier alert may have gone only to the channel that has now failed.
+                // Route the hub's other alerts again, as they may have gone only to the channel
+                // that has now failed.
                 let raised = self.hub.alerts.raised().to_vec();
                 self.router().route_to_missing_receivers(raised, &[]);
             }
@@ -417,11 +422,13 @@ impl Notifier {
         self.has_changes = true;
     }
 
-    /// Brings the active alerts in line with the current receivers and routes.
+    /// Brings the active alerts in line with the current receivers and routes. `upgraded` has the
+    /// indexes of the receivers whose state was stored in an older format.
     fn apply_config(&mut self, upgraded: &[usize], now_ms: u64) {
         self.triage.incidents.receivers.clear();
         for receiver in &self.config.receivers {
-            // The receiver's settings may have been corrected.
+            // Retry the alerts that the receiver has refused, as its settings may have been
+            // corrected.
             self.triage.episodes.retry_refused(&receiver.key, |_| true);
             if self.config.channels[receiver.channel].sender.keeps_incidents_open() {
                 self.triage.incidents.receivers.push(receiver.key.clone());
@@ -443,6 +450,7 @@ impl Notifier {
         self.receivers.take_heartbeat()
     }
 
+    /// Why the state is in memory instead of its file, if it is.
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
         self.store.state.fallback_reason()
     }

@@ -1,13 +1,17 @@
-//! Groups the alerts of one receiver into notifications: the stage "group". It does no I/O and
-//! reads no clock.
+//! Groups the alerts of one *receiver* (a notification channel, or one address of an email channel)
+//! into notifications. This is the stage "group" in `notifier`. It does no I/O and reads no clock.
 //!
-//! New alerts join one group. The group is *flushed* into a notification when its window is over,
-//! the earlier notifications are settled, and the rate allows it. So an outbox is bounded: it has
-//! the notifications in flight and one group, which lists its first alerts and only counts the
-//! others. A channel with `per_alert` instead has a queue with one group for each alert.
+//! New alerts join one group. The group is *flushed* into a notification when its *window* (the
+//! grouping delay) is over, the earlier notifications are no longer being sent, and the rate limit
+//! allows it. So an outbox is bounded: it has the notifications in flight and one group, which
+//! lists its first alerts and only counts the others. A channel with `per_alert` instead has a
+//! queue with one group for each alert.
 //!
 //! A notification is created once, and stays in flight until it is *settled*: delivered or
 //! rejected. After a restart, the notifications in flight are sent again with the same id.
+//!
+//! An alert's *beginning* is the first message by which the receiver learns of it, and its *end* is
+//! the message that clears it.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -20,14 +24,15 @@ use super::notification::{Counts, ListedAlert, Notification};
 /// The most notifications that one receiver can have in flight.
 pub(super) const MAX_PARALLEL: usize = 64;
 
-/// With this many groups in the queue, no more raised alerts are added; they stay due in the
-/// triage. Ends are always added, as there are no more of them than there were beginnings.
+/// With this many groups in the queue, no more raised alerts are added. The notifier remembers
+/// them, and adds them later. Ends are always added, as there are no more of them than there were
+/// beginnings.
 const MAX_QUEUED: usize = 256;
 
 /// At most `count` notifications in each period.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Rate {
-    /// From 1 to 1,000.
+    /// The number of notifications, from 1 to 1,000.
     pub(super) count: usize,
     pub(super) period_ms: u64,
 }
@@ -170,8 +175,9 @@ impl Outbox {
         }
         let due_ms = now_ms.saturating_add(window_ms);
         if limits.per_alert {
-            // A group may be left from before the channel had `per_alert`. And the new alert must
-            // not overtake earlier ones about the same resource.
+            // Close any group that is left from before the channel had `per_alert`. Then make
+            // earlier alerts about the same resource due no later than the new alert, so that it
+            // cannot overtake them.
             self.queue.extend(self.group.take());
             let earlier = self.queue.iter_mut().filter(|group| group.is_about_same(&listed));
             earlier.for_each(|group| group.due_ms = group.due_ms.min(due_ms));
@@ -192,7 +198,8 @@ impl Outbox {
         if has_capacity {
             group.list(listed);
         } else if listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some() {
-            // The list is full, but the title must name the worst alert.
+            // The list is full, but this alert replaces the last one, as the title must name the
+            // worst alert.
             group.list(listed);
         }
         if limits.per_alert {
@@ -308,8 +315,8 @@ impl Outbox {
         self.in_flight.last()
     }
 
-    /// Puts a summary in flight, unless the previous summary still is, or too many notifications
-    /// are.
+    /// Puts a summary in flight, unless the previous summary is still in flight, or too many
+    /// notifications are.
     pub(super) fn add_summary(&mut self, notification: Notification) -> Option<&InFlight> {
         if self.in_flight.len() >= MAX_PARALLEL
             || self.in_flight.iter().any(|it| it.notification.summary.is_some())
@@ -334,8 +341,8 @@ impl Outbox {
         Some(self.in_flight.remove(at))
     }
 
-    /// Drops the waiting ends and reminders of the alerts whose beginning was lost with the group
-    /// `began_in`.
+    /// Drops the waiting ends and reminders of the alerts whose beginning was in the group
+    /// `began_in` and could not be delivered.
     ///
     /// `is_lost` says whether the beginning of an end is lost. It gets the alert's id, or `None`
     /// for the ends that are only counted. `raised` has the ids of lost alerts that have no end
@@ -355,7 +362,8 @@ impl Outbox {
                 }
             }
         }
-        // A reminder in flight may still arrive, and then its end is needed.
+        // Keep the messages of an alert whose reminder is in flight. The reminder may still arrive,
+        // and the receiver then needs the alert's end.
         for outgoing in &self.in_flight {
             for ListedAlert { alert, .. } in &outgoing.notification.alerts {
                 ids.remove(&alert.id);

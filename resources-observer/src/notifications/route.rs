@@ -64,7 +64,8 @@ fn is_urgent(alert: &AlertMessage) -> bool {
 pub(super) struct Target {
     pub(super) channel: usize,
     pub(super) group_ms: u64,
-    /// Replaces `group_ms` while another check is down that has just failed.
+    /// The wait that is used instead of `group_ms` if another check has just failed and is still
+    /// down.
     pub(super) busy_group_ms: u64,
     /// Whether no route sets the wait, so that it may be extended after a reboot.
     pub(super) is_flexible: bool,
@@ -81,7 +82,7 @@ impl Target {
 /// The channels that `alert` goes to. Each is listed once, with its shortest wait.
 ///
 /// A cleared alert takes the routes that it took when it was `raised`. Filters see its values of
-/// that time, so that a route with `level=HIGH` also gets the end.
+/// that time, so that a route with `level=HIGH` also gets the message that clears the alert.
 pub(super) fn targets(
     routes: &[Route],
     alert: &AlertMessage,
@@ -127,8 +128,9 @@ pub(super) fn targets_after(
     targets
 }
 
-/// Those of the `notified` channels that also get the end of the raised `alert`. They are found by
-/// routing the alert as if it were cleared, so that a route with `state=raised` gets no ends.
+/// Selects the `notified` channels that also get the *end* of the raised `alert`: the message that
+/// clears it. They are found by routing the alert as if it were cleared, so that a route with
+/// `state=raised` gets no ends.
 pub(super) fn end_targets(
     routes: &[Route],
     alert: &AlertMessage,

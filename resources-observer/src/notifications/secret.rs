@@ -18,8 +18,8 @@ const MIN_PART_LENGTH: usize = 4;
 /// The longest segment of a path that counts as an ordinary word, in letters.
 const MAX_WORD_LENGTH: usize = 13;
 
-/// Words from protocols and from the paths of services. They are no secrets, and responses use them
-/// too.
+/// Words from protocols and from the paths of services. They are never masked, as they are not
+/// secret and responses use them too.
 const COMMON_WORDS: &str = "alert alertmanager alerts application basic bearer channel chat client \
     create enqueue event events false form geniekey gotify hook hooks html incoming integration \
     invoke json manual matrix message messages notification notifications notify ping plain post \
@@ -229,8 +229,8 @@ fn leading_escape(text: &str) -> Option<(char, usize)> {
     }
 }
 
-/// For fuzzing: masks `response` as a channel would that has `setting` as its key, template and
-/// URL.
+/// For fuzzing: masks `response` like a channel that uses `setting` as its key, its template and
+/// its URL.
 pub fn mask_response(setting: &str, response: &str) -> String {
     let mut secrets = Secrets::default();
     secrets.add_escaped(setting);

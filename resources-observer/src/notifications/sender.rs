@@ -52,6 +52,7 @@ const MIN_TIMEOUT_MS: u64 = 100;
 /// The part of a channel that depends on its `type`.
 pub(super) enum Sender {
     Webhook(Box<Webhook>),
+    /// A well-known service, such as ntfy or PagerDuty.
     Preset(Box<Preset>),
     Exec(Exec),
     Email(Box<Email>),
@@ -59,7 +60,7 @@ pub(super) enum Sender {
     Log,
 }
 
-/// URLs, arguments and templates may hold secrets, so only the target is shown.
+/// Shows only where notifications go, as URLs, arguments and templates may hold secrets.
 impl fmt::Debug for Sender {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.target())
@@ -91,8 +92,8 @@ impl From<String> for Sent {
 impl Sender {
     /// Parses the keys that only channels of the type `kind` take.
     ///
-    /// An enum tagged by `type` would be shorter, but serde's errors would then lose their line
-    /// numbers.
+    /// This matches on the type by hand. An enum tagged by `type` would be shorter, but serde's
+    /// errors would then lose their line numbers.
     pub(super) fn read(
         kind: &Spanned<String>,
         table: Spanned<DeValue<'_>>,
@@ -175,8 +176,8 @@ impl Sender {
         outcome
     }
 
-    /// The longest time that one attempt for each address takes in total; `None` if that depends on
-    /// the broker.
+    /// The longest total time for one attempt at each of the channel's addresses; `None` if that
+    /// depends on the broker.
     pub(super) fn max_attempt_time(&self) -> Option<Duration> {
         match self {
             Self::Webhook(webhook) => Some(webhook.endpoint.timeout),
@@ -222,7 +223,8 @@ impl Sender {
         if let Self::Preset(preset) = self { preset.resend_every() } else { None }
     }
 
-    /// Whether the service keeps the state of each alert, and closes it at the first end.
+    /// Whether the service keeps the state of each alert, and closes it at the first *end*, which
+    /// is a message that clears the alert.
     pub(super) fn tracks_alerts(&self) -> bool {
         self.keeps_incidents_open() || self.resend_every().is_some()
     }
@@ -237,7 +239,8 @@ impl Sender {
         matches!(self, Self::Webhook(_) | Self::Preset(_) | Self::Email(_))
     }
 
-    /// Whether an incident stays open at the service after an end that does not resolve it.
+    /// Whether the service, such as PagerDuty, keeps an incident open if its alert ends without a
+    /// recovery, for example because another alert replaces it.
     pub(super) fn keeps_incidents_open(&self) -> bool {
         matches!(self, Self::Preset(preset) if preset.keeps_incidents_open())
     }

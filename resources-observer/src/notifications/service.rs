@@ -31,7 +31,8 @@ use crate::state_writer::StateWriter;
 #[derive(Debug)]
 pub(crate) struct Wiring {
     pub(crate) broker: Broker,
-    /// See [`broker_limit`](resources_store::broker_limit).
+    /// The free disk space, in bytes, below which the broker stops accepting messages. See
+    /// [`broker_limit`](resources_store::broker_limit).
     pub(crate) broker_limit: u64,
     pub(crate) from_engine: mpsc::Receiver<EngineEvent>,
     /// Leads to the task that publishes the heartbeat.
@@ -119,7 +120,8 @@ pub(crate) async fn run_with(
             notifying.await.and(Err(failure))
         }
     };
-    // Wait for the delivery workers to end. The worker has already done so, unless it failed.
+    // Wait for the delivery workers to end. `Worker::shut_down` has already waited for them, unless
+    // the notifier failed.
     while failed.recv().await.is_some() {}
     outcome
 }
@@ -136,8 +138,8 @@ fn log_start(config: &Config, location: &Location) {
 }
 
 /// Waits until the channels can be loaded. The database stays closed until then, as opening it
-/// without channels would drop all outboxes. Heartbeats go on, so that the dashboard can show why
-/// nobody is notified.
+/// without channels would drop all unsent notifications. Heartbeats go on, so that the dashboard
+/// can show why nobody is notified.
 async fn first_config(
     active_config: &mut watch::Receiver<ActiveConfig>,
     wiring: &mut Wiring,
@@ -172,7 +174,7 @@ async fn publish_hub_alerts(
     mut alerts: mpsc::Receiver<AlertMessage>,
     confirmed: mpsc::Sender<AlertMessage>,
 ) -> Option<()> {
-    // Most observers never need this link.
+    // The connection is opened on first use, as most observers never need it.
     let publisher = LazyLock::new(|| bus.isolated_publisher());
     loop {
         let alert = alerts.recv().await?;

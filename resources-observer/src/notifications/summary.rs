@@ -18,8 +18,8 @@ use serde::{Deserialize, Serialize};
 use super::triage::Silences;
 use crate::engine_event::{DiskUsage, SummaryInput};
 
-/// The most problems, and the most disks, in a ledger. Further problems mark it as incomplete. Of
-/// the disks, the fullest are kept.
+/// The maximum number of problems in a [`Ledger`], and also of disks. A ledger with more problems
+/// is marked as incomplete. If there are more disks, the fullest are kept.
 const MAX_ENTRIES: usize = 500;
 /// The most entries under one heading. The others are only counted.
 const MAX_LISTED: usize = 5;
@@ -211,7 +211,8 @@ impl Ledger {
         Summary { title, lines, from_ms: self.since_ms, to_ms: now_ms }
     }
 
-    /// A line for each problem that had several episodes, or whose alert is `dormant`.
+    /// A line for each problem that had several episodes, or whose alert is `dormant`: still open
+    /// between two episodes.
     fn recurring(&mut self, dormant: &[AlertMessage]) -> Vec<String> {
         self.problems.sort_by_key(|problem| Reverse(problem.episodes));
         let is_recurring = |problem: &&Problem| {

@@ -45,8 +45,8 @@ pub(super) async fn for_operator(
     if has_failed { Err(Failure::failed(text)) } else { Ok(text) }
 }
 
-/// Prepares a test of the channel `name` for the dashboard. Its result has no text of a response,
-/// and it refuses channels that run a program or publish.
+/// Prepares a test of the channel `name` for the dashboard. The result never quotes the server's
+/// response. Channels that run a program or publish a message are refused.
 pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'static str> {
     let index = channel_index(&config.channels, name);
     let index = index.map_err(|_| "there is no notification of this name")?;
@@ -59,7 +59,8 @@ pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'
         _ => "the server accepted it",
     };
     Ok(Box::pin(async move {
-        // Sending needs a publisher, which only a channel of the type `publish` would use.
+        // `send` takes a publisher, but only a channel of the type `publish` would use it. So an
+        // in-memory bus is enough.
         let bus = Bus::open(BusConfig::in_memory("trial"));
         let publisher = bus.isolated_publisher();
         let error = match timeout(TEST_TIMEOUT, send_example(&config, index, &publisher)).await {

@@ -4,6 +4,9 @@
 //! skips the reminders of acknowledged alerts, and holds messages back until their silence ends.
 //! It does no I/O and reads no clock. Each entry point returns the alerts to notify of, and leaves
 //! the choice of channels to the routes.
+//!
+//! An alert's *end* is the message that clears it. The alert of a recurring problem stays open
+//! between two outages, and is then *dormant*.
 
 mod episode;
 mod episodes;
@@ -35,9 +38,10 @@ const CLOCK_SLACK_MS: u64 = 60_000;
 /// The state that decides which alert messages need a notification.
 #[derive(Debug, Default)]
 pub(super) struct Triage {
-    /// The time of the first start. Alerts from before it are not notified.
+    /// When the notifier first started with this database. Alerts from before that time are not
+    /// notified.
     pub(super) since_ms: u64,
-    /// The `known_since_ms` of the engine's last report.
+    /// How far back the engine knows alerts, according to its last report.
     known_since_ms: u64,
     pub(super) episodes: Episodes,
     pub(super) silences: Silences,
@@ -160,8 +164,9 @@ impl Triage {
         }
     }
 
-    /// Handles an update, which notifies in only two cases: an outage of a recurring alert is over,
-    /// or the problem of an alert returns that was dormant when its silence ended.
+    /// Handles an update of an alert. It notifies in only two cases. Either one outage of a
+    /// recurring problem is over. Or the alert was never notified, because it was silenced and then
+    /// dormant when the silence ended, and its problem has now returned.
     fn update(&mut self, alert: &AlertMessage, step: &mut Step) {
         self.revise(alert, step.now_ms);
         let Some(episode) = self.episodes.active.get_mut(&alert.id) else { return };
@@ -198,8 +203,9 @@ impl Triage {
     fn end(&mut self, episode: Option<Episode>, end: AlertMessage, step: &mut Step) {
         let (id, trace) = (end.id.clone(), step.trace);
         self.episodes.newly_cleared.push(id.clone());
-        // A dormant alert was counted when its last outage ended, and the name of a removed host
-        // must not return to a summary.
+        // Count the problem for the summaries, with two exceptions. A dormant alert was already
+        // counted when its last outage ended. And the name of a removed host must not reappear in a
+        // summary.
         if !episode.as_ref().is_some_and(Episode::is_dormant)
             && end.reason != Some(EndReason::HostRemoved)
         {
@@ -210,7 +216,8 @@ impl Triage {
 
         let is_silenced = self.silences.cover(&end, step.now_ms);
         let Some(mut episode) = episode else {
-            // An alert has no episode if there were too many. People were notified of it anyway.
+            // An alert has no episode if too many were active when it was raised. People were
+            // notified of it anyway, so they are notified of its end too.
             if end.since_ms >= self.since_ms && !is_silenced {
                 step.notified.push(NotifiedAlert::new(end, trace));
             }
@@ -234,7 +241,8 @@ impl Triage {
         if report.known_since_ms <= before_ms {
             return Vec::new();
         }
-        // The engine may know an alert from a reminder, whose time is not stored here.
+        // An alert that has had a reminder is never ended here. The engine may know it from that
+        // reminder, whose time is not stored here.
         let is_forgotten = |episode: &&Episode| {
             let Episode { raised, repeat, .. } = episode;
             *repeat == 0 && report.has_forgotten(&raised.id, raised.timestamp_ms)
@@ -272,7 +280,8 @@ impl Triage {
                 && !self.silences.cover(&episode.raised, now_ms)
         };
         let mut released: Vec<Episode> = self.episodes.all().filter(is_released).cloned().collect();
-        // Hash maps have no order, but the same input must give the same output.
+        // Sort the episodes, as they come from hash maps, and the same input must give the same
+        // output.
         released.sort_by_cached_key(|episode| (episode.raised.since_ms, episode.raised.id.clone()));
         released.into_iter().filter_map(|episode| self.release(episode, now_ms)).collect()
     }

@@ -14,7 +14,7 @@ use super::secret::Hidden;
 /// Converts the parser's error, and removes any text of the file from it, as that may be a secret.
 pub(super) fn config_error(mut error: toml::de::Error) -> SpannedError {
     let at = error.span().map(|span| span.start);
-    // With its input the error would show the whole line.
+    // Remove the input, or the error would show the whole line of the file.
     error.set_input(None);
     let text = error.to_string();
     let reason = text.trim_end().lines().collect::<Vec<_>>().join(", ");

@@ -1,5 +1,8 @@
 //! Receives events from one queue, calls their handlers, and then acknowledges or rejects each
 //! event.
+//!
+//! A *named* observer has a durable queue, which it shares with other observers of that name. An
+//! observer without a name has a temporary queue of its own.
 
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -144,8 +147,8 @@ impl Dispatcher {
             }
         }
         if let (false, Some(name)) = (is_known, &self.name) {
-            // This happens as a queue keeps every pattern that it ever had, and senders can have
-            // messages copied into it.
+            // An event can arrive without a matching handler: a queue stays bound to every pattern
+            // that it ever had, and senders can have messages copied into it.
             return Disposition::Rejected(format!("no handler of `{name}` is for this key"));
         }
         let dispositions = join_all(calls).await;

@@ -65,8 +65,8 @@ impl Event {
         T::deserialize(&self.inner.body)
     }
 
-    /// All samples of an analysis, with their levels and lists. The body and filters only have the
-    /// newest sample at the top level.
+    /// All samples of an analysis, with their levels and lists. A message can carry several
+    /// samples, but the top level of [`body`](Self::body), which filters see, has only the newest.
     ///
     /// # Errors
     ///
@@ -76,8 +76,10 @@ impl Event {
         AnalysisMessage::decode_received(topic, body, now_ms()).map(|(message, _)| message)
     }
 
-    /// The newest list of each kind in the samples of a measure or an analysis. An event without a
-    /// list of some kind says nothing about that kind. An invalid list is returned with an `error`.
+    /// The lists that collectors have reported in this event, such as containers or drives. If the
+    /// event has several samples, this is the newest list of each kind. Most events lack some
+    /// kinds, which does not mean that those lists are empty. An invalid list is returned with an
+    /// `error`.
     #[must_use]
     pub fn lists(&self) -> Vec<List> {
         let mut lists = List::all_of_body(&self.inner.delivery.body);

@@ -178,7 +178,8 @@ impl Registered {
         let filter = filter.map(|text| text.parse::<Filter>()).transpose();
         let filter = filter.map_err(|error| with_pattern(&error))?.unwrap_or_default();
         if let Some(kind) = Kind::of_key(&pattern) {
-            // The broker would treat these as ordinary characters, not as wildcards.
+            // Reject `?` and braces, as the broker would treat them as ordinary characters, not as
+            // wildcards.
             if pattern.contains(['?', '{', ',']) {
                 return Err(with_pattern(
                     &"no host has such a name; write a filter such as `host=web-?`",

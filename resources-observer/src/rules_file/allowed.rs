@@ -1,5 +1,6 @@
 //! Restricts which rules the dashboard may set. For example, it may not run programs or touch the
-//! operator's channels. The parser finds all other errors.
+//! channels in the *operator's* rules file, which is the one that is edited by hand. The parser
+//! finds all other errors.
 
 use resources_core::editing::EditError;
 use toml::{Table, Value};

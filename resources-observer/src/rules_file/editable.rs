@@ -1,5 +1,5 @@
-//! Makes the rules editable in the dashboard: says how its rules join the operator's, and which
-//! keys are secrets.
+//! Makes the rules editable in the dashboard: says how the dashboard's rules are merged with the
+//! operator's hand-written rules file, and which keys are secrets.
 
 use resources_core::editing::{EditError, Editable, Hint, ParseError, Part, Trial};
 use resources_rules::join;
@@ -67,7 +67,7 @@ impl Editable for RulesFile {
 
     fn is_secret(path: &[&str]) -> bool {
         match path {
-            // It may contain an access link.
+            // The dashboard's URL is a secret, as it may contain an access link.
             ["page_url"] => true,
             ["job", _, key] => *key == "token",
             ["heartbeat", key] => *key != "every",

@@ -1,8 +1,9 @@
 //! Groups the episodes of a recurring problem into one alert.
 //!
-//! The first two episodes each get their own alert. The alert of the third stays open and counts
-//! further episodes, until the problem has been absent for long. All times are by the clock that
-//! times the condition.
+//! An episode is one occurrence of the problem. The first two episodes each get their own alert.
+//! The third episode's alert stays open and counts further episodes, until the problem has been
+//! absent for a long time. All times are by the clock that measures the hold time, which may be the
+//! host's.
 
 use serde::{Deserialize, Serialize};
 
@@ -27,12 +28,13 @@ pub(super) struct Episodes {
     /// was recorded.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) longest: Vec<(u64, u64)>,
-    /// The length of a long but usual episode, derived from `longest`.
+    /// The longest length that is still usual for an episode. It is derived from `longest`.
     #[serde(rename = "longest_ms")]
     pub(super) usual_ms: u64,
     /// The longest time for which the problem was present without a break in the current episode.
     pub(super) current_ms: u64,
-    /// Whether the previous episode was a long outage. The next failure then has an ordinary alert.
+    /// Whether the previous episode was a long outage. If so, the current episode gets an ordinary
+    /// alert instead of counting as recurring.
     pub(super) follows_outage: bool,
     /// Whether the problem has been absent since this alert was raised.
     pub(super) has_paused: bool,

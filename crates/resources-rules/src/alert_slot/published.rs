@@ -1,5 +1,8 @@
 //! Remembers what was published about an open alert, to notice when its text or value has changed,
 //! or when its problem has become worse.
+//!
+//! A *severity* rates how far a value is beyond its threshold, in steps. An open alert notifies
+//! again when its severity rises by a whole step.
 
 use resources_model::contract::LogLines;
 use resources_model::fingerprint;
@@ -18,16 +21,17 @@ const STEP: i64 = 100;
 /// An alert is updated when its severity has changed by this many hundredths of a step.
 const VISIBLE: u64 = 10;
 
-/// What readers of the stream know about an alert.
+/// What readers of the broker's stream of alerts know about an alert.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Published {
-    /// The fingerprint of the alert's note, item and log lines. `None` in a state that an earlier
-    /// version stored: its hash, `texts`, depended on the version of Rust and is ignored.
+    /// The fingerprint of the alert's note, item and log lines. It is `None` in a state that an
+    /// earlier version stored. That version stored a hash called `texts` instead, which is ignored
+    /// because it depended on the version of Rust.
     text_fingerprint: Option<u64>,
     severity: i64,
-    /// The highest severity that has notified. It is lowered once the problem has been better for
-    /// long.
+    /// The highest severity that has caused a notification. It is lowered once the problem has been
+    /// less severe for a long time.
     notified: i64,
     /// The value of `notified` before it was lowered.
     peak: i64,
@@ -35,7 +39,7 @@ pub(super) struct Published {
     pub(super) worse_since_ms: Option<u64>,
     /// Since when the severity has been at least a step below `notified`.
     eased_since_ms: Option<u64>,
-    /// How often a higher severity has notified.
+    /// How many notifications a rising severity has caused.
     worsenings: u8,
     /// When the whole burst of updates is available again, by the observer's clock.
     rested_ms: u64,
@@ -61,8 +65,9 @@ impl Published {
         Self { text_fingerprint, severity, notified: severity, ..Self::default() }
     }
 
-    /// For an alert of which it is not known what was published. If it has a note, that may differ
-    /// from the published one, so the alert gets one update.
+    /// The state for an alert whose published content is unknown, such as an alert that was taken
+    /// over from an earlier process. If the `subject` has a note, the published note may differ, so
+    /// the alert gets one update.
     pub(super) fn adopted(subject: Subject<'_>) -> Self {
         let current = Self::new(subject);
         let text_fingerprint = subject.note.map_or(current.text_fingerprint, |_| Some(0));
@@ -115,8 +120,8 @@ impl Published {
         None
     }
 
-    /// Lowers `notified` once the problem has been better for long, so that a disk that was cleaned
-    /// up notifies when it is full again.
+    /// Lowers `notified` once the problem has been less severe for a long time, so that a disk that
+    /// was cleaned up notifies when it is full again.
     fn ease(&mut self, severity: i64, at_ms: u64, rule: &ConditionRule<'_>) {
         let since_ms = self.eased_since_ms.map_or(at_ms, |since_ms| since_ms.min(at_ms));
         self.eased_since_ms = (severity <= self.notified - STEP).then_some(since_ms);
@@ -131,7 +136,7 @@ impl Published {
     }
 
     /// How long a higher `severity` must last before it notifies. A return to an earlier peak must
-    /// last as long as an outage.
+    /// also last for `outage_ms`, the time after which any outage notifies.
     fn hold_ms(&self, severity: i64, rule: &ConditionRule<'_>) -> u64 {
         let is_relapse = self.peak > self.notified && severity < self.peak + STEP;
         if is_relapse { rule.hold_ms.max(rule.outage_ms()) } else { rule.hold_ms }

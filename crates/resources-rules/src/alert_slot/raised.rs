@@ -12,7 +12,8 @@ use super::rule::ConditionRule;
 use super::{AlertContext, Subject, is_default};
 use crate::defaults::BROKEN_OUTAGE_MS;
 
-/// An alert that was raised. It outlives its last message for as long as its episodes matter.
+/// An alert that was raised. After it is cleared, it is kept for as long as its episodes are
+/// remembered, to notice that the problem recurs.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct RaisedAlert {
     pub(super) id: u64,
@@ -29,7 +30,8 @@ pub struct RaisedAlert {
     pub(super) progress: AlertProgress,
     #[serde(default)]
     pub(super) episodes: Episodes,
-    /// `None` for an alert that was adopted, or stored by an earlier version.
+    /// What was last published about the alert. `None` if the alert was taken over from an earlier
+    /// process, or stored by an earlier version.
     #[serde(default)]
     pub(super) published: Option<Published>,
 }
@@ -46,7 +48,8 @@ pub(super) enum Phase {
 }
 
 impl RaisedAlert {
-    /// Reads an alert from the stream, in order to adopt it. `None` if no engine has raised it.
+    /// Converts an alert from the broker's stream, so that this observer can *adopt* it: take it
+    /// over from an earlier process. Returns `None` if the alert engine did not raise it.
     pub fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
         let id = u64::from_str_radix(&alert.id, 16).ok()?;
         Alert::is_id_of_observer(&alert.id).then_some(Self {
@@ -136,7 +139,8 @@ impl RaisedAlert {
             percentage: subject.percentage,
             details: None,
             repeat: is_repeat.then_some(self.repeats),
-            // Readers would reject the time of a host whose clock started at 1970.
+            // A host whose clock started at 1970 can have a time that looks like seconds instead of
+            // milliseconds. Readers reject such a time, so the observer's is used instead.
             since_ms: if is_in_seconds(self.since_ms) { self.message_ms } else { self.since_ms },
             timestamp_ms: context.now_ms,
         });
@@ -228,7 +232,8 @@ impl RaisedAlert {
         match published.take_change(at_ms, may_notify, rule, context.now_ms) {
             Some(Change::Worse) => {
                 self.progress.lasted_ms = None;
-                // The alert then ends with this episode, so the next low battery notifies again.
+                // The alert of an urgent item, such as a UPS, then ends with this episode instead
+                // of staying open, so that the next low battery notifies again.
                 self.episodes.stands_out |= rule.is_urgent();
                 self.notify(true, rule.subject, context);
             }
@@ -244,7 +249,7 @@ pub(super) fn id_text(id: u64) -> String {
     format!("{id:016x}")
 }
 
-/// The id includes the time, so that an engine that has lost its state never reuses one.
+/// The id includes the time, so that an engine that has lost its state never reuses an id.
 fn new_id(kind: AlertKind, subject: Subject<'_>, since_ms: u64, context: &AlertContext<'_>) -> u64 {
     let parts = [
         context.host.as_str().as_bytes(),

@@ -1,4 +1,5 @@
-//! The times and the subject with which one condition is evaluated.
+//! Defines the settings with which one possible problem is evaluated: its hold times, its reminder
+//! interval, and what its alert is about.
 
 use resources_model::alert_subject::is_outage;
 use resources_model::contract::{AlertKind, EndReason};
@@ -66,7 +67,8 @@ impl<'a> ConditionRule<'a> {
         is_outage(self.kind)
     }
 
-    /// An outage of this length notifies, however often the problem has occurred before.
+    /// How long an outage must last to notify in any case, however often the problem has occurred
+    /// before.
     pub(super) fn outage_ms(&self) -> u64 {
         if self.is_urgent() {
             return URGENT_OUTAGE_MS;
@@ -83,8 +85,8 @@ impl<'a> ConditionRule<'a> {
         self.kind == AlertKind::Failed && self.kind_of_resource().is_some_and(defaults::is_urgent)
     }
 
-    /// For how long episodes are remembered. The rule `unusual` needs no memory, as a value that
-    /// keeps returning becomes usual.
+    /// For how long past episodes are remembered, to notice that a problem recurs. It is 0 for the
+    /// rule `unusual`, as a value that keeps returning becomes usual by itself.
     pub(super) fn memory_ms(&self) -> u64 {
         let flapping = &self.host_rules.flapping;
         if flapping.enabled && self.kind != AlertKind::Unusual { flapping.memory_ms } else { 0 }

@@ -10,7 +10,7 @@ use jiff::{SignedDuration, Zoned};
 use resources_model::zone::Zone;
 use serde::Deserialize;
 
-/// The longest expression. One that lists every minute still fits.
+/// The maximum length of an expression. An expression that lists every minute still fits.
 const MAX_BYTES: usize = 256;
 
 /// A cron expression such as `0 3 * * *`.
@@ -36,8 +36,8 @@ impl TryFrom<String> for Cron {
             return Err(wrong(&format!("it has more than {MAX_BYTES} characters")));
         }
         let fields: Vec<&str> = text.split_whitespace().collect();
-        // Either the day or the weekday must match. If one begins with a star, both must:
-        // `1-7 * */7` is the first Sunday of a month.
+        // Either the day or the weekday must match. If either field begins with a star, both must
+        // match: `1-7 * */7` is the first Sunday of a month.
         let needs_both = matches!(*fields, [.., day, _, weekday] if day.starts_with('*') || weekday.starts_with('*'));
         let parser = CronParser::builder()
             .year(Year::Disallowed)

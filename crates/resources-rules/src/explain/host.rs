@@ -10,7 +10,8 @@ use crate::host_rules::HostRules;
 use crate::time_text::{duration_text, hold_text, repeat_text};
 
 impl HostRules {
-    /// One line for each rule, with remarks from the `findings` on one host.
+    /// One line for each rule. The `findings` say what the rules match on this host, so that a line
+    /// can remark that its rule matches nothing.
     pub fn lines(&self, findings: &Findings) -> Vec<RuleText> {
         let name = self.display_name.iter();
         let mut lines: Vec<_> =
@@ -66,7 +67,8 @@ impl HostRules {
         let events = (self.events.keys())
             .map(|name| (format!("event {name}"), Missing, Some(format!("event:{name}"))));
         let mut examples = thresholds::metric_examples(self);
-        // Urgent kinds get their own example, as they are not grouped like other states.
+        // Urgent kinds of items, such as a UPS, get their own example, as their alerts skip the
+        // grouping delay.
         let urgent =
             STATES.iter().filter(|it| it.is_urgent && self.item_rule(it.kind, "*").is_some());
         let urgent = urgent.map(|it| {

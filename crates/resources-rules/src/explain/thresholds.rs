@@ -19,7 +19,8 @@ use crate::time_text::{hold_text, repeat_text};
 const SERVICES: &str = "service:*";
 const ALL_LISTS: &str = "*";
 
-/// A metric, or a pattern of metrics, that has a line whether or not the file names it.
+/// A metric, or a pattern of metrics, that is always described, even if the rules file does not
+/// name it.
 struct StandardMetric {
     pattern: &'static str,
     /// The key of its rule in the rules file.
@@ -60,8 +61,8 @@ impl StandardMetric {
     }
 }
 
-/// The patterns and names of metrics that get a line. Each standard metric is followed by the
-/// others of its kind, and all remaining kinds come last.
+/// The names and patterns of the metrics to describe, one in each line. Each standard metric is
+/// followed by the other metrics of its kind, and all remaining kinds come last.
 fn metrics_with_a_line<'a>(rules: &'a HostRules, findings: &'a Findings) -> Vec<&'a str> {
     let standard = STANDARD_METRICS.iter().map(|standard| standard.pattern);
     let written = entries_with_a_line(&rules.metrics.rules).map(Entry::text);
@@ -105,7 +106,8 @@ fn metric_line(pattern: &str, rules: &Entries, findings: &Findings) -> Line {
     }
     let is_one_metric = found_unit.is_some() || entry.is_some_and(Entry::is_for_one_name);
     let is_unit_certain = unit.is_some() || written_unit.is_none();
-    // The matches of a default pattern are not surveyed, so the dashboard applies it to the items.
+    // The observer does not record which metrics a built-in pattern matches. So the pattern itself
+    // is sent, and the dashboard applies it to each item.
     let is_default_pattern = default_unit == Some(shown_unit);
     let is_drawn = (is_one_metric && is_unit_certain) || is_default_pattern;
     Line::titled(&key_of("metrics", pattern), title(pattern), text)
@@ -159,8 +161,8 @@ pub(super) fn list_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> {
     lines
 }
 
-/// Describes the rule that `entries` give to a `pattern` of items, `kind:item`, or of lists,
-/// `kind`.
+/// Describes the rule that results from `entries` for `pattern`. A pattern of items has the form
+/// `kind:item`, and a pattern of lists is just `kind`.
 fn describe_pattern(
     pattern: &str,
     entries: &Entries,
@@ -190,8 +192,8 @@ fn other_patterns<'a>(rules: &'a Entries, standard: &[&str]) -> BTreeSet<&'a str
     patterns.filter(|pattern| !standard.contains(pattern)).collect()
 }
 
-/// The title of a metric's line, such as `disk /var`. A column keeps its colons:
-/// `container:db:memory`.
+/// The title of a metric's line, such as `disk /var`. The name of an item's metric keeps its
+/// colons: `container:db:memory`.
 fn title(text: &str) -> String {
     match MetricName::of_resource(text).column {
         None => text.replacen(':', " ", 1),

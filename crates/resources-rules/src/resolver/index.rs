@@ -1,4 +1,5 @@
-//! Finds the settings that can apply to a target, without reading all settings.
+//! Finds the settings that can apply to a *target*, which is a metric on a set of hosts, without
+//! reading all settings.
 //!
 //! Listing the thresholds resolves one target for each setting. With a linear search that would
 //! take seconds for a few thousand overrides.
@@ -12,8 +13,8 @@ use super::settings::Setting;
 use super::types::ThresholdTarget;
 use crate::scope::Scope;
 
-/// The host and the metric that a setting names. `None` stands for several: a group or all hosts,
-/// and a pattern of metrics.
+/// The host and the metric that a setting names. The host is `None` for a group or for all hosts,
+/// and the metric is `None` for a pattern.
 type Key = (Option<HostName>, Option<String>);
 
 /// The positions of settings in their list, by host and metric.
@@ -33,7 +34,8 @@ impl Index {
     /// The positions of all settings that may apply to `target`, in ascending order. The caller
     /// still has to match groups and patterns.
     pub(super) fn candidates(&self, target: &ThresholdTarget) -> Vec<usize> {
-        // The two differ for `iowait`, whose metric is `cpu_iowait`.
+        // Look up both the name as written and the metric's own name. They differ for `iowait`,
+        // whose metric is `cpu_iowait`.
         let names = [target.metric.clone(), MetricName::of_resource(&target.metric).to_string()];
         let mut positions: Vec<usize> = Vec::new();
         for host in [None, single_host(&target.scope)] {

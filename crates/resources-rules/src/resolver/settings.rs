@@ -1,5 +1,6 @@
-//! Lists the entries of the operator's and the dashboard's file, in the order in which the observer
-//! or the analyzer applies them. It uses the parsers of those services, so the two cannot disagree.
+//! Lists the threshold entries of both settings files, the operator's hand-written one and the
+//! dashboard's, in the order in which the observer or the analyzer applies them. It uses the
+//! parsers of those services, so the list cannot disagree with them.
 
 use std::time::Duration;
 
@@ -71,9 +72,9 @@ pub(super) fn read_rules(
     let rules = Rules::read(&joined.to_string()).map_err(|error| wrong(error.reason))?;
     let ThresholdRule { hold_ms, clear_hold_ms, .. } = ThresholdRule::BASE;
     let keys = Keys { clear_hold_ms: Some(clear_hold_ms), ..Keys::hold(hold_ms) };
-    let is_met = Entry { keys, ..Entry::for_all() };
+    let base = Entry { keys, ..Entry::for_all() };
     let mut all: Vec<_> =
-        [&is_met].into_iter().chain(Entries::built_in_metrics().entries()).map(built_in).collect();
+        [&base].into_iter().chain(Entries::built_in_metrics().entries()).map(built_in).collect();
     let (file, joined) = (&rules.file, json!(joined));
     let groups = rules.groups.iter().zip(file.group.iter().map(|group| &group.get_ref().rules));
     for (position, table) in table_positions(&file.default, groups, &file.host, dashboard) {

@@ -6,16 +6,17 @@ use serde_json::{Map, Value};
 
 use crate::scope::Scope;
 
-/// The keys of a threshold, as a settings file has them.
+/// The keys of a threshold, such as `raise` and `hold`, with their values as they are written in a
+/// settings file.
 pub type Values = Map<String, Value>;
 
-/// A metric on some hosts.
+/// What a threshold is for: a metric, or a pattern of metrics, on a set of hosts.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ThresholdTarget {
-    /// The name of a metric, or a pattern.
+    /// The name of a metric, such as `cpu`, or a pattern, such as `disk:*`.
     pub metric: String,
-    /// The hosts.
+    /// The hosts that the threshold is for.
     pub scope: Scope,
 }
 
@@ -24,48 +25,51 @@ pub struct ThresholdTarget {
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum SettingSource {
-    /// It is built in.
+    /// The setting is a built-in default.
     Default,
-    /// In the operator's file, or in a flag.
+    /// The setting is in a settings file that is edited by hand, or in a command-line flag.
     File,
-    /// In the dashboard's file.
+    /// The setting was made in the dashboard.
     #[serde(rename = "page")]
     Dashboard,
 }
 
-/// The threshold that applies to a target.
+/// The effective threshold of a metric on a set of hosts.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Threshold"))]
 pub struct EffectiveThreshold {
-    /// What it applies to.
+    /// The metric and the hosts that the threshold applies to.
     pub target: ThresholdTarget,
-    /// Its keys, from all entries that apply.
+    /// The threshold's keys, such as `raise` and `hold`, merged from all settings that apply.
     #[cfg_attr(feature = "schema", ts(type = "Record<string, unknown>"))]
     pub values: Values,
-    /// The entry that sets its value, or turns it on or off.
+    /// The metric and the hosts of the setting that decides the threshold's value, or turns it on
+    /// or off. It is more general than `target` if the threshold is inherited.
     pub origin: ThresholdTarget,
-    /// Where that entry is written.
+    /// Where the setting that `origin` names is written.
     pub source: SettingSource,
-    /// Whether the dashboard's file has an entry for exactly this target.
+    /// Whether a setting for exactly this target was made in the dashboard, and so can be removed
+    /// there.
     pub is_removable: bool,
 }
 
-/// One threshold, with the other entries that a change of it has to take into account.
+/// One threshold, with the values that it inherits and the settings that override it.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ThresholdDetail {
-    /// What applies now.
+    /// The threshold that applies now.
     pub effective: EffectiveThreshold,
-    /// Its keys without the dashboard's entry.
+    /// The keys that would apply if the dashboard's setting for this target were removed.
     #[cfg_attr(feature = "schema", ts(type = "Record<string, unknown>"))]
     pub inherited: Values,
-    /// The entries that would still take precedence, on some of its hosts or metrics.
+    /// The settings that take precedence over this threshold for some of its hosts or metrics, even
+    /// after it is changed.
     pub overrides: Vec<EffectiveThreshold>,
-    /// How many known hosts its scope has.
+    /// The number of known hosts in the target's scope.
     pub hosts: usize,
-    /// The hosts on which an override replaces it entirely.
+    /// The hosts on which an override replaces this threshold entirely.
     pub overridden_hosts: Vec<HostName>,
-    /// Whether an override is for only some of its metrics.
+    /// Whether any override covers only some of the target's metrics, such as one disk of `disk:*`.
     pub has_overridden_items: bool,
 }

@@ -1,8 +1,9 @@
-//! Raises and clears the alerts of checks, of their certificates, and of locations that are cut
-//! off.
+//! Raises and clears the alerts of checks, of their certificates, and of locations that are *cut
+//! off*: that have lost their own network connection.
 //!
-//! Each alert takes two steps. A function reads the votes and the dependencies and returns a
-//! [`Assessment`], which is then applied to the alert's condition.
+//! Each alert takes two steps. A function reads the dependencies and the *votes*, which are the
+//! check's results at each location. It returns an [`Assessment`], which is then applied to the
+//! alert's condition.
 
 mod cut_off;
 mod notes;
@@ -130,8 +131,8 @@ enum Assessment {
         since_ms: u64,
         note: String,
         severity: f64,
-        /// Whether a new alert must wait, for further failures or because a parent may be the
-        /// cause.
+        /// Whether a new alert must wait: because the check has not failed often enough yet, or
+        /// because a parent in `depends_on` may be the cause.
         is_suppressed: bool,
     },
     Over,
@@ -179,8 +180,9 @@ fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
     if !check.rule.enabled {
         return Some(EndReason::RuleRemoved);
     }
-    // After an alert was adopted, its locations get time to report, counted from the first list of
-    // any location.
+    // If the check's alert was taken over from an earlier process, no location may have reported
+    // the check yet. The locations get time to do so, counted from the first results that any
+    // location sends.
     let is_awaited = check.adopted_ms.is_some_and(|adopted_ms| {
         let since_ms = adopted_ms.max(graph.fleet.listening_since_ms);
         let until_ms = match graph.checks.first_list_ms {
@@ -230,8 +232,8 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
     match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {
         Some((location, lowest)) if check.is_expiring(&lowest) => {
             let note = notes::describe_certificate(&lowest, rules.title(location));
-            // The alert notifies again when a third of the time is left, and when the certificate
-            // has expired.
+            // The severity rises, so that the alert notifies again, when the time left has shrunk
+            // to a third of the threshold, and when the certificate has expired.
             let severity = if margin(&lowest) <= 0.0 {
                 3.0
             } else {

@@ -1,8 +1,11 @@
 //! Collects the results of checks from all locations, and joins them by the check's name.
 //! `check_alerts` raises the alerts that follow.
 //!
-//! Results are not stored, as each location sends them again within seconds. Only the locations
-//! are, and the checks that have a problem. Times are by the observer's clock.
+//! Each location sends its results as a *list* in its samples. A location's latest result for one
+//! check is a *reading*, which gives the location its *vote* on whether the check is down.
+//!
+//! Results are not stored, as each location sends them again within seconds. The stored state has
+//! only the locations, and the checks that have a problem. Times are by the observer's clock.
 
 mod check;
 mod location;
@@ -26,7 +29,7 @@ use super::sample::ReceivedSample;
 use super::step::{CHECKS_HOST, Step};
 use crate::defaults::{FORGET_AFTER_MS, LOCATION_WAIT_MS, MAX_CHECKS, MAX_LOCATIONS};
 
-/// The subject of the alert that a location is cut off.
+/// The subject of the alert that a location is cut off from the network.
 pub(super) const CUT_OFF: Subject<'static> = Subject::of(AlertMessage::CUT_OFF);
 
 /// The state of all checks.
@@ -37,8 +40,8 @@ pub(in crate::alerts) struct Checks {
     pub(super) locations: BTreeMap<HostName, Location>,
     #[serde(serialize_with = "only_problems")]
     pub(super) checks: BTreeMap<Box<str>, Check>,
-    /// When the first list of checks arrived. Those of other locations may still have been on their
-    /// way.
+    /// When the first list arrived from any location. The lists of other locations may still have
+    /// been on their way then.
     pub(super) first_list_ms: u64,
     /// The names of the checks that fail somewhere or have an alert. No others need to be
     /// evaluated.
@@ -47,8 +50,8 @@ pub(in crate::alerts) struct Checks {
     /// When this process first evaluated checks.
     #[serde(skip)]
     started_ms: u64,
-    /// The outage of the location that returned last: when it sent its last list before, and when
-    /// it returned.
+    /// The start and the end of the latest outage from which any location has returned. The start
+    /// is when the location sent its last list before the outage.
     #[serde(skip)]
     last_outage_ms: [u64; 2],
     /// Whether this state has changed since it was stored.
@@ -60,7 +63,8 @@ pub(in crate::alerts) struct Checks {
     /// Whether a list has arrived since checks were last evaluated for a sample.
     #[serde(skip)]
     pub(super) has_unevaluated_list: bool,
-    /// The rules of the reserved host of checks, for quiet hours and flapping.
+    /// The rules for quiet hours and flapping. They are those of `resources.checks`, the reserved
+    /// host name under which checks raise their alerts.
     #[serde(skip)]
     pub(super) host_rules: HostRules,
 }
@@ -176,7 +180,8 @@ impl Checks {
         if self.started_ms == 0 {
             self.started_ms = now_ms;
         }
-        // While nothing can be received, a missing list is not the location's fault.
+        // While the observer can receive nothing, a missing list is not the location's fault. A
+        // `resumed_ms` in the future keeps the locations awaited.
         let resumed_ms = if fleet.link_down_ms.is_some() || fleet.pipeline.is_raised() {
             now_ms + 1
         } else {
@@ -209,8 +214,9 @@ impl Checks {
             reporting.map(|location| location.received_ms).min().unwrap_or(u64::MAX);
         for (name, location) in &self.locations {
             let is_awaited = match (location.status, check.readings.get_key_value(name)) {
-                // The locations that still count may have been lost with this one, and just not be
-                // missed yet.
+                // An absent location is still awaited until every reporting location has sent a
+                // list since it was lost. They may have failed together with it, without being
+                // noticed yet.
                 (LocationStatus::Absent, reading) => {
                     reading.is_some() && location.lost_ms >= all_reported_ms
                 }
@@ -247,7 +253,8 @@ impl Checks {
             }
     }
 
-    /// Whether the results from after `time_ms` already show that `check` is not down.
+    /// Whether `check` was seen working after `time_ms`: the results since then are enough to show
+    /// that it is not down.
     pub(super) fn is_seen(&self, check: &Check, time_ms: u64, now_ms: u64) -> bool {
         let tally = self.tally(check, now_ms).without(|reading, _| reading.read_ms <= time_ms);
         match tally.verdict_with(Vote::Down) {

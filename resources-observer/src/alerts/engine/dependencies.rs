@@ -1,5 +1,5 @@
 //! Suppresses the alerts of hosts and checks while one of their parents is down, or may turn out to
-//! be.
+//! be. A *parent* is a host, a check or a set of labelled hosts that a rule names in `depends_on`.
 //!
 //! Only a raised alert suppresses others without a time limit. So a cycle of dependencies, or a
 //! parent that raises no alert, only delays alerts.
@@ -60,7 +60,8 @@ impl Dependencies {
         Graph { dependencies: self, hosts, checks, rules, fleet, now_ms }
     }
 
-    /// Records in the fleet which parents are down, and when the others returned.
+    /// Records in `Fleet::outages` which parents are down, and when the other parents returned from
+    /// their last outage.
     pub(super) fn update_outages(&mut self, hosts: &Hosts, checks: &Checks, step: &mut Step<'_>) {
         if !std::mem::replace(&mut self.is_indexed, true) {
             self.since_ms = step.now_ms;
@@ -73,7 +74,8 @@ impl Dependencies {
         step.fleet.outages = self.parents.iter().filter_map(outage).collect();
     }
 
-    /// Names the dependents in each alert from `first_alert` on that says that a parent is down.
+    /// If an alert says that a parent is down, adds the hosts and checks that depend on that parent
+    /// to the alert's note. Only the step's alerts from the index `first_alert` on are changed.
     pub(super) fn add_dependents_to_notes(
         &self,
         hosts: &Hosts,
@@ -95,7 +97,7 @@ impl Dependencies {
         checks: &Checks,
         step: &Step<'_>,
     ) -> Vec<String> {
-        // By then each host has sent its labels, and each location its checks.
+        // Wait until each host has had time to send its labels, and each location its checks.
         let due_ms = self.since_ms.max(step.fleet.listening_since_ms) + CHECK_RESULT_WAIT_MS;
         if self.has_warned || step.now_ms < due_ms || !step.fleet.is_listening() {
             return Vec::new();

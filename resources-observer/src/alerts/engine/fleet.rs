@@ -1,5 +1,9 @@
 //! The state that concerns all hosts together: whether the observer can currently receive samples,
-//! how far its knowledge reaches, and the alerts about the hub.
+//! for which period it knows the alerts, and the alerts about the hub.
+//!
+//! Several fields are for an *outdated* state, such as one that was restored from a backup. Another
+//! process has then run since the state was stored, and has published alerts to the broker's stream
+//! that the state does not know.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -22,13 +26,14 @@ const PAUSED_MS: u64 = 2_500;
 /// The length of the windows in which the shortest delay of all samples is measured.
 const DELAY_WINDOW_MS: u64 = 10_000;
 
-/// Once the link has been up for this long, the events that waited in their queue have been read.
+/// Once the broker connection for events has been up for this long, the events that waited in their
+/// queue have been read.
 const EVENTS_READ_MS: u64 = 5_000;
 
 /// Like [`EVENTS_READ_MS`], for the analyses in the stream.
 pub(super) const BACKLOG_READ_MS: u64 = 10_000;
 
-/// The most periods in [`Fleet::unconnected`]. The oldest is dropped.
+/// The maximum number of periods in [`Fleet::unconnected`]. Beyond that the oldest is dropped.
 const MAX_UNCONNECTED: usize = 64;
 
 /// The stored state of the fleet. Times are by the observer's clock.
@@ -37,13 +42,15 @@ const MAX_UNCONNECTED: usize = 64;
 pub(in crate::alerts) struct Fleet {
     /// The time of the last tick.
     pub(super) ticked_ms: u64,
-    /// When this state was stored. It does not know alerts in the stream that are later.
+    /// When this state was stored. It does not know the alerts that were published after that time.
     pub(super) stored_ms: u64,
-    /// The periods after `stored_ms` in which an observer raised alerts before it had read the
-    /// stream. This state does know the alerts of these periods.
+    /// The exceptions to `stored_ms`: later periods in which an observer started with this state
+    /// and raised alerts before it could read the stream, as when the broker was down. This state
+    /// does know the alerts of these periods.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) unconnected: Vec<Range<u64>>,
-    /// The times of the samples that a process with a later state has already evaluated.
+    /// If this state was outdated: the times of the samples that the other process has already
+    /// evaluated.
     pub(super) evaluated: Range<u64>,
     /// For each host with a wrong clock, what to add to a sample's time before comparing it with
     /// `evaluated`.
@@ -57,40 +64,45 @@ pub(in crate::alerts) struct Fleet {
     /// When any host last sent a sample that was newer than its earlier ones.
     #[serde(rename = "heard_ms")]
     pub(super) received_ms: u64,
-    /// When the newest sample of any host was taken. Nothing that happened later is known yet.
+    /// When the newest sample of any host was taken. The observer knows nothing yet about later
+    /// times.
     pub(super) known_until_ms: u64,
-    /// Since when samples can be received. Only the time since then counts towards being offline.
+    /// Since when samples can be received. Only the time since then counts towards a host being
+    /// offline.
     pub(super) listening_since_ms: u64,
-    /// Since when the link to the broker is down.
+    /// Since when the connection to the broker is down.
     pub(super) link_down_ms: Option<u64>,
-    /// The alert that replaces those of all hosts while nothing is received from any.
+    /// The *pipeline alert*. It is raised instead of an offline alert for each host while no
+    /// samples arrive from any host.
     pub(super) pipeline: AlertSlot,
     /// Whether the pipeline alert is published. With its rule disabled, it is raised without
     /// messages.
     #[serde(rename = "is_pipeline_told")]
     pub(super) is_pipeline_published: bool,
-    /// Whether the pipeline alert is about the observer's own link to the broker.
+    /// Whether the pipeline alert is about the observer's own connection to the broker.
     pub(super) is_pipeline_of_link: bool,
     /// The alert that no web server receives the pings of jobs.
     #[serde(skip_serializing_if = "AlertSlot::is_empty")]
     pub(super) pings: AlertSlot,
     /// Whether the last tick was the first one after a pause of the observer.
     pub(super) is_catching_up: bool,
-    /// The time of the newest message among the adopted alerts.
+    /// The time of the newest message among the *adopted* alerts, which were taken over from an
+    /// earlier process.
     pub(super) adopted_ms: u64,
     /// Alerts whose last message is older than this belong to a lost state, and were not adopted.
     pub(super) known_since_ms: u64,
-    /// Since when the link for events is up.
+    /// Since when the broker connection for events is up.
     #[serde(skip)]
     pub(super) events_up_ms: Option<u64>,
-    /// Whether the broker refuses the observer's messages, and so probably those of hosts too.
+    /// Whether the broker refuses the observer's messages, and so probably the hosts' samples too.
     #[serde(skip)]
     pub(super) is_broker_failing: bool,
     /// How many hosts should be sending. They are only counted while nothing is received; otherwise
     /// this is `usize::MAX`.
     #[serde(skip)]
     pub(super) live: usize,
-    /// The outage of each parent that was down in the last day, by the parent's key.
+    /// The outage of each *parent* (a host or check that others depend on) that was down in the
+    /// last day, by the parent's key.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) outages: BTreeMap<Box<str>, Outage>,
     delays: ShortestDelays,
@@ -109,7 +121,7 @@ struct ShortestDelays {
 /// The latest outage of a parent.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 pub(super) struct Outage {
-    /// When an alert last said that it is down: its own alert, or that of one of its parents.
+    /// When an alert last said that it is down: its own alert, or the alert of one of its parents.
     pub(super) alerted_ms: u64,
     /// When it worked again, or `None` while the outage lasts.
     pub(super) ended_ms: Option<u64>,
@@ -168,7 +180,8 @@ impl Fleet {
 
     pub(super) fn tick(&mut self, now_ms: u64) {
         let paused_ms = now_ms.saturating_sub(std::mem::replace(&mut self.ticked_ms, now_ms));
-        // This is never true twice in a row, so that a slow hub still notices offline hosts.
+        // The observer never counts as catching up for two ticks in a row, so that a slow hub still
+        // notices offline hosts.
         self.is_catching_up = paused_ms >= PAUSED_MS && !self.is_catching_up;
         if paused_ms > ABSENT_MS {
             self.listening_since_ms = now_ms;
@@ -188,8 +201,9 @@ impl Fleet {
         self.outages.values_mut().for_each(|outage| outage.handle_clock_set_back(now_ms));
     }
 
-    /// Records the delay of one sample. Returns the delay that all samples currently have, as they
-    /// do after a downtime of the analyzers.
+    /// Records the delay of one sample. Returns the shortest recent delay of any sample, which is
+    /// the delay that all hosts share. That is large after a downtime of the analyzers, for
+    /// example.
     pub(super) fn usual_delay_ms(&mut self, delay_ms: u64, now_ms: u64) -> u64 {
         let delays = &mut self.delays;
         let window = now_ms / DELAY_WINDOW_MS;
@@ -204,7 +218,8 @@ impl Fleet {
 
     /// When the state was stored.
     pub(super) fn last_stored_ms(&self) -> u64 {
-        // An earlier version did not store that time.
+        // An earlier version did not store `stored_ms`, so the time of its last tick is used
+        // instead.
         if self.stored_ms == 0 { self.ticked_ms } else { self.stored_ms }
     }
 
@@ -218,7 +233,8 @@ impl Fleet {
     }
 
     /// Records when the state is stored. If the observer's clock was set back by up to a day, the
-    /// higher time stays, so that the alerts until then are not mistaken for later messages.
+    /// previous, higher time is kept. Otherwise the next start would mistake this process's own
+    /// alerts for messages that were published after the state was stored.
     pub(super) fn set_stored_ms(&mut self, stored_ms: u64) {
         self.unconnected.clear();
         if stored_ms > self.stored_ms || self.stored_ms - stored_ms > DAY_MS {
@@ -226,7 +242,7 @@ impl Fleet {
         }
     }
 
-    /// Whether a process with a later state has already evaluated this sample.
+    /// Whether this state was outdated, and the other process has already evaluated this sample.
     pub(super) fn was_evaluated(&self, sample: &Analysis) -> bool {
         let offset_ms = self.clock_offsets_ms.get(&sample.host).copied().unwrap_or(0);
         self.evaluated.contains(&sample.timestamp_ms.saturating_add_signed(offset_ms))

@@ -3,10 +3,12 @@
 //! [`Host`] is one flat struct, as it is stored in that form and a large fleet has many of them.
 //! This file evaluates samples. Its other methods are in:
 //!
-//! - `runs`: which sender's samples count, if several use the host's name.
+//! - `runs`: which sender's samples count, if several use the host's name. A *run* is the life of
+//!   one tracker process.
 //! - `presence`: the alerts that the host is offline, stopped or restarted, and the periodic tick.
 //! - `clock`: the host's clock compared with the observer's, and gaps between samples.
-//! - `lifecycle`: adopting alerts, and renaming or removing the host.
+//! - `lifecycle`: *adopting* alerts, which is taking them over from an earlier observer process,
+//!   and renaming or removing the host.
 //!
 //! The remaining modules each evaluate one kind of rule. `resource` has CPU, memory, swap and
 //! disks, `fields` all other metrics of a sample, and `lists` the containers, services and drives.
@@ -54,7 +56,8 @@ use self::unusual::{Unusual, Values, compares_occasional};
 use super::sample::ReceivedSample;
 use super::step::Step;
 
-/// Trends are evaluated only this often, as their state is usually not in the CPU's cache.
+/// *Trends* are the rules `filling` and `unusual`. They are evaluated only this often, as their
+/// state is usually not in the CPU's cache.
 const TRENDS_EVERY_S: u32 = 10;
 
 /// The stored state of one host. Times are by the observer's clock unless a field says otherwise.
@@ -67,7 +70,7 @@ pub(in crate::alerts) struct Host {
     /// Whether this state has changed since it was stored.
     #[serde(skip)]
     pub(super) changed: bool,
-    /// When the next tick has something to do.
+    /// When the host must next be evaluated even if no sample arrives.
     #[serde(skip)]
     pub(super) due_ms: u64,
     /// When the next event is overdue, or 0 if the rules for events may have changed.
@@ -97,7 +100,8 @@ pub(in crate::alerts) struct Host {
     #[serde(skip)]
     labels_fingerprint: u64,
     /// The fingerprint of the current run, whose samples are evaluated. It is 0 before the first
-    /// sample and after a removal. Samples taken until `timestamp_ms` are then ignored.
+    /// sample and after the host was removed. While it is 0, samples that were taken up to
+    /// `timestamp_ms` are ignored.
     run: u64,
     /// The sequence number of the current run's newest sample.
     sequence: u64,
@@ -105,6 +109,8 @@ pub(in crate::alerts) struct Host {
     is_run_established: bool,
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     other_runs: ThinVec<OtherRun>,
+    /// Detects *twins*: other hosts that send under the same name. It is only set while several
+    /// runs are sending.
     #[serde(skip_serializing_if = "Option::is_none")]
     twins: Option<Box<Twins>>,
     /// When the newest sample was taken, by the host's clock.
@@ -119,8 +125,9 @@ pub(in crate::alerts) struct Host {
     delay_since_ms: u64,
     /// The interval that its samples state.
     interval_ms: Option<NonZeroU64>,
-    /// How long a sample may wait for its batch, in seconds. One byte fits into the padding of this
-    /// struct, and a tracker waits for at most a minute.
+    /// How long the tracker may hold a sample back to send it in a batch, in seconds. It is one
+    /// byte so that it fits into the padding of this struct, which is enough as a tracker waits for
+    /// at most a minute.
     #[serde(skip_serializing_if = "is_default")]
     wait_s: u8,
     /// The recent time between samples, if they state no interval, or 0 while that is unknown.
@@ -129,12 +136,14 @@ pub(in crate::alerts) struct Host {
     uptime_seconds: Option<u64>,
     /// When the tracker reported that it is stopping.
     stopped_ms: Option<NonZeroU64>,
-    /// A boxed slice is smaller than a `Vec`, and the list rarely changes.
+    /// The state of CPU, memory, swap and each disk. It is a boxed slice, as that is smaller than a
+    /// `Vec` and the list rarely changes.
     resources: Box<[Resource]>,
     #[serde(rename = "limits", skip_serializing_if = "Problems::is_empty")]
     problems: Problems,
     #[serde(skip_serializing_if = "Lists::is_empty")]
     lists: Lists,
+    /// What the patterns in the rules match on this host, for the dashboard.
     #[serde(skip)]
     survey: Option<Box<Survey>>,
     #[serde(skip_serializing_if = "Unusual::is_empty")]
@@ -255,7 +264,8 @@ impl Host {
         }
     }
 
-    /// Evaluates a script's sample. It says nothing about the tracker, which may be dead.
+    /// Evaluates a sample of custom metrics that a script has sent. It does not show that the host
+    /// is online, as the tracker may be dead.
     pub(super) fn evaluate_script_sample(
         &mut self,
         sample: &ReceivedSample<'_>,
@@ -297,7 +307,8 @@ impl Host {
     fn evaluate_resources(&mut self, analysis: &Analysis, context: &mut AlertContext<'_>) {
         let rules = &self.rules;
         for (at, usage) in analysis.resources.iter().enumerate() {
-            // The order of resources only changes when a disk is mounted or unmounted.
+            // Try the same index first, as the order of resources only changes when a disk is
+            // mounted or unmounted.
             let at = match self.resources.get(at) {
                 Some(resource) if *resource.name == *usage.name => at,
                 _ => resource_index(&mut self.resources, &usage.name),
@@ -335,8 +346,8 @@ impl Host {
                 resource.evaluate_filling(analysis, rules, context);
             }
         }
-        // A custom metric, a process or a list may arrive only once an hour, so none of them is
-        // skipped.
+        // A sample with custom metrics, processes or lists is evaluated even if trends are not due,
+        // as those may arrive only once an hour.
         let has_occasional =
             !analysis.figures.is_empty() || !analysis.processes.is_empty() || !lists.is_empty();
         if is_due || (has_occasional && compares_occasional(rules)) {
@@ -373,14 +384,16 @@ impl Host {
             Arrival::OtherRun { is_newest: true } => {
                 self.record_lists(analysis, lists, Order::Newest, now_ms);
             }
-            // A late sample with a later time is from before the host's clock was set back.
+            // A late sample whose time is ahead of the newest sample is ignored, as it is from
+            // before the host's clock was set back.
             _ if self.is_removed() || analysis.timestamp_ms > self.timestamp_ms => {}
             _ => self.record_lists(analysis, lists, Order::Late, now_ms),
         }
     }
 
     /// Records the lists of a sample. Lists age by the tracker's clock, so they do not age while
-    /// the host is offline. Those of a host to which only scripts send age by the observer's clock.
+    /// the host is offline. If the host has no tracker and only scripts send for it, its lists age
+    /// by the observer's clock.
     fn record_lists(&mut self, analysis: &Analysis, lists: &[List], order: Order, now_ms: u64) {
         if lists.is_empty() {
             return;
@@ -403,8 +416,8 @@ impl Host {
         }
     }
 
-    /// Whether its lists must be evaluated on ticks, as no tracker sends samples. That includes the
-    /// alerts of a forgotten list, which outlive it by their clear hold.
+    /// Whether its lists must be evaluated on ticks, as no tracker sends samples. This stays true
+    /// after the last list was forgotten, until that list's alerts have been cleared.
     fn has_script_lists(&self) -> bool {
         self.run == 0 && (!self.lists.is_empty() || self.problems.has_listed())
     }
@@ -424,7 +437,8 @@ impl Host {
         }
     }
 
-    /// Updates the findings for the host's report, after a sample was evaluated.
+    /// Records what the patterns in the rules match in `analysis`, so that it can be reported to
+    /// the dashboard.
     fn survey(&mut self, analysis: &Analysis, now_ms: u64) {
         if self.problems.is_full() {
             survey_of(&mut self.survey, now_ms).mark_over_capacity(now_ms);

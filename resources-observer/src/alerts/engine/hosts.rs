@@ -1,5 +1,5 @@
 //! The table of all hosts: it passes each input to its host, gives every host its rules, and keeps
-//! track of which hosts must be stored or reported.
+//! track of which hosts must be stored, and whose rules must be reported to the dashboard.
 
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
@@ -33,9 +33,10 @@ pub(super) struct Hosts {
 /// Who sent a current sample.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Source {
-    /// The tracker whose run is being evaluated.
+    /// The tracker process whose samples are being evaluated for this host.
     Tracker { has_new_labels: bool },
-    /// Another run under the same host name. Only its lists are used.
+    /// Another tracker process under the same host name. Only its lists, such as containers, are
+    /// used.
     OtherRun,
     /// A script that sends only custom metrics.
     Script,
@@ -99,7 +100,7 @@ impl Hosts {
         }
     }
 
-    /// Gives every host its new rules, and has them all reported again.
+    /// Gives every host its new rules, and marks them all to be reported again.
     pub(super) fn set_rules(&mut self, rules: &Rules, fleet: &Fleet) {
         self.shared_rules = SharedRules::default();
         for (name, host) in &mut self.by_name {
@@ -114,8 +115,9 @@ impl Hosts {
         self.has_unreported = true;
     }
 
-    /// Has the host of `sample` evaluate it, and adds the hours that it begins to `new_hours`.
-    /// Returns `None` if the sample is old or was dropped, and so says nothing about the present.
+    /// Passes `sample` to its host. Each metric of the rule `unusual` that enters a new hour is
+    /// added to `new_hours`. Returns `None` if the sample is old or was dropped, and so says
+    /// nothing about the present.
     pub(super) fn evaluate_sample(
         &mut self,
         sample: &ReceivedSample<'_>,
@@ -124,7 +126,8 @@ impl Hosts {
     ) -> Option<Source> {
         let ReceivedSample { analysis, lists, .. } = *sample;
         let (name, first_alert) = (&analysis.host, step.alerts.len());
-        // `get_or_add` clones the name, and that atomic increment waits for all earlier loads.
+        // Look the host up first, as this is the hot path. `get_or_add` clones the name, and that
+        // atomic increment stalls the CPU until all earlier memory loads have finished.
         let host = match self.by_name.get_mut(name) {
             Some(known) => Some(&mut **known),
             None => get_or_add(&mut self.by_name, name, step.rules, &mut self.shared_rules),
@@ -182,7 +185,8 @@ impl Hosts {
         true
     }
 
-    /// The hosts that have something to do at `now_ms`, each with whether it has parents.
+    /// The hosts that have something to do at `now_ms`, each with whether it has *parents*: hosts
+    /// or checks that it depends on.
     ///
     /// Hosts with parents come last and in the order of their names, as the alert of one may
     /// suppress that of the next.
@@ -197,7 +201,8 @@ impl Hosts {
         due
     }
 
-    /// Gives the time to a host that is [`due`](Self::due), or forgets it after a long absence.
+    /// Evaluates the time-based rules of a host that is [`due`](Self::due), or forgets the host
+    /// after a long absence.
     pub(super) fn tick(&mut self, name: HostName, suppressed: Suppressed, step: &mut Step<'_>) {
         let Some(host) = self.by_name.get_mut(&name) else { return };
         let first_alert = step.alerts.len();

@@ -24,13 +24,16 @@ pub(in crate::alerts) struct Jobs {
     all: BTreeMap<Box<str>, Job>,
     /// The jobs that changed since they were stored.
     changed: BTreeSet<Box<str>>,
-    /// Reports that wait to be stored with those changes. They are then published like alerts.
+    /// Status messages for the dashboard, which wait to be stored with those changes. They are then
+    /// published like alerts.
     pub(in crate::alerts) reports: Vec<JobsMessage>,
-    /// When a web server last sent a message, or when none was needed because no job is active.
+    /// When a web server last sent a ping or a heartbeat. While all jobs are paused this follows
+    /// the current time, as no heartbeat is needed.
     heard_ms: u64,
     /// Whether the web server's last message was already old when it arrived.
     has_backlog: bool,
-    /// The rules of the reserved host of checks, for quiet hours and flapping.
+    /// The rules for quiet hours and flapping. They are those of `resources.checks`, the reserved
+    /// host name under which checks and jobs raise their alerts.
     host_rules: HostRules,
 }
 
@@ -90,7 +93,8 @@ impl Jobs {
                 let is_end = matches!(ping.signal, Signal::Success | Signal::Failure(_));
                 job.receive(ping, at_ms, &rule.runs, &mut runs);
                 has_changed = true;
-                // Waiting for the next tick would let a success in the same backlog hide a failure.
+                // Update the alert at once. By the next tick, a success in the same backlog could
+                // have hidden a failure.
                 if is_end {
                     update_alert(
                         job,
@@ -111,8 +115,8 @@ impl Jobs {
     pub(super) fn evaluate(&mut self, step: &mut Step<'_>) {
         self.evaluate_web_server(step);
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
-        // A backlog arrives without pauses, unlike the heartbeats of a server whose clock is
-        // behind.
+        // Old messages mean either a backlog, or a web server whose clock is behind. They only
+        // count as a backlog while they arrive without the pause between two heartbeats.
         let is_reading = self.has_backlog && now_ms < self.heard_ms + HEARTBEAT_MS / 2;
         let has_all_pings = step.fleet.has_all_events(now_ms) && !is_reading;
         let context = &mut step.context(&CHECKS_HOST);
@@ -155,7 +159,8 @@ impl Jobs {
         self.changed.insert(name.into());
     }
 
-    /// Adopts `alert` if it is about a job. Otherwise returns `raised` to the caller.
+    /// Takes over `alert` from an earlier process if it is about a job. Otherwise returns `raised`
+    /// to the caller.
     pub(super) fn adopt(
         &mut self,
         alert: &AlertMessage,
@@ -168,12 +173,14 @@ impl Jobs {
         None
     }
 
-    /// Drops the alerts for whose id `has_changed` is true, as a later process has changed them.
+    /// Drops the alerts for whose id `has_changed` is true. This state is then out of date, as a
+    /// backup is, and another process has changed those alerts since.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         self.all.values_mut().for_each(|job| _ = job.alert.forget_outdated(has_changed));
     }
 
-    /// Continues a job from the `status` that a process with a later state has reported.
+    /// Brings a job up to date with the `status` that another process has reported since this state
+    /// was stored.
     pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
         if let Some(job) = self.all.get_mut(&status.name) {
             job.resume(status, outcome);
@@ -205,8 +212,9 @@ fn add_display_name(alerts: &mut [AlertMessage], rule: &JobRule) {
     alerts.iter_mut().for_each(|alert| alert.display_name.clone_from(&rule.display_name));
 }
 
-/// Raises or clears the alert of `job` according to its verdict. An unconfirmed run raises a
-/// warning. If the verdict is unknown for another reason, the alert stays as it is.
+/// Raises or clears the alert of `job` according to its verdict. An *unconfirmed* run, which was
+/// due while the hub could not receive pings, raises a warning. If the verdict is unknown for
+/// another reason, the alert stays as it is.
 fn update_alert(
     job: &mut Job,
     (name, rule): (&str, &JobRule),

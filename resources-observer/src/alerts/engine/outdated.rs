@@ -1,9 +1,9 @@
 //! Updates a stored state that is older than the stream of alerts, such as one from a backup, or
 //! one that was left on a full or failing disk.
 //!
-//! A later process has published what happened in the meantime, but its state is lost. So the
-//! engine adopts that process's alerts and jobs, and raises no alerts for the samples that it had
-//! evaluated.
+//! Another observer process, the *later process*, has run since this state was stored. Its own
+//! state is lost, but what it published is still in the broker's stream. So the engine takes over
+//! that process's alerts and jobs, and raises no alerts for the samples that it had evaluated.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -13,8 +13,8 @@ use resources_model::jobs::{JobStatus, RunOutcome};
 use super::Engine;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
 
-/// A state that is older than the stream by more than this has lost more than a killed process
-/// loses.
+/// A process that is killed loses at most this much of its state. If the state is older than the
+/// stream by more than this, the later process may also have received expected events.
 const ROUTINE_LOSS_MS: u64 = MINUTE_MS;
 
 /// The messages that an observer published after the state was stored.

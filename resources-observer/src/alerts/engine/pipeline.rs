@@ -1,6 +1,8 @@
 //! The pipeline alert: one alert for all hosts while nothing can be received from any of them.
 //!
-//! Its state is part of the [`Fleet`]. While it is raised, no host is reported as offline.
+//! The *pipeline* is the path of the samples: the broker, the analyzer, and the observer's *link*,
+//! which is its connection to the broker. The alert's state is part of the [`Fleet`]. While the
+//! alert is raised, no host is reported as offline.
 
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, Subject};
@@ -16,7 +18,8 @@ const STALLED_MS: u64 = 5_000;
 /// be offline.
 const PROBE_AFTER_MS: u64 = 2_000;
 
-/// Without a link it is unknown whether hosts send, so these notes replace the alert's usual text.
+/// These notes replace the alert's usual text when the link is the cause, as it is then unknown
+/// whether hosts are sending.
 const LINK_LOST: &str = "alerting lost its connection to the broker";
 const LINK_BACK: &str = "alerting is connected to the broker again";
 
@@ -29,7 +32,8 @@ pub(super) fn suspects_broker(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> bool
 /// Records whether the broker refuses messages, as under a disk or memory alarm.
 pub(super) fn set_broker_failing(is_failing: bool, hosts: &Hosts, fleet: &mut Fleet, now_ms: u64) {
     let has_recovered = std::mem::replace(&mut fleet.is_broker_failing, is_failing) && !is_failing;
-    // Hosts get time to send again. Without an alert they get it only once, as otherwise a broker
+    // After the broker has recovered, hosts get their full time to send again. If no pipeline alert
+    // was raised, they get that time only once until the next sample arrives. Otherwise a broker
     // that often fails for a moment would hide a dead host.
     let is_first = fleet.listening_since_ms <= fleet.received_ms;
     if has_recovered
@@ -43,7 +47,8 @@ pub(super) fn set_broker_failing(is_failing: bool, hosts: &Hosts, fleet: &mut Fl
 /// evaluated the sample.
 pub(super) fn record_sample(source: Source, was_evaluated: bool, step: &mut Step<'_>) {
     if source == Source::Script {
-        // A script only counts where no tracker sends, as nothing else can clear the alert there.
+        // A script's sample only clears the alert on a hub to which no tracker has ever sent, as
+        // nothing else could clear it there.
         if !was_evaluated && step.fleet.received_ms == 0 {
             clear(EndReason::Recovered, step);
         }
@@ -62,7 +67,8 @@ pub(super) fn evaluate(hosts: &Hosts, step: &mut Step<'_>) {
     let (rule, now_ms) = (step.rules.pipeline(), step.now_ms);
     let is_long_ago = |since_ms: &u64| now_ms.saturating_sub(*since_ms) >= rule.after_ms;
     if step.fleet.is_pipeline_published && !rule.enabled {
-        // The alert continues unpublished, so that no host is reported as offline instead.
+        // The rule was disabled. Readers see the alert end, but it stays raised internally, so that
+        // no host is reported as offline instead.
         let raised = step.fleet.pipeline.clone();
         clear(EndReason::RuleRemoved, step);
         (step.fleet.pipeline, step.fleet.is_pipeline_published) = (raised, false);
@@ -135,8 +141,9 @@ fn raise(since_ms: u64, step: &mut Step<'_>) {
     let fleet = &mut *step.fleet;
     let is_about_link = fleet.link_down_ms.is_some();
     let was_about_link = std::mem::replace(&mut fleet.is_pipeline_of_link, is_about_link);
-    // A link that is cut without a reset looks like a stall until its heartbeat fails, and a stall
-    // may outlast a lost link. The alert is then repeated with the right cause.
+    // The cause can change. A link that is cut without a TCP reset looks as if hosts had merely
+    // stopped sending, until its heartbeat fails. And samples may still be missing after a lost
+    // link is back. The alert is then repeated with the right cause.
     let has_new_cause = is_about_link != was_about_link && fleet.pipeline.is_raised();
     if !fleet.pipeline.is_raised() {
         fleet.is_pipeline_published = step.rules.pipeline().enabled;

@@ -14,7 +14,8 @@ pub(super) struct ReceivedSample<'a> {
     pub(super) lists: &'a [List],
     /// The longest time for which its sender holds a sample back to fill a batch.
     pub(super) wait_ms: u32,
-    /// Whether its message has a newer sample. Its delay then says nothing about any clock.
+    /// Whether its message also has a newer sample. If so, it was held back for the batch, and its
+    /// delay must not be used to estimate the host's clock.
     pub(super) is_earlier: bool,
     /// How much older it is than the newest sample of its message.
     pub(super) age_ms: u64,
@@ -34,12 +35,13 @@ impl<'a> ReceivedSample<'a> {
         is_earlier: bool,
         newest_ms: u64,
     ) -> Self {
-        // On the wire `interval_ms` is the period of messages. The engine needs that of samples.
+        // In the message, `interval_ms` is the time between two messages. The engine needs the time
+        // between two samples, so the field is replaced.
         let sample_ms = sample.sample_interval_ms;
         let message_ms = std::mem::replace(&mut sample.analysis.interval_ms, sample_ms);
         let wait_ms = message_ms.zip(sample_ms).map_or(0, |(all, one)| all.saturating_sub(one));
-        // A container may see the load of the whole host, which its own cores cannot be compared
-        // to.
+        // Drop a load average that is shared: a tracker in a container may see the load of the
+        // whole host, which cannot be compared with the container's own cores.
         sample.analysis.load_average.take_if(|_| sample.coverage.shared_load);
         unreadable::add_lists(sample);
         Self {

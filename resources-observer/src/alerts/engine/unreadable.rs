@@ -1,7 +1,9 @@
-//! Turns file systems and sensors that have stopped responding into lists of unknown items, so that
-//! they raise the same alert as any unknown list.
+//! Turns file systems and sensors that have stopped responding into lists like those of collectors,
+//! with an unknown item for each. They then raise the same alert as unknown containers or drives
+//! do.
 //!
-//! Such a list never becomes stale. It has ended once samples no longer renew it.
+//! Such a list is only created while it has items. So when samples no longer renew it, it has
+//! ended, and does not count as stale.
 
 use resources_core::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
 use resources_rules::defaults::UNREADABLE_KINDS;
@@ -12,7 +14,7 @@ pub(super) const DISKS: &str = UNREADABLE_KINDS[0];
 const CODES: [&[UnreadableCode]; 2] =
     [&[UnreadableCode::DiskFailed, UnreadableCode::DiskHangs], &[UnreadableCode::SensorHangs]];
 
-/// Whether `kind` is that of such a list, rather than of a collector.
+/// Whether a list of this `kind` comes from this module, rather than from a collector.
 pub(super) fn is_kind(kind: &str) -> bool {
     UNREADABLE_KINDS.contains(&kind)
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 pub(crate) enum DeliveryEvent {
     /// An attempt has failed, and the notification is being retried.
     Failed(FailedAttempt),
-    /// The notification `id` was delivered or rejected. Its outbox deletes it, so that it is not
+    /// The notification `id` was delivered or rejected. The notifier deletes it, so that it is not
     /// sent twice.
     Settled {
         id: Box<str>,
@@ -26,7 +26,8 @@ pub(crate) struct FailedAttempt {
 pub(crate) struct Undelivered {
     /// Their indexes in the notification's list.
     pub(crate) listed: BTreeSet<usize>,
-    /// Whether the alerts that the notification only counts are among them.
+    /// Whether this includes the alerts that did not fit into the notification's list, and are only
+    /// counted in it.
     pub(crate) not_listed: bool,
     pub(crate) resend_policy: ResendPolicy,
     /// Why the last of them could not be delivered.
@@ -36,14 +37,15 @@ pub(crate) struct Undelivered {
 /// When undelivered alerts go into a new notification, provided that they are still active.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum ResendPolicy {
-    /// The receiver was down.
+    /// Within a minute, because the receiver was down.
     Soon,
-    /// The receiver refused them.
+    /// After a growing pause, because the receiver refused them.
     #[default]
     AfterPause,
-    /// The service or the rules file wants no retries.
+    /// After an hour, because the service or the rules file wants no retries.
     Seldom,
-    /// A program ran and failed, but may have done its work, such as a restart. It is not run again
-    /// and again while the alert lasts, and it is still run for the end.
+    /// Never, because a program ran and failed, but may have done its work, such as restarting a
+    /// service. It must not run repeatedly while the alert lasts. It is still run when the alert is
+    /// cleared.
     Never,
 }

@@ -1,4 +1,5 @@
-//! Runs one delivery worker for each receiver, and starts and ends workers when the rules change.
+//! Runs one delivery worker for each receiver, and starts and ends workers when the rules change. A
+//! *receiver* is a notification channel, or one address of an email channel.
 
 use std::sync::{Arc, Mutex};
 
@@ -22,7 +23,8 @@ pub(crate) struct DeliveryPool<T> {
     last_number: u64,
     mode: Mode,
     bus: Bus,
-    /// The service's runtime. The notifier's own thread has no network access, and may block.
+    /// The service's runtime, on which the workers run. The notifier's own thread cannot run them,
+    /// as it has no network access and may block.
     runtime: Handle,
     events: mpsc::Sender<(u64, DeliveryEvent)>,
     failures: mpsc::Sender<Failure>,

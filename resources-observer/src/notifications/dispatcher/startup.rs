@@ -15,13 +15,13 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The older messages have been read when none has arrived for this long.
 const QUIET_TIME: Duration = Duration::from_secs(1);
 
-/// The longest wait for the older messages after the link came up.
+/// The longest wait for the older messages after the connection to the broker came up.
 const MAX_READING_TIME: Duration = Duration::from_secs(30);
 
 #[derive(Debug)]
 pub(super) struct Startup {
     started: Now,
-    /// When the link first came up.
+    /// When the connection to the broker first came up.
     connected_at: Option<Instant>,
     /// When the latest of the older messages was published (`ms`), and when it was read
     /// (`instant`).
@@ -44,8 +44,8 @@ impl Startup {
     pub(super) fn time_of(&mut self, delivery: &Delivery, now: Now) -> Option<u64> {
         self.waits_until(now)?;
         let sent_ms = delivery.timestamp_ms.filter(|ms| *ms < self.started.ms)?;
-        // The timestamp is in whole seconds. It may also be out of order, if the message had to
-        // wait for the broker.
+        // The timestamp is in whole seconds, so the end of that second is used. The time never goes
+        // back, although a message that had to wait for the broker may be out of order.
         self.past = Now { ms: self.past.ms.max(sent_ms + 999), ..now };
         Some(self.past.ms)
     }

@@ -19,11 +19,12 @@ pub(crate) struct ListedAlert {
     /// The alert's own trace context.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) traceparent: Option<Box<str>>,
-    /// If the alert is escalated: the `after` of the route.
+    /// If the alert is escalated: how long it has gone unacknowledged, which is the `after` of the
+    /// route.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) unacknowledged_ms: Option<u64>,
-    /// For an end: whether only one outage of a recurring alert is over, so that the alert stays
-    /// open.
+    /// For a message that clears the alert: whether only one outage of a recurring problem is over,
+    /// so that the alert itself stays open.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) stays_open: bool,
     /// The host's name when the alert was raised, if it was renamed since and Alertmanager needs
@@ -33,10 +34,12 @@ pub(crate) struct ListedAlert {
     /// Whether the problem has ended while the notification was being sent.
     #[serde(skip)]
     pub(crate) is_over: SharedFlag,
-    /// See [`Target::is_flexible`](crate::notifications::route::Target::is_flexible).
+    /// Whether the alert's grouping delay may be extended after a reboot. See
+    /// [`Target::is_flexible`](crate::notifications::route::Target::is_flexible).
     #[serde(skip)]
     pub(crate) is_flexible: bool,
-    /// Whether it is only sent because the service needs all active alerts regularly.
+    /// Whether it is only sent because the service, such as Alertmanager, must be sent all active
+    /// alerts regularly.
     #[serde(skip)]
     pub(crate) is_refresh: bool,
 }

@@ -7,7 +7,7 @@ use resources_model::zone::Zone;
 
 const MINUTE_MS: u64 = 60_000;
 
-/// A line that is sent this long after its alert says that it is late.
+/// If an alert is sent at least this long after its time, its line says how late it is.
 const LATE_MS: u64 = 2 * MINUTE_MS;
 
 /// The time at which a text is written, and its time zone.

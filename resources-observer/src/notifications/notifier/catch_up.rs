@@ -1,9 +1,11 @@
-//! Brings a stored state up to date that is older than the stream of alerts. Such a state comes
-//! from a backup, or was left behind on a full or failing disk.
+//! Updates a stored state that is older than the broker's stream of alerts. Such a state comes from
+//! a backup, or was left behind on a full or failing disk.
 //!
-//! Reading the stream again fills the outboxes, as it did for the process whose later state is
-//! lost. The heartbeats of that process are in the same stream, and list what it has delivered.
-//! This module takes those messages out of the outboxes again, so that nobody gets them twice.
+//! Another process has run since the state was stored, and its own state is lost. Reading the
+//! stream again fills the *outboxes*, the queues of the receivers, with alerts that this other
+//! process has already delivered. Its heartbeats are in the same stream, and list those deliveries.
+//! This module takes the delivered messages out of the outboxes again, so that nobody gets them
+//! twice.
 
 use resources_core::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
 
@@ -16,14 +18,16 @@ use crate::notifications::outbox::Entry;
 use crate::notifications::route::{Target, targets};
 use crate::notifications::triage::{Beginning, Episodes};
 
-/// The most deliveries that wait for their alerts. The alerts of further ones are sent again.
+/// The maximum number of `early_deliveries`. Any further ones are forgotten, so their alerts are
+/// sent again.
 const MAX_EARLY_DELIVERIES: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct CatchUp {
     last_attempt_ms: u64,
-    /// Deliveries that the stream has before their alerts. The notifier gets an alert straight from
-    /// the engine when publishing it takes long, and may report its delivery first.
+    /// Deliveries whose record comes before their alert in the stream. That happens when publishing
+    /// an alert takes long: the notifier then gets it straight from the engine, and may report its
+    /// delivery first.
     early_deliveries: Vec<AlertDelivery>,
 }
 
@@ -32,7 +36,7 @@ impl CatchUp {
         Self { last_attempt_ms, early_deliveries: Vec::new() }
     }
 
-    /// The stored state knows of no attempt to deliver after this time.
+    /// The time of the last delivery attempt that the stored state knows of.
     pub(super) const fn last_attempt_ms(&self) -> u64 {
         self.last_attempt_ms
     }
@@ -49,7 +53,8 @@ impl CatchUp {
         let last_attempt_ms = self.last_attempt_ms;
         let is_missing = |at_ms: u64| last_attempt_ms < at_ms && at_ms < started_ms;
         for delivery in &heartbeat.deliveries {
-            // A delivery does not name its email address, and another address may still be waiting.
+            // A delivery names only its channel. If that is a failing email channel with several
+            // addresses, the delivery is ignored, as one address may still be waiting.
             let is_failing = |reported: &ChannelStatus| {
                 reported.name == delivery.channel && !Status::from_heartbeat(reported).works()
             };
@@ -111,8 +116,8 @@ fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &Pub
     }
 }
 
-/// Records that `receiver` has the raised `alert`. Reading the stream has not done that for an
-/// escalation, which follows from no message.
+/// Records that `receiver` has the raised `alert`. Reading the stream records that for most alerts,
+/// but not for an escalation, which is caused by the passing of time and not by a message.
 fn record_as_sent(
     alert: &AlertMessage,
     delivery: &AlertDelivery,
@@ -122,7 +127,8 @@ fn record_as_sent(
     let config = &router.receivers[receiver].config;
     let target = Target::new(config.channel_index(), 0);
     let mut end_channels = router.end_channels_of(alert, &[target]);
-    // The channel needs the end even if its route has been removed since.
+    // The channel must get the alert's *end*, the message that clears it, even if its route has
+    // been removed since.
     if !has_channel(&targets(&router.config.routes, alert, None), target.channel) {
         end_channels.insert(config.channel().name.clone(), target.group_ms);
     }

@@ -1,8 +1,9 @@
 //! Raises and clears the alerts about the hub itself, which the engine cannot raise.
 //!
-//! They cover a channel that keeps failing, a broker that is down while the engine has no host to
-//! miss, a full disk, a damaged database and an expiring certificate. The methods here return the
-//! messages. The notifier notifies of them at once, and publishes them when it can.
+//! They cover a channel that keeps failing, a broker that is down while the engine expects no
+//! samples and so does not notice, a full disk, a damaged database and an expiring certificate. The
+//! methods here return the messages. The notifier notifies of them at once, and publishes them when
+//! it can.
 
 use resources_core::contract::{
     Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
@@ -35,7 +36,8 @@ pub(super) struct HubAlerts {
 #[derive(Debug, Clone, Copy)]
 struct Cause<'a> {
     note: &'a str,
-    /// The text that follows the subject's name in the title, if it is not the default.
+    /// The words that describe the problem in the alert's title, such as "cannot be written".
+    /// `None` gives the default wording.
     problem: Option<&'a str>,
 }
 
@@ -92,8 +94,9 @@ impl HubAlerts {
         ends.into_iter().map(|(alert, reason)| self.clear(alert, reason, now_ms)).collect()
     }
 
-    /// Raises a `pipeline` alert when the broker has had a problem for `hold_ms` and the engine has
-    /// raised none. Clears it when the broker works again.
+    /// Raises a `pipeline` alert, which says that no samples can arrive, when the broker has had a
+    /// problem for `hold_ms` and the engine has not raised such an alert itself. Clears it when the
+    /// broker works again.
     pub(super) fn evaluate_broker(
         &mut self,
         state: BrokerState,
@@ -107,7 +110,7 @@ impl HubAlerts {
         match state {
             BrokerState::Problem(cause) => {
                 // The hold time starts anew while the engine has its own alert, which may end
-                // before all links are up again.
+                // before all connections to the broker are up again.
                 let is_reported = episodes.raised_of(&hub_host()).any(|alert| is_pipeline(&alert));
                 let before = before.filter(|_| !is_reported);
                 let since_ms = before.map_or(now_ms, |(since_ms, _)| now_ms.min(since_ms));
@@ -143,7 +146,8 @@ impl HubAlerts {
         disk: Option<Disk>,
         now_ms: u64,
     ) -> Option<AlertMessage> {
-        // It clears 10 % above its threshold, or it would come and go with every temporary file.
+        // The alert only clears when the free space is 10 % above the threshold. Otherwise it would
+        // come and go with every temporary file.
         let lasts = disk.is_some_and(|disk| disk.free_bytes < disk.low_bytes() / 10 * 11);
         let low = disk
             .filter(Disk::is_low)
@@ -177,7 +181,8 @@ impl HubAlerts {
         self.evaluate(AlertMessage::HUB_CERTIFICATE, cause, cause.is_some(), now_ms)
     }
 
-    /// Raises the alert about `resource` if there is a `cause`, or clears it unless it `lasts`.
+    /// Raises the alert about `resource` if there is a `cause`. Clears a raised alert if `lasts` is
+    /// false.
     fn evaluate(
         &mut self,
         resource: &str,
@@ -214,7 +219,8 @@ impl HubAlerts {
         self.has_changes = true;
     }
 
-    /// Clears the alerts that were raised with a state that has been lost, as nobody else will.
+    /// Clears *orphans*: alerts about the hub that an earlier process raised, whose state has been
+    /// lost. Nobody else would clear them.
     pub(super) fn clear_orphans(&mut self, triage: &Triage, now_ms: u64) -> Vec<AlertMessage> {
         let is_orphan = |alert: &&AlertMessage| {
             alert.id.starts_with(ID_PREFIX)

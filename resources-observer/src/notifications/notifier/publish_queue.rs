@@ -1,7 +1,7 @@
 //! Queues the alerts that the notifier itself publishes to the stream of alerts.
 //!
 //! These are its alerts about the hub and, after the broker has lost the stream, copies of all
-//! active alerts and of the latest ends.
+//! active alerts and of the latest *ends*, the messages that clear alerts.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -26,7 +26,8 @@ pub(super) struct PublishQueue {
     /// The ids of the active alerts to publish again.
     #[serde(skip)]
     to_republish: Vec<Box<str>>,
-    /// The ids of the republished alerts of which the stream has no current copy yet.
+    /// The ids of the republished alerts whose current version has not yet been read back from the
+    /// stream.
     #[serde(skip)]
     awaited_copies: HashSet<Box<str>>,
     #[serde(skip)]
@@ -71,7 +72,8 @@ impl PublishQueue {
         self.has_changes = true;
     }
 
-    /// Looks at an alert that was read from the stream.
+    /// Records an alert that was read from the stream: remembers it if it is an end, and checks a
+    /// republished copy.
     pub(super) fn observe(&mut self, alert: &AlertMessage, episodes: &Episodes) {
         if alert.state == AlertState::Cleared && self.recent_end(&alert.id).is_none() {
             self.recent_ends.truncate(MAX_RECENT_ENDS - 1);

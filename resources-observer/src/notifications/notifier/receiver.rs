@@ -1,7 +1,13 @@
-//! Keeps the state of one receiver, and decides which alerts it must be sent again.
+//! Keeps the state of one *receiver* (a notification channel, or one address of an email channel),
+//! and decides which alerts it must be sent again.
 //!
-//! This is the stage "record". A receiver is sent the active alerts that it lacks: after an outage,
-//! after it refused them, and when it is new. Alertmanager is also sent all its alerts regularly.
+//! This is the stage "record" in `notifier`. A receiver is sent the active alerts that it lacks:
+//! after an outage, after it refused them, and when it is new. Alertmanager is also sent all its
+//! alerts regularly.
+//!
+//! An alert's *beginning* is the first message by which the receiver learns of it, and its *end* is
+//! the message that clears it. An active alert is *due* if its beginning must still be added to the
+//! receiver's outbox.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
@@ -38,14 +44,16 @@ pub(super) struct ReceiverState {
     refresh: Refresh,
 }
 
-/// When a receiver is sent the alerts that it lacks. This is not stored, as a start sends them all.
+/// When a receiver is sent the alerts that it lacks. This is not stored, as all such alerts are
+/// sent after a start anyway.
 #[derive(Debug, Default)]
 struct Resend {
     /// Whether no alert is known to be due for the receiver, which saves a search of all episodes.
     is_up_to_date: bool,
     /// After an outage, due alerts wait until this time.
     paused_until_ms: u64,
-    /// The pause that runs while the receiver lacks alerts that it has refused.
+    /// The pause before the alerts that the receiver has refused are tried again. `None` if there
+    /// are no such alerts.
     refused: Option<Pause>,
     /// How often that pause has elapsed since the receiver last had no refused alerts.
     rounds: usize,
@@ -55,7 +63,8 @@ struct Resend {
     suspects: HashSet<Box<str>>,
 }
 
-/// The rounds in which a service that forgets alerts is sent all of them again.
+/// The schedule by which a service that forgets alerts, such as Alertmanager, is sent all active
+/// alerts again in *rounds*.
 #[derive(Debug, Default)]
 struct Refresh {
     until_next_round: Pause,
@@ -119,7 +128,8 @@ impl ReceiverState {
         }
         let mut due = episodes.due(key, capacity, silences, now_ms);
         resend.is_up_to_date = due.len() < capacity;
-        // Two refusals in a row end a notification, so the same two alerts must not always lead.
+        // Rotate the list in each round. The delivery worker gives up on a notification after two
+        // refused alerts in a row, so the same two alerts must not always come first.
         let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
         due.rotate_left(first);
         let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(MAX_PAUSE_MS);
@@ -192,8 +202,8 @@ impl ReceiverState {
         for listed in &notification.alerts {
             self.resend.suspects.remove(&listed.alert.id);
         }
-        // An end that leaves its incident open may be "delivered" without a request, so it does not
-        // prove that the receiver works.
+        // Some ends leave an incident open at a service such as PagerDuty. They may count as
+        // delivered without any request, so they do not prove that the receiver works.
         let leaves_incident_open = |listed: &ListedAlert| {
             self.config.channel().sender.keeps_incidents_open()
                 && listed.alert.end_reason().is_some_and(|reason| !reason.resolves_incident())
@@ -308,7 +318,8 @@ impl ReceiverState {
     }
 }
 
-/// `alert` for the list of a notification, with the name that its host had when it was raised.
+/// Prepares `alert` for a notification. If its host was renamed since the alert was raised, this
+/// adds the former name.
 pub(super) fn listed_alert(
     alert: AlertMessage,
     trace: Option<TraceParent>,

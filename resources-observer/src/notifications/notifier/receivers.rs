@@ -1,4 +1,6 @@
-//! Holds the state of all receivers, and sums it up for each channel in heartbeats and metrics.
+//! Holds the state of all receivers, and sums it up for each channel in heartbeats and metrics. An
+//! email channel has one *receiver* for each address, and any other channel has one. Each receiver
+//! has an *outbox* with the alerts and notifications that wait to be sent.
 
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
@@ -15,7 +17,8 @@ use crate::notifications::notification::Notification;
 use crate::notifications::outbox::{InFlight, Outbox};
 use crate::notifications::triage::{Beginning, Episodes, Triage};
 
-/// The most deliveries that wait for a heartbeat. The dashboard does not show further ones.
+/// Heartbeats tell the dashboard about each delivery. At most this many deliveries wait to be
+/// reported, and the dashboard does not show further ones.
 const MAX_UNREPORTED: usize = 10_000;
 
 /// The most deliveries in one heartbeat, which also needs space for the rules of checks.
@@ -26,7 +29,7 @@ const MAX_REPORTED: usize = 100;
 pub(super) struct StoredReceiver<O = Outbox, S = Status> {
     #[serde(flatten)]
     pub(super) outbox: O,
-    /// Absent before format 3.
+    /// `None` in a row that was stored before version 3 of the database format.
     pub(super) status: Option<S>,
 }
 
@@ -38,7 +41,8 @@ pub(super) struct Receivers {
     states: Vec<ReceiverState>,
     /// One for each channel.
     metrics: Vec<ChannelMetrics>,
-    /// Notifications that no delivery worker has yet, each with the index of its receiver.
+    /// Notifications that have not been handed to a delivery worker yet, each with the index of its
+    /// receiver.
     unsent: Vec<(usize, InFlight)>,
     /// Deliveries that no heartbeat has reported yet.
     unreported: Vec<AlertDelivery>,
@@ -229,7 +233,8 @@ impl Receivers {
         let statuses = || self.of_channel(channel).map(|state| &state.status);
         let mut reported = ChannelStatus::new(settings.name.clone(), settings.sender.kind());
         reported.last_success_ms = statuses().filter_map(|status| status.last_success_ms).max();
-        // The failure of a receiver that keeps failing matters more than a later passing one.
+        // The failure of a receiver that keeps failing matters more than a later, temporary failure
+        // of another receiver.
         let failures =
             statuses().filter_map(|it| Some((it.keeps_failing, it.last_failure.as_ref()?)));
         (reported.last_failure_ms, reported.last_failure) =

@@ -1,8 +1,9 @@
-//! Chooses the receivers of each alert that has passed the triage: the stage "route".
+//! Chooses the receivers of each alert that is neither a duplicate nor silenced: the stage "route"
+//! in `notifier`. A *receiver* is a notification channel, or one address of an email channel.
 //!
 //! The module `route` matches an alert against the routes of the rules file. The [`Router`] adds
-//! the rules that depend on state: an end goes to the receivers that got the beginning, and the
-//! alert about a failing channel goes to channels that work.
+//! the rules that depend on state: an alert's *end*, which clears it, goes to the receivers that
+//! got its *beginning*, and the alert about a failing channel goes to channels that work.
 
 use resources_core::contract::{AlertKind, AlertMessage, AlertState};
 
@@ -58,11 +59,11 @@ impl<'a> Router<'a> {
         entries.collect()
     }
 
-    /// Makes each of the active `alerts` due for the receivers that its routes lead to, and that
-    /// lack it.
+    /// Finds the receivers that the routes of the active `alerts` lead to and that have not been
+    /// sent them, and marks the alerts as due for those receivers.
     ///
     /// The `upgraded` receivers were stored in an older format, which did not record beginnings.
-    /// They may have an alert although nothing says so.
+    /// They may have been sent an alert although there is no record of that.
     pub(super) fn route_to_missing_receivers(
         &mut self,
         alerts: Vec<AlertMessage>,
@@ -79,7 +80,8 @@ impl<'a> Router<'a> {
                     continue;
                 }
                 let name = &self.config.channels[receiver.channel].name;
-                // Format 1 recorded only the channels that are sent the end.
+                // Version 1 of the database format recorded only the channels that are sent the
+                // end, so the beginning is inferred from those.
                 let was_notified = episode.end_channels.contains_key(name)
                     || episode.beginnings.is_empty() && !end_channels.contains_key(name);
                 let has_alert = upgraded.contains(&index) && was_notified;
@@ -121,7 +123,8 @@ impl<'a> Router<'a> {
     }
 
     /// The channels of the routes that `alert` matches and has waited long enough for. The alert
-    /// about a failing channel is never sent through that channel, and may get fallbacks instead.
+    /// about a failing channel is never sent through that channel, and may go to fallback channels
+    /// instead.
     fn routed_targets(&self, alert: &AlertMessage, raised: Option<&AlertMessage>) -> Vec<Target> {
         let waited_ms = 0..=self.triage.episodes.escalated_ms(&alert.id);
         let mut targets = targets_after(&self.config.routes, &waited_ms, alert, raised);
@@ -135,7 +138,8 @@ impl<'a> Router<'a> {
     }
 
     /// Makes sure that somebody learns that the channel `failing` fails. Unless `targets` has a
-    /// working channel of the operator, this adds every channel that people read.
+    /// working channel from the operator's rules file (not from the dashboard), this adds every
+    /// channel that people read.
     fn add_fallbacks(&self, targets: &mut Vec<Target>, failing: &str) {
         let Config { channels, routes, .. } = self.config;
         let mut working = targets.iter().map(|target| target.channel).filter(|&channel| {
@@ -148,7 +152,8 @@ impl<'a> Router<'a> {
             return;
         }
         for (index, channel) in channels.iter().enumerate() {
-            // A program or a subscriber may act on any alert, for example by restarting a service.
+            // Programs and subscribers are not used as fallbacks, as they may act on any alert, for
+            // example by restarting a service.
             let is_for_people = !matches!(channel.sender, Sender::Exec(_) | Sender::Publish(_));
             let its_routes = routes.iter().filter(|route| route.to.contains(&index));
             if let Some(group_ms) = its_routes.map(Route::usual_group_ms).min()
@@ -162,7 +167,7 @@ impl<'a> Router<'a> {
         }
     }
 
-    /// Those of the channels in `notified` that must also be sent the end of the raised `alert`.
+    /// Selects the channels in `notified` that must also be sent the end of the raised `alert`.
     pub(super) fn end_channels_of(&self, alert: &AlertMessage, notified: &[Target]) -> EndChannels {
         let Config { channels, routes, .. } = self.config;
         let mut found = end_targets(routes, alert, notified);
@@ -201,8 +206,9 @@ impl<'a> Router<'a> {
         Some(Entry { listed, window_ms: self.window_ms(target, receiver, now_ms), began_in })
     }
 
-    /// How long an alert waits for others. A failed check does not wait, but many checks that fail
-    /// in a row must not become one notification each.
+    /// How long an alert waits for others. A failed check normally does not wait. It does if
+    /// another check has just failed, so that many checks that fail in a row do not cause one
+    /// notification each.
     fn window_ms(&self, target: &Target, receiver: &str, now_ms: u64) -> u64 {
         if self.config.channels[target.channel].limits.per_alert {
             0

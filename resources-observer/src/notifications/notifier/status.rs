@@ -1,4 +1,5 @@
-//! Records whether deliveries to one receiver succeed or fail.
+//! Records whether deliveries to one receiver succeed or fail. A receiver is a notification
+//! channel, or one address of an email channel.
 
 use resources_core::contract::{AlertMessage, ChannelStatus};
 use resources_core::text::plain_line;
@@ -15,7 +16,8 @@ pub(super) struct Status {
     first_failure_ms: Option<u64>,
     /// Whether the failures are lasting, and so deserve an alert.
     pub(super) keeps_failing: bool,
-    /// Whether the receiver began to work, to fail or to keep failing since that was last reported.
+    /// Whether the status has changed since a heartbeat last reported it: the receiver began to
+    /// work or to fail, or its failure became lasting.
     #[serde(skip)]
     has_change: bool,
 }

@@ -30,16 +30,17 @@ const FORMAT: &Format = &Format {
     program: "observer",
     // The ASCII codes of "Rrea".
     application_id: 0x5272_6561,
-    // Version 2 changes only the JSON. A program for version 1 would ignore its new fields, and so
-    // lose alerts.
+    // Version 2 changes only the JSON in the rows. It still has its own number, as a program for
+    // version 1 would ignore the new fields, and so lose alerts.
     versions: &[include_str!("schema.sql"), "", include_str!("format3.sql")],
     page_bytes: 4_096,
     cache_bytes: 2 << 20,
     log_bytes: 16 << 20,
 };
 
-/// How `resources repair` repairs this database. It saves only silences and incidents. The other
-/// tables date from the time of the damage, and would cause notifications to be sent again.
+/// How `resources repair` repairs this database. It saves only the silences, and the incidents that
+/// are open at services such as PagerDuty. The other tables have not been updated since the damage,
+/// so restoring them would cause notifications to be sent again.
 pub(crate) const REPAIR: DatabaseKind = DatabaseKind {
     name: "the observer's state of notifications",
     format: FORMAT,
@@ -105,7 +106,8 @@ impl Store {
     /// Opens and reads the database. If it is empty, `now_ms` becomes the time of the first start.
     pub(super) fn open(location: &Location, now_ms: u64) -> Result<(Self, Restored), OpenError> {
         let (state, restored) = State::open(location, FORMAT, &[], |connection| {
-            // Even after a power cut, no notification may be sent again with different content.
+            // Each commit waits for the disk. Otherwise a power cut could lose a notification that
+            // was already sent, and its alerts would be sent again in a different one.
             connection.pragma_update(None, "synchronous", "FULL")?;
             restore(connection, now_ms)
         })?;

@@ -1,4 +1,5 @@
-//! Keeps a [`Ledger`] for each channel that gets a summary, and closes it when the summary is due.
+//! Keeps a [`Ledger`] for each channel that gets a daily or weekly summary. A ledger records the
+//! problems since the last summary, and is turned into the next summary when that is due.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ const START_DELAY_MS: u64 = 30_000;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Summaries {
-    /// By the name of the channel.
+    /// The ledger of each channel, by the channel's name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     ledgers: BTreeMap<Box<str>, Ledger>,
     #[serde(skip)]
@@ -40,7 +41,8 @@ impl Summaries {
     }
 
     /// Adds `absence_ms` of downtime of the observer to each ledger. Drops the ledgers that no
-    /// channel needs any more, and those that began in the future.
+    /// channel needs any more, and the ledgers whose start lies in the future because the clock was
+    /// set back.
     pub(super) fn update_ledgers(&mut self, config: &Config, absence_ms: u64, now_ms: u64) {
         self.ledgers.retain(|name, ledger| {
             ledger.unmonitored_ms += absence_ms;

@@ -126,8 +126,8 @@ impl Email {
             return Err(SpannedError::of(hello, "hello is a name such as \"monitor.example.com\""));
         }
         let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
-        // On port 465 the server waits for TLS to begin, while STARTTLS would wait for its
-        // greeting.
+        // Port 465 defaults to implicit TLS. With STARTTLS both sides would hang there: the server
+        // waits for TLS to begin, and the client for the server's greeting.
         let tls =
             tls.unwrap_or(if port == Some(465) { TlsMode::Implicit } else { TlsMode::Starttls });
         let account = account(tls, user, password, oauth, &from.0)?;
@@ -186,7 +186,8 @@ impl Email {
                 ..format!("{server} accepted the e-mail for {address}").into()
             }),
             Err(error) => {
-                // The token may have been revoked, or lack a permission that was granted since.
+                // Get a new token for the next attempt. This one may have been revoked, or lack a
+                // permission that was granted since.
                 if let Account::OAuth { tokens, .. } = &self.account
                     && error.kind == FailureKind::Credentials
                 {

@@ -1,5 +1,5 @@
-//! Makes HTTP requests for webhooks, presets and the heartbeat URL, and turns the responses into
-//! results without secrets.
+//! Makes HTTP requests for webhooks, for services such as ntfy and for the heartbeat URL, and turns
+//! the responses into results without secrets.
 
 use std::fmt;
 use std::time::Duration;
@@ -79,7 +79,7 @@ impl HttpResponse {
 pub(crate) struct Endpoint {
     client: Client,
     pub(crate) url: Url,
-    /// These are masked in logs and errors, even when the server echoes them.
+    /// The secrets to mask in logs and errors, even when the server echoes them.
     pub(super) secrets: Secrets,
     pub(super) timeout: Duration,
 }

@@ -86,7 +86,8 @@ pub(crate) enum FailureKind {
 }
 
 impl FailureKind {
-    /// The value of `error.type` in traces. These values are released.
+    /// The value of `error.type` in traces. These values are part of a released interface, and must
+    /// not change.
     pub(super) fn label(self) -> Cow<'static, str> {
         Cow::Borrowed(match self {
             Self::HttpStatus(status) => return format!("http_{status}").into(),
@@ -142,7 +143,8 @@ impl FailureKind {
             Self::Credentials => "the server refused the credentials; check user and password",
             Self::Template => "the template failed; correct it",
             Self::TooLong => "the notification is too long",
-            // The dashboard cannot create channels that fail in these ways.
+            // These need no text of their own, as the dashboard cannot create channels that fail in
+            // these ways.
             Self::ProgramStart
             | Self::ProgramExit
             | Self::PublishRefused

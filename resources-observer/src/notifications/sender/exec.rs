@@ -49,7 +49,7 @@ impl TryFrom<String> for VariableName {
 
     fn try_from(name: String) -> Result<Self, Self::Error> {
         if name.is_empty() || name.contains(['=', '\0']) {
-            // The name is not quoted, as people write `"NAME=secret"` there.
+            // The error does not repeat the name, as people write `"NAME=secret"` there.
             return Err("this is not the name of an environment variable; write env.NAME = \"…\"");
         }
         Ok(Self(name))
@@ -60,7 +60,7 @@ impl TryFrom<String> for VariableName {
 pub(crate) struct Exec {
     program: Program,
     environment: BTreeMap<VariableName, Hidden>,
-    /// These are masked in logs and errors, even when the program prints them.
+    /// The secrets to mask in logs and errors, even when the program prints them.
     secrets: Secrets,
     pub(super) timeout: Duration,
 }
@@ -116,8 +116,8 @@ impl Exec {
     fn masked(&self, printed: &[u8]) -> String {
         let text = String::from_utf8_lossy(printed);
         let is_cut_off = printed.len() >= MAX_OUTPUT_BYTES;
-        // If the output was cut off, its last line may end within a secret, which would not be
-        // found.
+        // If the output was cut off, drop its last line. It may end in the middle of a secret,
+        // which would then not be recognized and masked.
         let whole = if is_cut_off { text.rsplit_once('\n').unwrap_or_default().0 } else { &text };
         self.secrets.masked(whole)
     }
@@ -173,7 +173,7 @@ fn variables(notification: &Notification) -> Vec<(&'static str, String)> {
             ("RESOURCES_LEVEL", first.level.map(|level| level.to_string())),
         ]);
     }
-    // A zero byte would end the variable, and the name of a resource may hold one.
+    // Remove zero bytes, which would end the variable. The name of a resource may contain one.
     let given = |(name, value): (_, Option<String>)| Some((name, value?.replace('\0', "")));
     variables.into_iter().filter_map(given).collect()
 }

@@ -1,4 +1,5 @@
-//! Parses the `headers` of webhooks and presets, and names the headers that a webhook sets itself.
+//! Parses the `headers` of webhooks and of channels for services such as ntfy, and names the
+//! headers that a webhook sets itself.
 
 use std::collections::HashMap;
 
@@ -56,7 +57,8 @@ impl TryFrom<String> for SettableHeader {
                 Err(format!("the header {name} is set by the notification channel itself"))
             }
             Ok(name) => Ok(Self(name)),
-            // The name is not quoted, as people write `"Authorization: Bearer …"` there.
+            // The error does not repeat the name, as people write `"Authorization: Bearer …"`
+            // there.
             Err(_) => Err("this is no name of a header; write headers.NAME = \"…\"".to_owned()),
         }
     }

@@ -40,7 +40,7 @@ const VARIABLES: [&str; 13] = [
     "truncated",
 ];
 
-/// The two variables through which a webhook's template, and no other, reads secrets.
+/// The two variables through which a template reads secrets. Only a webhook's template has them.
 const ENV: &str = "env";
 const SECRETS: &str = "secrets";
 
@@ -142,7 +142,8 @@ impl Template {
             escape_formatter(output, state, value)
         });
         if escaping == Escaping::UrlEncoded {
-            // The built-in filter marks its result as safe, so it would not be URL-encoded.
+            // Replace the built-in `tojson`. It marks its result as safe, which would then not be
+            // URL-encoded.
             environment.add_filter("tojson", |value: Value| {
                 serde_json::to_string(&value)
                     .map_err(|error| Error::new(ErrorKind::InvalidOperation, error.to_string()))

@@ -1,7 +1,9 @@
-//! Defines what the triage stores about one alert, and the form in which it passes an alert on.
+//! Defines what the *triage*, which drops duplicate and silenced messages, stores about one alert,
+//! and the form in which it passes an alert on to the routes.
 //!
 //! Throughout, the *beginning* of an alert is the first message by which a receiver learns of it,
-//! and its *end* is the message that clears it.
+//! and its *end* is the message that clears it. A *receiver* is a notification channel, or one
+//! address of an email channel.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,20 +32,22 @@ pub(crate) struct Episode {
     pub(crate) beginnings: Beginnings,
     #[serde(default)]
     pub(super) acknowledged: bool,
-    /// The time of the last acknowledgement. It identifies a copy that arrives after the
-    /// acknowledgement has lapsed.
+    /// The time of the last acknowledgement. An acknowledgement lapses when the problem gets worse,
+    /// and this time keeps a duplicate of it from acknowledging the alert again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) acknowledged_ms: Option<u64>,
     /// The highest `repeat` among the alert's messages.
     #[serde(default)]
     pub(super) repeat: u64,
-    /// The message that cleared the alert, while a silence holds it back or an incident stays open.
+    /// The message that cleared the alert, while a silence holds it back or its incident stays open
+    /// at a service such as PagerDuty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) cleared: Option<AlertMessage>,
     /// The alert's current text and values, if they have changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) revised: Option<Box<AlertMessage>>,
-    /// The last `worse_revision` that was notified or held back.
+    /// The revision of the last message that said that the problem got worse, whether it was
+    /// notified or held back by a silence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) worse_revision: Option<u64>,
     #[serde(rename = "has_held_news", default, skip_serializing_if = "is_default")]
@@ -251,7 +255,8 @@ pub(crate) enum Occasion {
     /// The alert has been unacknowledged for so many milliseconds. It takes only the routes with
     /// this `after`.
     Escalation(u64),
-    /// A second end, which only resolves the incidents that the first end left open.
+    /// A second end of an alert. Its first end was not a recovery, and so left an incident open at
+    /// a service such as PagerDuty. This one resolves that incident.
     EndOfIncident,
     /// One outage of a recurring alert is over. Only the receivers in `beginnings` know of it.
     EndOfOutage,

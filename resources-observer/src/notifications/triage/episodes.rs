@@ -1,4 +1,8 @@
 //! Holds the [`Episode`] of each alert, and records which receivers have been sent which alerts.
+//!
+//! An episode here is the notifier's record of one alert. A *receiver* is a notification channel,
+//! or one address of an email channel. An alert's *beginning* is the first message by which a
+//! receiver learns of it, and its *end* is the message that clears it.
 
 use std::collections::{BTreeSet, HashMap};
 
@@ -54,7 +58,8 @@ impl Episodes {
         self.active.get(id).filter(|episode| episode.notified == Notified::Yes)
     }
 
-    /// Whether the alert `id` is known to have ended or to be dormant.
+    /// Whether the alert `id` is known to have ended or to be *dormant*: still open between two
+    /// outages of a recurring problem.
     pub(crate) fn is_over(&self, id: &str) -> bool {
         self.active.get(id).map_or_else(|| self.active.has_ended(id), Episode::is_dormant)
     }
@@ -138,8 +143,9 @@ impl Episodes {
         }
     }
 
-    /// Records that `group` did not reach `receiver` in full. Each beginning in the group whose
-    /// alert id `is_lost` selects becomes `instead`. Returns the ids of those alerts.
+    /// Records that the notification made from the outbox's `group` was not fully delivered to
+    /// `receiver`. For each alert that began in that group and for whose id `is_lost` is true, the
+    /// state of its beginning is set to `instead`. Returns the ids of those alerts.
     pub(crate) fn record_undelivered(
         &mut self,
         receiver: &str,

@@ -1,4 +1,5 @@
-//! Escalates alerts that nobody acknowledges to the routes that have an `after`.
+//! Escalates alerts that nobody acknowledges: sends them through each route with an `after` once
+//! they have waited for that long.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ use crate::defaults::ESCALATION_GRACE_MS;
 
 #[derive(Debug, Default)]
 pub(super) struct Escalation {
-    /// The alert that ended last, if it was replaced. Its successor continues its wait.
+    /// The alert that ended last, if another alert replaces it. The new alert continues its wait
+    /// for an acknowledgement.
     replaced: Option<Episode>,
     due_ms: Option<u64>,
 }

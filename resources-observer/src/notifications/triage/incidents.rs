@@ -19,17 +19,19 @@ const MAX_PER_HOST: usize = 64;
 
 #[derive(Debug, Default)]
 pub(crate) struct Incidents {
-    /// The keys of the receivers whose service keeps incidents open.
+    /// The keys of the notification channels whose service keeps incidents open.
     pub(crate) receivers: Vec<Box<str>>,
-    /// The episodes with an open incident. Each has the message that ended it in `cleared`.
+    /// The ended alerts whose incident is still open, by host. The field `cleared` of each has the
+    /// message that ended it.
     pub(crate) open: HashMap<HostName, Vec<Episode>>,
     /// The hosts whose incidents changed since the state was stored.
     pub(crate) changed: BTreeSet<HostName>,
 }
 
 impl Incidents {
-    /// Handles the `end` of `episode`. It either leaves an incident open, or may resolve earlier
-    /// ones. Returns the notifications that resolve them.
+    /// Handles `end`, the message that clears the alert of `episode`. Depending on its reason, it
+    /// either leaves that alert's incident open, or may resolve the incidents of earlier alerts.
+    /// Returns the notifications that resolve them.
     pub(super) fn update(
         &mut self,
         episode: Option<&Episode>,
@@ -44,7 +46,8 @@ impl Incidents {
             return Vec::new();
         }
         let mut resolved = self.take_resolved(&end.host, end, reason, episodes);
-        // When only one host is left, its offline alert replaces the alert about the pipeline.
+        // The hub's alert that no samples arrive may have been replaced by this offline alert,
+        // which happens when only one host is left. Its incident is then resolved too.
         if end.kind.slot() == AlertKind::Silent {
             resolved.extend(self.take_resolved(&hub_host(), end, reason, episodes));
         }
@@ -55,7 +58,8 @@ impl Incidents {
         resolved.into_iter().map(notification).collect()
     }
 
-    /// Gives `reason` to the replaced alerts whose problem went on under the alert that has ended.
+    /// If the alert that `end` clears had replaced earlier alerts about the same resource, changes
+    /// their end reason from `Replaced` to `reason`.
     fn pass_reason_on(&mut self, end: &AlertMessage, reason: EndReason) {
         for earlier in self.open.get_mut(&end.host).into_iter().flatten() {
             if let Some(cleared) = &mut earlier.cleared
@@ -82,7 +86,8 @@ impl Incidents {
         }
     }
 
-    /// Removes the incidents of `host` whose problem went on under the alert that has now ended.
+    /// Removes and returns the incidents of `host` that `end` resolves, because the alert that it
+    /// clears had continued their problem, or because the host was removed.
     fn take_resolved(
         &mut self,
         host: &HostName,

@@ -22,7 +22,8 @@ impl Reboots {
             self.restarted_ms.filter(|ms| at_ms.abs_diff(*ms) < REBOOT_WAIT_MS).or(Some(at_ms));
     }
 
-    /// Until when `receiver` waits at most for the checks that failed with a reboot to pass again.
+    /// If checks that failed with a reboot are still down, returns until when the notifications to
+    /// `receiver` are held back, so that those checks can pass again first.
     pub(crate) fn wait_until_ms(
         &self,
         episodes: &Episodes,

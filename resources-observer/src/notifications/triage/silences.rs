@@ -1,7 +1,9 @@
 //! Says which alerts are silenced, and when the notifications that a silence held back are due.
 //!
 //! The model's [`SilenceSet`] holds the silences. This module adds what only notifications need:
-//! the end of each occurrence is reported once, and a silence follows its host through a rename.
+//! the end of each occurrence is reported once, and a silence follows its host through a rename. A
+//! repeating silence is a *series*, and each period in which a silence is active is an
+//! *occurrence*.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -18,8 +20,9 @@ const SERIES_REMEMBERED_MS: u64 = Silence::MAX_LENGTH_MS;
 /// How long past maintenance stays known, for a weekly summary.
 const MAINTENANCE_REMEMBERED_MS: u64 = 8 * DAY_MS;
 
-/// The known silences. Only [`end_due`](Self::end_due) advances them, so an occurrence stays the
-/// current one until its notifications are released.
+/// The known silences. Only [`end_due`](Self::end_due) moves a silence on to its next occurrence.
+/// So the end of an occurrence is never skipped, and the notifications that it held back are always
+/// released.
 #[derive(Debug, Default)]
 pub(crate) struct Silences {
     known: SilenceSet<State>,
@@ -30,13 +33,13 @@ pub(crate) struct Silences {
 /// The notifier's state for one silence, which is stored with it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct State {
-    /// When the silence is forgotten. A late message about it may arrive until the latest end that
-    /// any message has named.
+    /// When the silence is forgotten. It is kept at least until the latest end time that any of its
+    /// messages has named, as a late message about it may arrive until then.
     forget_ms: u64,
     /// Whether the silence has ended for good. This stays true when our clock is set back.
     over: bool,
-    /// The new name of the silence's host. The web server copies the silence to that name, but it
-    /// may be down.
+    /// The new name of the silence's host, after a rename. The web server also copies the silence
+    /// to that name, but the notifier cannot rely on that, as the web server may be down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     successor: Option<HostName>,
 }
@@ -144,7 +147,7 @@ impl Silences {
 
     /// Adds a silence that was read from the database.
     pub(crate) fn restore(&mut self, mut known: KnownSilence<State>) {
-        // An older observer may have stored an earlier time.
+        // An older version of the observer may have stored an earlier `forget_ms`.
         known.state.forget_ms = known.state.forget_ms.max(remembered_until_ms(known.message()));
         self.known.restore(known);
     }

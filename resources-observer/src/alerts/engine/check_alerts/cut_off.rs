@@ -1,4 +1,5 @@
-//! Decides whether a location is cut off, which raises one alert instead of one for each check.
+//! Decides whether a location is *cut off* from the network. A location that is cut off raises one
+//! alert, instead of one for each of its checks.
 //!
 //! That needs evidence: the location reports that it has no network connection, or all of its
 //! checks fail while another location reaches one of the targets. Otherwise the targets count as
@@ -12,7 +13,7 @@ use crate::alerts::engine::checks::{Check, Location, Reading, Tally, is_failure}
 use crate::alerts::engine::dependencies::{Graph, Node};
 use crate::defaults::{CHECK_RESULT_WAIT_MS, CLOCK_MARGIN_MS};
 
-/// The result of one check in the newest list of the location.
+/// The result of one check among the newest results that the location has sent.
 #[derive(Clone, Copy)]
 struct LocalResult<'a> {
     name: &'a str,
@@ -35,7 +36,9 @@ pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> 
         return Assessment::Over;
     }
     if location.reach == Some(Reach::Works) {
-        // Fewer than two checks are no evidence. With more, those without a result may still fail.
+        // No check passes here, and fewer than two have a result. If the location runs fewer than
+        // two checks, it can never be shown to be cut off, so the alert ends. Otherwise the checks
+        // without a result may still fail.
         let is_gone = location.listed.is_some_and(|count| count < 2);
         return if is_gone { Assessment::End(EndReason::Gone) } else { Assessment::Unknown };
     }
@@ -73,7 +76,8 @@ fn assess_failures(
         passes_elsewhere |= tally.verdict_with(Vote::Down) == Verdict::Up;
     }
     if are_all_down {
-        // The location's alert stays until the alerts of the checks are there to replace it.
+        // The targets themselves are down. The location's alert stays until the checks have raised
+        // their own alerts, which replace it.
         return if is_any_pending {
             Assessment::Unknown
         } else {
@@ -115,9 +119,9 @@ fn assess_disconnected<'a>(
     Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
-/// Withdraws the passing votes that may be about another state of the target than `failure`: their
-/// location has not checked since the failure began, or the target has recovered since the failure
-/// was read.
+/// Removes those passing results of other locations from `tally` that do not prove that the target
+/// was reachable during `failure`. That is so if the other location has not run the check since the
+/// failure began, or if its check only began to pass after the failure was read.
 fn after_failure<'a>(tally: Tally<'a>, failure: &Reading, now_ms: u64) -> Tally<'a> {
     let is_patient = now_ms < failure.since_ms + CHECK_RESULT_WAIT_MS;
     tally.without(|other, vote| {

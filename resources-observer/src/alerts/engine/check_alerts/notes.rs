@@ -1,5 +1,5 @@
-//! Writes the notes of alerts about checks. Each note leaves space for a list of dependents after
-//! it.
+//! Writes the *note* of an alert about a check: the text that says why it fails, and where. Each
+//! note leaves space to append the hosts and checks that depend on this check.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -25,7 +25,8 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
         format!("{cause} from {}", join_names(locations, ", ", MAX_LOCATIONS_CHARS))
     });
     let causes = join_names(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
-    // Showing a pass from before the outage as current would suggest a network problem.
+    // Locations that last passed before the outage are listed separately. Showing their result as
+    // current would suggest a network problem.
     let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
     let passing = |is_current: bool| -> Vec<&str> {
         let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);

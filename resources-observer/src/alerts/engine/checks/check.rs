@@ -1,4 +1,7 @@
 //! The state of one check: the latest result from each location, and its two alerts.
+//!
+//! A location sends the results of all its checks as one *list*, with one item for each check. The
+//! result counts as the location's *vote* on whether the check is down.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +31,8 @@ pub(crate) struct Check {
     /// alert's last message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) display_name: Option<DisplayName>,
-    /// When its alert was adopted. `None` once a location lists the check.
+    /// When its alert was taken over from an earlier process. `None` once a location lists the
+    /// check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) adopted_ms: Option<u64>,
     /// When the check first appeared, or 0 once it has passed somewhere.
@@ -41,26 +45,27 @@ pub(crate) struct Check {
 /// The result of a check in the newest list of one location. Times are by the observer's clock.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Reading {
-    /// The number of that list among those of its location, or 0 for a reading from the stored
-    /// state.
+    /// The sequence number of that list, counted for each location, or 0 for a reading from the
+    /// stored state.
     #[serde(skip)]
     pub(crate) list: u64,
     /// `None` while the location has no result yet, or none since its return from an outage.
     #[serde(skip)]
     pub(crate) vote: Option<Vote>,
-    /// A failure from before the location returned. It counts if no newer result arrives in time,
-    /// as with a check that runs rarely.
+    /// A failure from before the location returned from an outage. It counts if no newer result
+    /// arrives in time, as with a check that runs rarely.
     #[serde(skip)]
     pub(crate) old_failure: Option<Vote>,
-    /// Whether the location had no network connection in two attempts, of which the last was after
-    /// its return.
+    /// Whether the check could not run twice in a row because the location had no network
+    /// connection. An attempt from before the location returned from an outage does not count as
+    /// the second.
     #[serde(skip)]
     pub(crate) is_disconnected: bool,
     /// Until when a missing vote is awaited.
     #[serde(skip)]
     awaited_until_ms: u64,
-    /// Since when the location has voted this way, or 0 if the check passes and the item has no
-    /// such time.
+    /// Since when the location has voted this way. It is 0 if the check passes and the result does
+    /// not say since when.
     #[serde(skip)]
     pub(crate) since_ms: u64,
     /// When the check last ran.
@@ -100,7 +105,8 @@ impl Reading {
         by: Delivery,
     ) -> Self {
         let (vote, read_ms) = (Vote::of(item, reach), item.read_ms.unwrap_or(by.sampled_ms));
-        // A result that does not count yet: the location owes a first or a newer one.
+        // Whether the result does not count yet, because the location still has to send a first
+        // result, or a newer one.
         let is_owed = match vote {
             _ if is_disconnected(item) => {
                 read_ms < location.returned_ms || item.since_ms == Some(read_ms)
@@ -154,8 +160,8 @@ impl Check {
         if known.list > 0 && known.vote.is_none() {
             reading.awaited_until_ms = known.awaited_until_ms;
         }
-        // Each list repeats the last result, whose time varies a little with the estimated clock
-        // offset.
+        // A difference of under a second is not a new result. Each list repeats the last result,
+        // whose time varies a little with the estimated clock offset.
         reading.period_ms = match reading.read_ms.saturating_sub(known.read_ms) {
             period_ms @ SECOND_MS.. if known.list > 0 => period_ms,
             _ => known.period_ms,
@@ -196,8 +202,8 @@ impl Check {
         self.rule.needs_renewal(&certificate.left)
     }
 
-    /// The days until its certificate expires, if that is under a month and an automatic renewal is
-    /// overdue.
+    /// The days until its certificate expires, if that is under a month and less than 30 % of its
+    /// lifetime is left. An automatic renewal is overdue by then.
     pub(crate) fn days_to_renew(&self) -> Option<f64> {
         let overdue = self
             .readings

@@ -1,5 +1,8 @@
 //! The state of one location: whether it is reporting, and how its clock differs from the
 //! observer's.
+//!
+//! A location sends the results of all its checks as one *list* in its samples. While it is
+//! reporting, it has a *vote* on whether each of those checks is down.
 
 use resources_core::checks::Reach;
 use resources_core::contract::List;
@@ -12,11 +15,12 @@ use crate::defaults::{CHECK_RESULT_WAIT_MS, LOCATION_RETURN_WAIT_MS, LOCATION_WA
 /// backlog.
 const DELAY_TOLERANCE_MS: u64 = 5_000;
 
-/// If such a delay stays the same for this long, it is a changed clock instead: a backlog would
-/// shrink.
+/// If an unusual delay stays the same for this long, it means that a clock was changed. The delay
+/// of a backlog would shrink instead.
 const STEADY_MS: u64 = 15_000;
 
-/// The usual delay may grow by the elapsed time divided by this.
+/// Limits how fast the estimate of the usual delay may grow: by at most the elapsed time divided by
+/// this number.
 const DELAY_GROWS_BY: u64 = 64;
 
 /// The times at which a list of checks was made and received.
@@ -24,7 +28,7 @@ const DELAY_GROWS_BY: u64 = 64;
 pub(crate) struct Delivery {
     /// When its sample was taken, by the location's clock.
     pub(crate) sampled_ms: u64,
-    /// How long that sample waited for its batch.
+    /// How long the tracker held that sample back to send it in a batch.
     pub(crate) waited_ms: u64,
     /// How much later than its period the next list may arrive.
     pub(crate) slack_ms: u64,
@@ -46,8 +50,9 @@ pub(crate) enum LocationStatus {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Location {
-    /// The observer's clock minus the location's. The host's own delay cannot be used, as that is
-    /// measured anew from the backlog after a downtime of the observer.
+    /// The observer's clock minus the location's. This is kept separately from the similar
+    /// `Host::delay_ms`, which is measured anew after a downtime of the observer, and is then
+    /// distorted by the backlog.
     offset_ms: i64,
     /// The age at which its list is stale, or 0 before the first list.
     pub(crate) stale_after_ms: u64,
@@ -59,7 +64,8 @@ pub(crate) struct Location {
     /// How many lists it has sent to this process.
     #[serde(skip)]
     pub(crate) lists: u64,
-    /// How many checks have a result from it. `None` if its last list was shortened.
+    /// How many checks have a result from it. `None` if its last list was truncated, or is
+    /// incomplete for another reason.
     #[serde(skip)]
     pub(crate) listed: Option<usize>,
     #[serde(skip)]
@@ -71,7 +77,7 @@ pub(crate) struct Location {
     /// Set while its lists arrive with an unusual delay.
     #[serde(skip)]
     lag: Option<Lag>,
-    /// Whether it has had another status than `Reporting` since its last list.
+    /// Whether its status has been anything other than `Reporting` since its last list.
     #[serde(skip)]
     was_absent: bool,
     /// When it lost its vote.
@@ -146,9 +152,10 @@ impl Location {
 
     /// Decides the location's status.
     ///
-    /// - Its host has been offline or stopped since `absent_ms`.
-    /// - The observer has been able to receive samples since `resumed_ms`.
-    /// - The location that returned last was absent from `began_ms` to `ended_ms`.
+    /// - `absent_ms` is since when its host has been offline or stopped.
+    /// - `resumed_ms` is since when the observer has been able to receive samples.
+    /// - `began_ms` and `ended_ms` are the start and the end of the latest outage from which any
+    ///   location has returned.
     pub(crate) fn review(
         &mut self,
         absent_ms: Option<u64>,
@@ -167,7 +174,8 @@ impl Location {
                     self.stale_after_ms.clamp(LOCATION_RETURN_WAIT_MS, CHECK_RESULT_WAIT_MS);
                 awaited_until(resumed_ms + wait_ms)
             }
-            // Locations that were lost together return one by one.
+            // Locations that were lost together return one by one. So once another location has
+            // returned from the same outage, this one is awaited for a while.
             _ if absent_ms.is_some() || is_stale => {
                 let is_same_outage = self.received_ms.abs_diff(began_ms) <= LOCATION_RETURN_WAIT_MS;
                 awaited_until(if is_same_outage { ended_ms + LOCATION_WAIT_MS } else { 0 })

@@ -1,4 +1,4 @@
-//! Counts the votes of all locations on one check.
+//! Counts the *votes* on one check: whether it passes or fails at each location.
 //!
 //! A location that has not reported yet may vote either way. So a verdict only counts if no such
 //! location can change it.
@@ -19,7 +19,7 @@ pub(crate) struct Tally<'a> {
 }
 
 impl Tally<'_> {
-    /// The verdict if all awaited locations cast this vote.
+    /// The verdict if every location that is still awaited casts the vote `awaited`.
     pub(crate) fn verdict_with(&self, awaited: Vote) -> Verdict {
         let votes = self.votes.iter().map(|(.., vote)| *vote);
         agree(votes.chain(std::iter::repeat_n(awaited, self.awaited)), self.check.rule.locations)
@@ -42,8 +42,8 @@ impl Tally<'_> {
         self
     }
 
-    /// Since when all of the failing locations have been failing. A single one may have failed for
-    /// days.
+    /// Since when all of the failing locations have been failing. This is the latest of their start
+    /// times, as a single location may have been failing for days.
     pub(crate) fn failed_ms(&self) -> Option<u64> {
         let failures = self.votes.iter().filter(|(.., vote)| is_failure(*vote));
         failures.map(|(_, reading, _)| reading.since_ms).max()

@@ -1,4 +1,7 @@
-//! Lists the dependents of a parent in the note of the parent's alert.
+//! Lists the hosts and checks that depend on a parent in the note of the parent's alert.
+//!
+//! A *parent* is what a rule names in `depends_on`. Its *members* are the single host or check that
+//! it names, or all hosts with its labels.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -63,8 +66,9 @@ fn direct_dependents(graph: Graph<'_>) -> Dependents<'_> {
     dependents
 }
 
-/// The direct and indirect dependents of the parents whose keys are in `next`. The search continues
-/// with each parent whose members are all among those dependents or the `subjects`.
+/// The direct and indirect dependents of the parents whose keys are in `next`. Another parent
+/// counts as down too if each of its members is a dependent that was already found, or one of the
+/// `subjects` of the alert. The search then continues with that parent's dependents.
 fn descendants<'a: 'b, 'b>(
     graph: Graph<'a>,
     mut next: Vec<&'a str>,

@@ -1,4 +1,7 @@
 //! Walks the graph of dependencies to tell whether a parent is down, or may turn out to be.
+//!
+//! A *parent* is what a rule names in `depends_on`. Its *members* are the single host or check that
+//! it names, or all hosts with its labels.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -94,7 +97,8 @@ impl<'a> Graph<'a> {
         if last.ended_ms.is_some() {
             return (now_ms.saturating_sub(last.alerted_ms) < DAY_MS).then_some(last);
         }
-        // In a chain, a parent returns later than the parent above it, which had the alert.
+        // In a chain, only the topmost parent has an alert, and the parents below it return later.
+        // So their outage continues for a while after that alert has ended.
         let continues = is_failing && now_ms < last.alerted_ms + CHAIN_RETURN_WAIT_MS;
         Some(Outage { ended_ms: (!continues).then_some(now_ms), ..last })
     }
@@ -176,7 +180,7 @@ impl<'a> Graph<'a> {
 }
 
 /// A recursive search through parents and their parents. It visits each parent once, so that it
-/// also ends in a cycle.
+/// terminates even if the dependencies have a cycle.
 pub(super) struct Walk<'a> {
     graph: Graph<'a>,
     /// The results of [`is_down`](Self::is_down) so far, by the key of the parent.
@@ -190,7 +194,8 @@ impl<'a> Walk<'a> {
         Self { graph, down: BTreeMap::new(), awaited: BTreeSet::new() }
     }
 
-    /// Whether every member of `parent` has a raised alert, or fails behind a parent that is down.
+    /// Whether every member of `parent` has a raised alert, or is failing while one of its own
+    /// parents is down.
     pub(super) fn is_down(&mut self, parent: &'a Parent) -> bool {
         if let Some(known) = self.down.get(&*parent.key) {
             return *known;

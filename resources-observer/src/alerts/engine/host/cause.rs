@@ -17,7 +17,7 @@ use crate::defaults::COLUMNS;
 /// How many processes an alert names.
 const NAMED: usize = 3;
 
-/// A process is not named if it has less than the used memory divided by this.
+/// A process is only named if it has at least 1/50 of the used memory.
 const MIN_MEMORY_DIVISOR: u64 = 50;
 /// The longest process name, in bytes. Linux allows 15, but other senders have no limit.
 const NAME_BYTES: usize = 64;
@@ -74,7 +74,8 @@ pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysi
 }
 
 fn largest_items(host: &Host, shared: SharedResource, analysis: &Analysis) -> Option<Box<str>> {
-    // The newest list may be that of a twin.
+    // Name no items while several hosts send under this name, as the newest list may be from the
+    // wrong host.
     if host.runs_of_twins().next().is_some() {
         return None;
     }
@@ -95,7 +96,8 @@ fn add_cause_of_disk(host: &Host, name: &str, analysis: &Analysis, details: &mut
         filling.and_then(|filling| filling.growth_bytes_per_hour(disk, analysis.timestamp_ms));
 }
 
-/// The explanation that a column's default rule adds to its alerts.
+/// The explanation that the default rule of an item's metric, such as a container's `memory_used`,
+/// adds to its alerts.
 fn note_of_column(resource: &str, details: &AlertDetails) -> Option<Box<str>> {
     let name = MetricName::of_resource(resource);
     let metric = (name.kind, name.column?, details.unit.as_deref()?);

@@ -2,6 +2,9 @@
 //!
 //! A gap is time without data, caused by a clock jump, a suspend or an outage. It counts towards no
 //! hold time, flapping window or trend.
+//!
+//! The *delay* of a sample is the observer's time at its arrival minus the host's time in the
+//! sample. It consists of the transit time and the error of the host's clock.
 
 use std::num::NonZeroU64;
 
@@ -14,7 +17,8 @@ use crate::alerts::engine::fleet::Fleet;
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
-/// The known delay of samples may grow by the elapsed time divided by this.
+/// Limits how fast the estimate of a host's delay may grow: by at most the elapsed time divided by
+/// this number.
 const DELAY_GROWS_BY: u64 = 16;
 
 /// How long the delay must be known before it is used to date a sample. Until then, a temporary
@@ -31,8 +35,9 @@ pub(super) struct Timing {
 }
 
 impl Host {
-    /// Records when the newest sample was taken and received, and when the next one is promised.
-    /// After `has_restarted`, the host's clock may have been set.
+    /// Records when the newest sample was taken and received, and when the next one is promised. If
+    /// the host or its tracker `has_restarted`, the host's clock may have been changed, so the
+    /// delay is measured anew.
     pub(super) fn record_times(
         &mut self,
         sample: &ReceivedSample<'_>,
@@ -64,8 +69,8 @@ impl Host {
         let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
-        // Two delayed samples with an outage between them must not fill the hold time of the clock
-        // alert.
+        // A long wait between two samples is skipped. Otherwise two delayed samples with an outage
+        // between them would be enough to pass the hold time of the clock alert.
         self.clock.shift((waited_ms - passed_ms).cast_signed());
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
@@ -101,7 +106,8 @@ impl Host {
     }
 
     /// Raises an alert if the host's clock is wrong. The error is the shortest delay of its samples
-    /// minus the delay that all hosts have, as a delayed sample says nothing about a clock.
+    /// minus the delay that all hosts share. The shared delay is caused by the hub, and says
+    /// nothing about this host's clock.
     pub(super) fn evaluate_clock(&mut self, fleet: &mut Fleet, context: &mut AlertContext<'_>) {
         let (clock, now_ms) = (&self.rules.clock, context.now_ms);
         let late_ms = now_ms.saturating_sub(self.timestamp_ms);
@@ -162,8 +168,8 @@ impl Host {
         longest_pause_ms(self.pace_ms())
     }
 
-    /// If there is a gap before the sample of `sampled_ms`, moves all times of the host's clock
-    /// over it, so that the gap counts as one interval.
+    /// If there is a gap before the sample of `sampled_ms`, shifts all stored times that are by the
+    /// host's clock, so that the gap counts as one interval.
     pub(super) fn skip_gap(&mut self, sampled_ms: u64) {
         if self.timestamp_ms == 0 {
             return;
@@ -189,8 +195,8 @@ impl Host {
     pub(in super::super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         self.problems.resume(downtime_ms, now_ms);
         self.shift_script_lists(downtime_ms.cast_signed());
-        // An offline host keeps its delay, as both that and the start of its outage are by the old
-        // clock.
+        // An offline host keeps its delay. Both the delay and the start of the outage were measured
+        // by the clock before the jump, so they still fit each other.
         if !self.offline.is_met {
             self.delay_ms = None;
             self.offline.shift(downtime_ms.cast_signed());

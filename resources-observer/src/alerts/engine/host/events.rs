@@ -14,8 +14,8 @@ const PREFIX: &str = "event:";
 /// How often an overdue event is evaluated, to repeat its alert or to raise it after quiet hours.
 const RECHECK_EVERY_MS: u64 = 1_000;
 
-/// The most occurrences that [`Events::skip_until`] steps through. Beyond that, their exact times
-/// do not matter.
+/// The maximum number of expected events that [`Events::skip_until`] steps through one by one.
+/// Beyond that, their exact times do not matter.
 const MAX_SKIPPED: usize = 100;
 
 /// After a rename, how long an event is kept while the rules do not yet expect it from the new
@@ -48,7 +48,8 @@ struct ExpectedEvent {
 /// or changed schedule raises no alert about the past.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct StoredSchedule {
-    /// The timing key of the rule, followed by its grace time.
+    /// Identifies the schedule, to notice that it has changed: the rule's `timing_key`, followed by
+    /// its grace time.
     #[serde(rename = "text")]
     key: String,
     since_ms: u64,
@@ -68,15 +69,16 @@ impl ExpectedEvent {
         if key.as_ref() == self.schedule.as_ref().map(|schedule| &schedule.key) {
             return false;
         }
-        // A missing event stays missing if the new schedule misses it, too.
+        // An event that is already missing keeps its start time, so that it stays missing if it is
+        // overdue by the new schedule too.
         let since_ms = match (self.missing.is_raised(), &self.schedule) {
             (true, Some(before)) => before.since_ms,
             (true, None) => self.last_ms,
             (false, _) => context.now_ms,
         };
         if key.is_none() && !self.missing.is_raised() {
-            // The former schedule may have had days off, which must not count towards the new
-            // period.
+            // The schedule is replaced by a period, which starts now: the former schedule may have
+            // had days off, which must not count towards the period.
             self.last_ms = context.now_ms;
         }
         self.schedule = key.map(|key| Box::new(StoredSchedule { key, since_ms }));
@@ -223,7 +225,7 @@ impl Events {
         next_ms
     }
 
-    /// Adopts the alert about an event that last arrived at `last_ms`.
+    /// Takes over an earlier process's alert about an event that last arrived at `last_ms`.
     pub(super) fn adopt(&mut self, resource: &str, last_ms: u64, raised: RaisedAlert) {
         if self.0.iter().all(|event| event.resource != resource) {
             self.add(resource, last_ms);
@@ -262,7 +264,8 @@ impl Events {
         self.0 = all.into();
     }
 
-    /// Drops the alerts for whose id `has_changed` is true, as a later process has changed them.
+    /// Drops the alerts for whose id `has_changed` is true. This state is then out of date, as a
+    /// backup is, and another process has changed those alerts since.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         self.0.iter_mut().for_each(|event| _ = event.missing.forget_outdated(has_changed));
     }

@@ -1,5 +1,5 @@
 //! Evaluates the thresholds of the metrics in a sample's fields, such as load, temperatures and
-//! custom metrics. `resource` evaluates the metrics that have a level.
+//! custom metrics. The module `resource` evaluates CPU, memory, swap and disk usage.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -26,9 +26,10 @@ static SENSORS: LazyLock<&Family> = LazyLock::new(|| {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Fields<'a> {
     pub(super) analysis: &'a Analysis,
-    /// Other hosts with the same name. The worst value of all their newest samples counts.
+    /// The host's *twins*: other hosts that send under the same name. The worst value of all their
+    /// newest samples counts.
     pub(super) twins: Option<&'a Twins>,
-    /// The run that sent `analysis`.
+    /// Identifies the tracker process that sent `analysis`.
     pub(super) run: u64,
     /// The number of cores, for samples that do not state it.
     pub(super) cores: u16,
@@ -73,8 +74,9 @@ impl<'a> Fields<'a> {
         self.analyses().flat_map(|it| &it.temperatures).any(|sensor| *sensor.label == *label)
     }
 
-    /// Collects the readings of the metric families that have a threshold. For a value in its
-    /// family's safe range, no rule needs to be looked up.
+    /// Collects the readings of the metric families that have a threshold. Each family has a
+    /// precomputed *safe range* of values that raise no alert, so most values need no lookup of
+    /// their rule.
     fn read(&self, sample: &Sample<'a>, problems: &Problems, readings: &mut Vec<Reading<'a>>) {
         for (family, safe) in &self.rules.metrics.families {
             if family.item.is_none() && family.kind == HOTTEST.kind {
@@ -92,8 +94,9 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// The hottest sensor without a rule of its own, unless temperatures need no evaluation. A hot
-    /// CPU has a sensor for each core, but should raise only one alert.
+    /// The hottest sensor without a rule of its own, or `None` if all are in the safe range and
+    /// there is no current problem. Only the hottest counts, as a hot CPU has a sensor for each
+    /// core but should raise only one alert.
     fn hottest_sensor(
         &self,
         sample: &Sample<'a>,
@@ -146,6 +149,7 @@ impl<'a> Fields<'a> {
         let sampled_ms = self.analysis.timestamp_ms;
         let Some(rule) = rule else { return problem.end(EndReason::RuleRemoved, context) };
         if is_custom_metric(&problem.name) {
+            // Ignore a value that arrives after a newer one.
             if (1..LATE_MS).contains(&problem.sampled_ms.saturating_sub(sampled_ms)) {
                 return;
             }

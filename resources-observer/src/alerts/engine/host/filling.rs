@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 const HOUR_S: f64 = 3_600.0;
 
-/// The time between two points.
+/// The time between two recorded measurements of a disk's usage, which are called *points*.
 const STEP_S: u32 = 20 * 60;
 
 /// How many points are kept. They span three hours.
@@ -70,7 +70,8 @@ impl Filling {
         let growth_rate = growth_rate(self.known());
         let full_in_ms =
             now.zip(growth_rate).and_then(|((_, used), growth_rate)| full_in_ms(used, growth_rate));
-        // Clearing needs twice the time, so that a rate near the threshold gives only one alert.
+        // The alert only clears once the disk would take twice as long to fill, so that a rate near
+        // the threshold gives only one alert.
         let within_ms = rule.within_ms * if self.condition.uses_clear_threshold() { 2 } else { 1 };
         let above = u8::try_from(rule.above_percentage).map(f64::from).ok();
         let is_used = percentage >= above;

@@ -1,5 +1,6 @@
-//! Changes that concern all alerts of a host at once: adopting them, renaming or removing the host,
-//! and ending the alerts of disabled rules. A new kind of alert needs a line in most of these.
+//! Changes that concern all alerts of a host at once: taking them over from an earlier process,
+//! renaming or removing the host, and ending the alerts of disabled rules. A new kind of alert must
+//! be added to most of these functions.
 
 use std::sync::Arc;
 
@@ -56,8 +57,8 @@ impl Host {
     }
 
     /// Continues the alerts, episodes and running hold times from the host's `former` name. The
-    /// host has usually sent a few samples under its new name by now. If these have raised an
-    /// alert, the older alert about the same problem replaces it.
+    /// host has usually sent a few samples under its new name by now. If both names have an alert
+    /// about the same problem, the former name's alert is kept.
     pub(in super::super) fn inherit(
         &mut self,
         mut former: Self,
@@ -99,9 +100,9 @@ impl Host {
         }
     }
 
-    /// Resets the host, except that samples taken until `until_ms` are ignored, so that they cannot
-    /// bring it back. `rules` are those of the host without labels. Returns the former state, with
-    /// its alerts.
+    /// Resets the state of a removed host. Samples that were taken up to `until_ms` are ignored
+    /// from now on, so that they cannot bring the host back. `rules` are the rules that apply to
+    /// the host when it has no labels. Returns the former state, with its alerts.
     pub(in super::super) fn remove(
         &mut self,
         until_ms: u64,
@@ -121,8 +122,8 @@ impl Host {
         self.is_removed() && self.timestamp_ms == time_ms
     }
 
-    /// Forgets everything but the expected events: a backup is still missing when the tracker is
-    /// long dead.
+    /// Forgets everything but the expected events: a missing backup must still raise its alert when
+    /// the tracker has long been dead.
     pub(in super::super) fn forget_tracker(&mut self) {
         let events = std::mem::take(&mut self.events);
         *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };

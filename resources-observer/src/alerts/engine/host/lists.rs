@@ -3,7 +3,7 @@
 //!
 //! A list may arrive only once a day, so it is not evaluated on arrival. Instead each [`Problem`]
 //! keeps what the newest list says about it, and every sample of the host evaluates that until the
-//! list is stale. So hold times can end between two lists, and healthy items need no memory.
+//! list is stale. So a hold time can elapse between two lists, and healthy items need no memory.
 
 mod evaluation;
 mod watched;
@@ -24,7 +24,7 @@ use super::shares::{self, Share};
 use crate::alerts::engine::unreadable;
 use crate::defaults::FORGET_AFTER_MS;
 
-/// The newest list of each kind, without its items.
+/// The newest list of each kind, such as `container` or `service`, without its items.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
 pub(super) struct Lists(ThinVec<LatestList>);
@@ -38,7 +38,8 @@ struct LatestList {
     stale_ms: u64,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     error: Option<Box<str>>,
-    /// An ended list is kept, so that a late sample does not bring it back.
+    /// Whether the collector has said that it no longer sends this list. An ended list is kept, so
+    /// that a late sample does not bring it back.
     #[serde(default, skip_serializing_if = "is_default")]
     ended: bool,
     #[serde(default)]
@@ -59,7 +60,8 @@ pub(super) struct Origin<'a> {
     /// How much later than its period the next list may arrive, as it has to wait for a sample.
     pub(super) slack_ms: u64,
     pub(super) run: u64,
-    /// The runs of other hosts that send under the same name.
+    /// The host's *twins*, which are other hosts that send under the same name. Like `run`, each
+    /// number identifies a tracker process.
     pub(super) twins: &'a [u64],
 }
 
@@ -68,10 +70,11 @@ pub(super) struct Origin<'a> {
 pub(super) enum Order {
     /// The newest sample of its sender.
     Newest,
-    /// A sample from a backlog. After an outage, only the backlog has a list that is sent once a
-    /// day.
+    /// A sample from a backlog. Its lists still count: after an outage, a list that is sent once a
+    /// day may only be in the backlog.
     Late,
-    /// A sample from a script. Those have no sequence numbers.
+    /// A sample from a script. Such samples have no sequence numbers, so their times decide the
+    /// order.
     Script,
 }
 
@@ -100,6 +103,8 @@ impl LatestList {
     fn status(&self, at_ms: u64) -> Status<'_> {
         match &self.error {
             _ if self.ended => Status::Absent,
+            // The list of hanging disks or sensors is only sent while it has items, so it never
+            // becomes stale.
             _ if at_ms > self.stale_ms && unreadable::is_kind(&self.kind) => Status::Known,
             _ if at_ms > self.stale_ms => Status::Stale,
             Some(error) => Status::Error(error),
@@ -131,7 +136,8 @@ impl LatestList {
             if let Some(problem) =
                 problem.filter(|it| is_explained && !it.condition.alert.is_raised())
             {
-                // One cause should raise one alert, so the hold time keeps starting again.
+                // Another alert already names the cause. Keep restarting the hold time, so that
+                // this list raises no second alert.
                 problem.condition.since_ms = at_ms;
             }
         }
@@ -149,7 +155,8 @@ impl Lists {
         self.0.iter().filter(|latest| !latest.ended).map(|latest| &*latest.kind)
     }
 
-    /// The largest shares in the lists that are known at `at_ms`, each with the kind of its list.
+    /// The items that use most CPU and memory, from the lists that are known at `at_ms`. Each comes
+    /// with the kind of its list.
     pub(super) fn shares(&self, at_ms: u64) -> impl Iterator<Item = (&str, &Share)> {
         let known = self.0.iter().filter(move |latest| latest.status(at_ms) == Status::Known);
         known.flat_map(|latest| latest.shares.iter().map(|share| (&*latest.kind, share)))
@@ -269,9 +276,10 @@ impl Lists {
 
 /// Whether a raised alert already names the reason why the list `latest` is unknown.
 ///
-/// Exporters and the inspector's jobs are items that are named after the list they produce. Any
-/// other source of trouble, such as a container engine that is down, is an item with the same
-/// [`Cause`] as everything that it makes unknown.
+/// There are two cases. An exporter or a job of the inspector is an item that is named after the
+/// list it produces, so its alert is found by name. Any other failed source, such as a container
+/// engine that is down, is an item with the same [`Cause`] as the lists and items that it makes
+/// unknown.
 fn is_cause_alerted(problems: &Problems, latest: &LatestList) -> bool {
     let cause = match latest.error.as_deref() {
         Some(error) => Cause { code: None, text: Some(error) },
@@ -373,7 +381,8 @@ fn observe(name: MetricName<'_>, list: &List) -> Observation {
         None => Observation::Omitted,
         Some(item) if name.column.is_none() => state_of(list, item),
         Some(item) => {
-            // A stopped container really has no memory value, but an unknown one may have any.
+            // If the item lacks this value, the metric is gone, as a stopped container's memory is.
+            // But if the item's state is unknown, so is the value.
             let mut observation = if item.state == Some(ItemState::Unknown) {
                 Observation::Unknown
             } else {

@@ -1,8 +1,9 @@
 //! Raises the alerts that a host is offline, stopped or restarted, and evaluates everything else
 //! about a host that changes with time alone.
 //!
-//! A host is *absent* if it is offline or stopped. It is *late* earlier than that, after three
-//! intervals without a sample.
+//! A host is *absent* if it is offline or stopped. Before it is offline it is *late*, after three
+//! intervals without a sample. A *parent* is a host or check that it depends on, according to
+//! `depends_on`.
 
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -32,12 +33,12 @@ pub(in super::super) struct Suppressed {
 /// What the samples of a host say about its presence.
 #[derive(Debug, Clone, Copy)]
 enum Presence {
-    /// The host is sending, since this time if that is known.
+    /// The host is sending again. The value is since when, if that is known.
     Back(Option<u64>),
     Offline {
         /// Whether a parent may be the cause.
         is_suppressed: bool,
-        /// Whether samples could be received.
+        /// Whether the observer is connected to the broker, so that it could receive samples.
         has_link: bool,
     },
 }
@@ -55,7 +56,8 @@ impl Host {
         let uptimes = self.uptime_seconds.zip(analysis.uptime_seconds);
         let has_booted = uptimes.is_some_and(|(before, now)| now < before);
         let restarted_ms = match arrival {
-            // A tracker may outlive the system that it watches, as in a container.
+            // The same tracker can see a reboot: it may outlive the system that it watches, as in a
+            // container.
             Arrival::Next => has_booted.then_some(analysis.timestamp_ms),
             // A tracker that was stopped on purpose is expected to start again.
             Arrival::NewRun { since_ms } if has_booted || self.stopped_ms.is_none() => {
@@ -75,8 +77,9 @@ impl Host {
         has_booted
     }
 
-    /// Raises the alert about a new restart at `since_ms`, or clears that of an old one. The reason
-    /// is `end`, unless an alert about the host's absence replaces it.
+    /// With `since_ms`, raises the alert about a restart at that time. Without it, clears the alert
+    /// about an earlier restart once that is old enough. The alert ends for the reason `end`,
+    /// unless an alert about the host's absence replaces it.
     pub(super) fn evaluate_restarted(
         &mut self,
         since_ms: Option<u64>,
@@ -139,7 +142,8 @@ impl Host {
     fn evaluate_offline(&mut self, presence: Presence, context: &mut AlertContext<'_>) {
         let offline = &self.rules.offline;
         if !self.has_offline_rule() {
-            // The delay was only kept to notice the end of this absence, even across a clock jump.
+            // Forget the measured offset of the host's clock. It was only kept, even across a clock
+            // jump, to notice the end of this absence.
             self.delay_ms.take_if(|_| self.offline.is_met);
             self.offline.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
@@ -174,8 +178,9 @@ impl Host {
         self.offline.alert.is_raised() || self.stopped.is_raised()
     }
 
-    /// When the stopped tracker raises an alert. After a downtime of the observer that is later, as
-    /// the tracker may have started again in the meantime.
+    /// When the alert about a stopped tracker is due. After a downtime of the observer it is
+    /// postponed until the backlog has been read, as the tracker may have started again in the
+    /// meantime.
     fn stopped_due_ms(&self, fleet: &Fleet) -> Option<u64> {
         let (since_ms, rule) = (self.stopped_ms?.get(), &self.rules.stopped);
         // A host that was already offline needs no further hold time.
@@ -243,7 +248,8 @@ impl Host {
     ) {
         self.events.apply_rules(&self.rules, context);
         self.events.receive(name, sent_ms, &self.rules, context);
-        // For a host with parents, only a tick can tell whether they explain another missing event.
+        // For a host with parents, no new alert is raised here, as only a tick can tell whether a
+        // parent explains another missing event.
         self.evaluate_events(!self.rules.depends_on.is_empty(), fleet, context);
         self.plan(fleet, context.now_ms);
     }
@@ -415,9 +421,9 @@ impl Host {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.offline_after_ms(0)
     }
 
-    /// Whether the host is offline, and the pipeline cannot be the cause. That is so if other hosts
-    /// have delivered samples that were taken long enough after its last one, or if it is the only
-    /// host and the broker works.
+    /// Whether the host is offline, and neither the broker nor the analyzer can be the cause. That
+    /// is so if other hosts have delivered samples that were taken long enough after this host's
+    /// last sample, or if this is the only host and the broker works.
     fn is_offline(&self, fleet: &Fleet, now_ms: u64) -> bool {
         let is_only_cause = fleet.live <= 1 && !fleet.is_broker_failing;
         let known_until_ms = if is_only_cause { now_ms } else { fleet.known_until_ms };
@@ -451,8 +457,8 @@ impl Host {
         taken_ms > time_ms && self.stopped_ms.is_none()
     }
 
-    /// How long after the host has failed its offline or stopped alert is raised, or 0 if it raises
-    /// none.
+    /// The time from a failure of the host to its offline or stopped alert, with a margin, or 0 if
+    /// it raises no such alert.
     pub(in super::super) fn absence_alert_within_ms(&self) -> u64 {
         let is_stopped = self.stopped_ms.is_some();
         let after_ms = match &self.rules.stopped {
@@ -467,7 +473,8 @@ impl Host {
         after_ms.saturating_add(PARENT_MARGIN_MS)
     }
 
-    /// How much later than its period the host's next list may arrive.
+    /// By how much the host's next list of containers, checks or the like may arrive later than the
+    /// list's period says.
     pub(in super::super) fn list_slack_ms(&self) -> u64 {
         self.longest_pause_ms().saturating_add(self.wait_ms())
     }

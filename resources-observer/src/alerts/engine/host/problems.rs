@@ -1,8 +1,10 @@
 //! The state of those metrics, items and lists of one host that have a problem, or recently had
 //! one.
 //!
-//! A host may have thousands of metrics and items, and nearly all are healthy, so only the others
-//! get a state. `fields` evaluates those in a sample's fields, and `lists` the rest.
+//! A host may have thousands of metrics and items, and nearly all are healthy, so only the
+//! unhealthy ones get a state. The module `fields` evaluates the metrics in a sample's own fields.
+//! The module `lists` evaluates what collectors report: *lists* of *items*, such as containers, and
+//! the metrics of those items.
 
 use std::mem::discriminant;
 
@@ -18,8 +20,8 @@ use thin_vec::ThinVec;
 
 use crate::defaults::{FORGET_AFTER_MS, MAX_PROBLEMS};
 
-/// A script's sample that is older than its last one by less than this has arrived late. If it is
-/// older still, the script's clock was set back.
+/// If a script's sample is older than the previous one by less than this, it has arrived late. If
+/// it is older by more, the script's clock was set back.
 pub(super) const LATE_MS: u64 = 3_600_000;
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
@@ -90,12 +92,13 @@ pub(super) struct Listed {
     /// Since when the observation has been the same, apart from values and texts, by the clock that
     /// times the condition.
     pub(super) changed_ms: u64,
-    /// The run that sent the list.
+    /// Identifies the tracker process that sent the list.
     pub(super) run: u64,
-    /// Whether that run reported a value beyond the threshold. A healthy twin must not override it.
+    /// Whether that tracker reported a value beyond the threshold. If so, a healthy host that sends
+    /// under the same name must not override it.
     pub(super) is_exceeded: bool,
-    /// Whether the list reports this systemd unit as failed although `failed_services` lacks it.
-    /// That field then says nothing about the unit.
+    /// Whether the list reports this systemd unit as failed although the sample's field
+    /// `failed_services` lacks it. If so, only the list decides the unit's state.
     pub(super) is_only_listed: bool,
 }
 
@@ -172,7 +175,8 @@ impl Cause<'_> {
 }
 
 impl From<ThinVec<Problem>> for Problems {
-    /// Earlier versions stored no `about`. Their only items were systemd units.
+    /// Upgrades the problems of earlier versions, which stored no `about`. Their only items were
+    /// systemd units.
     fn from(mut stored: ThinVec<Problem>) -> Self {
         for problem in stored.iter_mut().filter(|problem| problem.about == About::Field) {
             if problem.name.split_once(':').is_some_and(|(kind, _)| kind == SERVICE) {
@@ -202,8 +206,8 @@ impl Problems {
         self.0.iter().position(|problem| problem.about == about && name.has_resource(&problem.name))
     }
 
-    /// The problem of `name`, which is added if it is new. If there are too many, one that is over
-    /// is evicted, or else `None` is returned.
+    /// The problem of `name`, which is added if it is new. If the table is full, a problem that is
+    /// over is evicted. Returns `None` if there is no such problem.
     pub(super) fn get_or_add(
         &mut self,
         about: About,
@@ -221,7 +225,7 @@ impl Problems {
         self.0.last_mut()
     }
 
-    /// Adopts `alert` about `resource`.
+    /// *Adopts* `alert` about `resource`: takes it over from an earlier observer process.
     pub(super) fn adopt(
         &mut self,
         resource: &str,
@@ -284,8 +288,8 @@ impl Problems {
         }
     }
 
-    /// Records that a new tracker runs on the same boot. If it cannot read the systemd units, it
-    /// lists none as failed, and that must not look like a recovery.
+    /// Records that the tracker has restarted without a reboot. If the new tracker cannot read the
+    /// systemd units, it lists none as failed, and that must not look like a recovery.
     pub(super) fn mark_services_unconfirmed(&mut self) {
         for problem in self.0.iter_mut().filter(|problem| problem.systemd_unit().is_some()) {
             problem.condition.mark_recovery_unconfirmed(Unconfirmed::NewTracker);

@@ -1,9 +1,10 @@
 //! Decides whose samples are evaluated when several senders use one host name.
 //!
-//! A *run* is the life of one tracker process. Other runs may send beside it, by hand or from a
-//! second host with the same name. They must neither hide the tracker's death nor look like a
-//! restart. So the current run is evaluated until it has ended, or until another run has sent alone
-//! for a while.
+//! A *run* is the life of one tracker process. The *current* run is the one whose samples are
+//! evaluated. Other runs may send at the same time: a tracker that was started by hand, or a
+//! *twin*, which is a second host with the same name. They must neither hide the tracker's death
+//! nor look like a restart. So the current run is evaluated until it has ended, or until another
+//! run has sent alone for a while.
 
 use resources_core::bus::fingerprint;
 use resources_core::contract::Analysis;
@@ -17,7 +18,7 @@ use super::twins::Uptime;
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::alerts::engine::step::Step;
 
-/// The run of samples that do not name one.
+/// Stands for the run of samples that have no `run` field.
 const UNNAMED: u64 = 1;
 
 /// The most other runs that are remembered for a host. The oldest is evicted.
@@ -29,7 +30,7 @@ pub(super) struct OtherRun {
     run: u64,
     /// The sequence number of its newest sample.
     sequence: u64,
-    /// When it took its first sample since the last one of the current run, by its own clock.
+    /// Since when this run has been sending while the current run has not, by this run's own clock.
     alone_since_ms: Option<u64>,
     /// Whether it has been the current run before.
     #[serde(rename = "was_judged")]
@@ -42,7 +43,7 @@ pub(in super::super) enum Arrival {
     /// A duplicate, a sample that a newer one has overtaken, or one from before the host was
     /// removed.
     Late,
-    /// A sample of another run than the current one. It is not evaluated.
+    /// A sample from a run other than the current one. It is not evaluated.
     OtherRun {
         /// Whether it is newer than all samples of the current run.
         is_newest: bool,
@@ -63,7 +64,7 @@ pub(super) fn run_of(analysis: &Analysis) -> u64 {
 }
 
 impl Host {
-    /// Classifies `sample`, and makes its run the current one if it replaces that.
+    /// Classifies `sample`. If its run replaces the current run, makes it the current one.
     pub(in super::super) fn receive(
         &mut self,
         sample: &ReceivedSample<'_>,
@@ -120,7 +121,7 @@ impl Host {
         };
         other.sequence = sequence;
         // Times alone do not tell which sample is newer. A new run may start with its clock set
-        // back, a former run may be sending its spool, and a twin has its own clock.
+        // back, a former run may be sending its buffered samples, and a twin has its own clock.
         let is_twin = self.is_twin(run);
         let is_newest = is_twin
             || sampled_ms > self.timestamp_ms
@@ -135,8 +136,8 @@ impl Host {
         let since_ms = other.alone_since_ms.map_or(sampled_ms, |since_ms| since_ms.min(sampled_ms));
         let has_interval = analysis.interval_ms.is_some_and(|interval| interval > 0);
         let has_ended = self.seems_to_have_ended(sample, known.is_none(), is_twin, step);
-        // Its oldest sample may have waited for its batch since before the current run's last
-        // message.
+        // Subtract the time for which the tracker holds samples back for a batch. This run's oldest
+        // sample may have been taken before the current run sent its last message.
         let alone_ms = (sampled_ms - since_ms).saturating_sub(sample.wait_ms.into());
         if !self.is_replaced(has_ended, has_interval, alone_ms) {
             self.remember(OtherRun { alone_since_ms: Some(since_ms), ..other });
@@ -155,7 +156,7 @@ impl Host {
         if is_restart { Arrival::NewRun { since_ms } } else { Arrival::Replacement }
     }
 
-    /// Whether the evaluated run seems to have ended, now that `sample` of another run has arrived.
+    /// Whether the current run seems to have ended, now that `sample` of another run has arrived.
     fn seems_to_have_ended(
         &self,
         sample: &ReceivedSample<'_>,
@@ -164,7 +165,8 @@ impl Host {
         step: &Step<'_>,
     ) -> bool {
         let (analysis, sampled_ms) = (sample.analysis, sample.analysis.timestamp_ms);
-        // After an outage, a new run's first sample arrives before the spool of the run that ended.
+        // After an outage, a new run's first sample arrives before the buffered samples of the run
+        // that ended.
         let ended_in_outage = is_new_run
             && self.is_gone(step.now_ms)
             && sampled_ms.saturating_sub(self.timestamp_ms) >= self.late_after_ms();
@@ -179,8 +181,10 @@ impl Host {
         let is_other_host = is_twin
             || ran_before
             || uptimes.is_some_and(|(current, other)| current.excludes(other));
-        // A run with only one sample may have crashed at its start. And a state that is catching up
-        // has forgotten that a run was stopped or late.
+        // There are two more cases in which the run counts as ended, unless the sample is from
+        // another host. A run with only one sample may have crashed at its start. And if the
+        // observer is reading samples again after its state was restored from a backup, it no
+        // longer knows that the run was stopped or late.
         (!self.is_run_established || sample.was_evaluated) && !is_other_host
     }
 
@@ -196,8 +200,9 @@ impl Host {
     fn is_replaced(&self, has_ended: bool, has_interval: bool, alone_ms: u64) -> bool {
         let is_alone = alone_ms >= self.late_after_ms();
         match (self.interval_ms.is_some(), has_interval) {
-            // A run without an interval is never offline. So a sample that was sent by hand must
-            // not replace a tracker that may be dead.
+            // A run without an interval, such as a sample that was sent by hand, is never reported
+            // as offline. So it must not replace a tracker at once, as that would hide the
+            // tracker's death.
             (true, false) => is_alone,
             (false, true) => true,
             _ => has_ended || is_alone,
@@ -227,7 +232,8 @@ impl Host {
             self.twins = None;
         }
         if !ended_twins.is_empty() {
-            // The host that remains says nothing about the problems of the one that left.
+            // A twin has left. The healthy values of the remaining host must not look like a
+            // recovery of the twin's problems.
             self.metric_conditions_mut()
                 .for_each(|condition| condition.mark_recovery_unconfirmed(Unconfirmed::OtherHost));
             self.problems.mark_gone(|problem| {

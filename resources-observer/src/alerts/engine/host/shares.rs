@@ -1,8 +1,8 @@
 //! Finds the items, such as containers, that use most of a host's CPU and memory. An alert names
 //! them as its cause.
 //!
-//! Most samples have no lists, so the few largest values of each list are kept until the next one
-//! arrives.
+//! Collectors report their items in lists, which most samples do not include. So the few largest
+//! values of each list are kept until the next list arrives.
 
 use resources_core::contract::{Analysis, List};
 use resources_model::quantity::amount;
@@ -21,7 +21,8 @@ pub(super) enum SharedResource {
 }
 
 impl SharedResource {
-    /// The `part_of` and the unit of a column that measures its use.
+    /// The `part_of` and the unit by which a list marks the column that measures the use of this
+    /// resource.
     const fn column(self) -> (Option<&'static str>, Option<&'static str>) {
         match self {
             Self::Cpu => (Some("cpu"), Some("%")),

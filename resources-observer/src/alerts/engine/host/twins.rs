@@ -1,8 +1,9 @@
 //! Detects *twins*: several hosts that send under one name.
 //!
-//! The samples of twins take turns, and each run advances at the pace of the observer's clock. A
-//! restart looks different, as the old run ends. So does a spool that is being replayed: it arrives
-//! faster, and its samples are from before the new run.
+//! A *run* is the life of one tracker process. Twins show as two runs whose samples arrive in
+//! turns, and whose timestamps advance at the pace of the observer's clock. A restart looks
+//! different, as the old run ends. So does a tracker that is sending its *spool*, the samples that
+//! it buffered during an outage: they arrive faster, and are from before the new run.
 
 use std::borrow::Cow;
 
@@ -18,8 +19,8 @@ use serde::{Deserialize, Serialize};
 use crate::alerts::engine::sample::ReceivedSample;
 use crate::defaults::ASSUMED_INTERVAL_MS;
 
-/// The most runs that are compared. A further one replaces a run that is no twin, or else is
-/// ignored.
+/// The maximum number of runs that are compared. A further run replaces one that is not a twin, or
+/// is ignored if all are twins.
 const MAX_RUNS: usize = 4;
 
 /// How long a run must keep the pace of the observer's clock before it counts as live.
@@ -92,7 +93,7 @@ impl Uptime {
     }
 }
 
-/// `analysis` of the current run, followed by the newest samples of its twins.
+/// Returns `analysis`, which is from the current run, followed by the newest samples of its twins.
 pub(super) fn with_twins<'a>(
     analysis: &'a Analysis,
     twins: Option<&'a Twins>,
@@ -133,7 +134,8 @@ impl Twins {
         ended_twins
     }
 
-    /// Raises the alert while at least two twins send, and clears it some time after that.
+    /// Raises the alert while at least two twins send, and clears it some time after only one is
+    /// left.
     pub(super) fn evaluate(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         let (subject, rule) = (Subject::of(AlertMessage::SHARED_NAME), &rules.shared_name);
         if !rule.enabled {
@@ -157,8 +159,8 @@ impl Twins {
         }
     }
 
-    /// Adopts the alert of an earlier engine. It stays for as long as detecting the twins again
-    /// takes.
+    /// Takes over the alert of an earlier observer process. It stays raised for long enough to
+    /// detect the twins again.
     pub(super) fn adopt(&mut self, raised: RaisedAlert) {
         self.clear_in_ms = 3 * LIVE_AFTER_MS;
         self.alert.adopt(raised);
@@ -210,7 +212,8 @@ impl Twins {
         if !run.is_twin && !run.keeps_pace() {
             (run.first, run.sample) = (now, None);
         }
-        // The last sample of a run lacks most metrics, so it does not replace the one before.
+        // The sample with which a tracker says that it stops lacks most metrics, so it does not
+        // replace the previous sample.
         let is_live = run.is_twin || now_ms.saturating_sub(run.first.received_ms) >= LIVE_AFTER_MS;
         if is_live && !analysis.stopping {
             run.sample = Some(Box::new(analysis.clone()));

@@ -1,4 +1,5 @@
-//! Raises an alert when a metric leaves its usual range, averaged over minutes or over an hour.
+//! Raises an alert when a metric leaves its usual range, by its moving average over either a few
+//! minutes or an hour.
 //!
 //! Four weeks of hourly values would not fit into the state of a host. So the engine only
 //! accumulates the current hour. `alerts/hours` stores each hour that ends, and returns the usual
@@ -37,8 +38,8 @@ pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) hour: u64,
     /// The hour that has ended, with its mean, and the lowest and highest average over minutes.
     pub(in crate::alerts) ended: Option<(u64, [f32; 3])>,
-    /// The rule's hold time in hours. These latest hours are left out of the usual range, as
-    /// otherwise nothing could stay unusual for so long.
+    /// The rule's hold time in hours. That many of the latest hours are left out of the usual
+    /// range. Otherwise an unusual value would become usual before its hold time has passed.
     pub(in crate::alerts) hold_hours: u64,
 }
 
@@ -53,8 +54,8 @@ struct ComparedMetric {
     name: CompactString,
     /// When its last value was taken, or 0 before the first.
     sampled_ms: u64,
-    /// For an occasional metric, when its last value was received, by the observer's clock.
-    /// Otherwise 0.
+    /// When its last value was received, by the observer's clock. This is only set for an
+    /// *occasional* metric, which only some samples have. For other metrics it is 0.
     #[serde(skip_serializing_if = "is_default")]
     received_ms: u64,
     /// The mean of the values in the current hour.
@@ -80,7 +81,8 @@ struct ComparedMetric {
 /// The values of one sample.
 #[derive(Debug)]
 pub(super) struct Values<'a, S> {
-    /// The samples of the host and its twins. The highest value counts.
+    /// The host's sample, and the newest samples of other hosts that send under the same name. The
+    /// highest value counts.
     pub(super) samples: S,
     pub(super) lists: &'a [List],
     pub(super) sampled_ms: u64,
@@ -237,8 +239,8 @@ impl ComparedMetric {
         true
     }
 
-    /// Adds a value that counts for at most `longest_ms`. If it begins a new hour, returns the hour
-    /// that has ended.
+    /// Adds a value to the averages, weighted by the time since the previous value, but at most by
+    /// `longest_ms`. If the value begins a new hour, returns the hour that has ended.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_precision_loss,
@@ -305,7 +307,8 @@ impl ComparedMetric {
             *outside_minute = minute;
         }
         let inside_ms = u64::from(minute.wrapping_sub(*outside_minute)) * MINUTE_MS;
-        // An average returns to a narrow band only hours after the raw values have.
+        // An unusual average only counts if a raw value was also outside the band within `echo_ms`,
+        // as an average returns to a narrow band only hours after the raw values have.
         let echo_ms =
             if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
         let is_met = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;
@@ -319,8 +322,8 @@ impl ComparedMetric {
         }
     }
 
-    /// Evaluates a sample that lacks this metric, and may have its `list`. An occasional value
-    /// keeps counting for a while.
+    /// Evaluates a sample that lacks this metric. `list` is the list that the metric belongs to, if
+    /// the sample has it. The last value of an occasional metric keeps counting for a while.
     fn evaluate_missing(
         &mut self,
         list: Option<&List>,
@@ -356,8 +359,8 @@ fn rule<'a>(name: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {
     }
 }
 
-/// The metric that the rule calls `name`. Here `load` is not divided by the cores, as in the stored
-/// hours.
+/// The metric that the rule calls `name`. Unlike in thresholds, `load` is not divided by the number
+/// of cores here, because the stored hourly values are not either.
 fn metric_of(name: &str) -> MetricName<'_> {
     MetricName::of_resource(if name == "load" { "load_1m" } else { name })
 }

@@ -29,7 +29,8 @@ pub(in crate::alerts) struct Job {
     /// output.
     logged: LogLines,
     token: Option<TokenDigest>,
-    /// The timing key of the rule from which `window` was computed. `None` while the job is paused.
+    /// Identifies the period or schedule from which `window` was computed. `None` while the job is
+    /// paused.
     schedule: Option<String>,
     /// When the next run is expected.
     window: Window,
@@ -40,7 +41,8 @@ pub(in crate::alerts) struct Job {
     succeeded_ms: Option<u64>,
     /// The runs that have started and not ended, oldest first.
     open: Vec<OpenRun>,
-    /// The end of each outage of the hub that may have hidden a run, since the last run that ended.
+    /// When each outage of the hub ended during which a run may have gone unnoticed. The set is
+    /// emptied whenever a run ends.
     outages_ms: BTreeSet<u64>,
 }
 
@@ -78,8 +80,10 @@ struct OpenRun {
 
 const NOT_RECEIVED: &str = "the hub could not receive pings when the last run was due";
 
-/// The window of the run after one that ended at `ended_ms`. A period is only the longest time
-/// between two runs. So the next ping may come as soon after this one as this one came after
+/// The time window of the next run, after a run that ended at `ended_ms`.
+///
+/// A period is only the longest allowed time between two runs, and the job may run more often. So
+/// the window opens early enough for the same gap as the one since the previous success, at
 /// `before_ms`.
 fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Window {
     let mut window = rule.window_after(ended_ms);
@@ -102,8 +106,9 @@ impl Job {
         self.alert.adopt(raised);
     }
 
-    /// Continues from the `status` that a later process has reported. `outcome` is that of the last
-    /// run that has ended since this state was stored, if there is one.
+    /// Brings the job up to date with the `status` that another process has reported since this
+    /// state was stored. `outcome` is the outcome of the last run that has ended in that time, if
+    /// there is one.
     pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
         let JobStatus { verdict, since_ms, cause, .. } = status.clone();
         let outcome = outcome.or(self.state.outcome).filter(|_| verdict != Verdict::Up);
@@ -185,8 +190,8 @@ impl Job {
         was_set_back
     }
 
-    /// When the next run is overdue. `None` for a job that is paused, or down: that stays down
-    /// until a run succeeds.
+    /// When the next run is overdue. `None` for a job that is paused, and for a job that is down,
+    /// which stays down until a run succeeds.
     fn late_ms(&self, rule: &EventRule) -> Option<u64> {
         let is_awaited = !self.is_paused() && self.state.verdict != Verdict::Down;
         is_awaited.then(|| self.window.expected_ms + rule.grace_ms())
@@ -239,8 +244,8 @@ impl Job {
                     run_ms.max(self.state.since_ms)
                 };
                 self.state.set(Verdict::Unknown, Some(NOT_RECEIVED), since_ms);
-                // `set` keeps the earlier time if the job was already unknown because it had never
-                // run.
+                // Overwrite `since_ms`, as `set` keeps the earlier time if the job was already
+                // unknown because it had never run.
                 (self.state.since_ms, self.state.outcome) = (since_ms, Some(RunOutcome::Unknown));
                 self.wait_from(receiving_since_ms.min(at_ms).max(run_ms), rule);
                 continue;
@@ -265,8 +270,9 @@ impl Job {
         has_changed
     }
 
-    /// Whether the ping of `at_ms` was already received. If it `may_repeat`, that is also assumed
-    /// when it is older than all remembered pings.
+    /// Whether the ping of `at_ms` was already received. If the broker marks the ping as
+    /// redelivered (`may_repeat`), it also counts as received when it is older than all remembered
+    /// pings.
     pub(super) fn knows_ping(&self, at_ms: u64, may_repeat: bool) -> bool {
         let known = &self.pings_ms;
         known.contains(&at_ms)
@@ -287,7 +293,8 @@ impl Job {
         self.pings_ms.drain(..self.pings_ms.len().saturating_sub(KNOWN_PINGS - 1));
         self.pings_ms.push_back(at_ms);
         match signal {
-            // borgmatic sends an empty log with each run, even if it is told to send no logs.
+            // An empty log is ignored, as borgmatic sends one with each run, even if it is told to
+            // send no logs.
             Signal::Log if lines.is_empty() => return,
             Signal::Log => self.logged = lines,
             Signal::Start => {

@@ -49,8 +49,8 @@ pub(super) struct OAuth {
 
 struct AccessToken {
     text: String,
-    /// When the token is used. This is by the wall clock, which also runs while the host is
-    /// suspended.
+    /// The period in which the token may be used. This is by the wall clock, which also runs while
+    /// the host is suspended.
     usable_ms: std::ops::Range<u64>,
 }
 
@@ -88,7 +88,8 @@ impl OAuth {
         }
         let token = self.request(now_ms).await.map_err(|error| SendError {
             cause: format!("no OAuth token for the e-mail: {error}"),
-            // The notification is not at fault, and the problem can be fixed at the provider.
+            // Always retry: the notification is not at fault, and the problem can be fixed at the
+            // provider.
             retry: if error.is_temporary() { error.retry } else { Retry::Later },
             kind: error.kind,
         })?;
@@ -159,7 +160,8 @@ fn access_token(body: &str, now_ms: u64) -> Option<AccessToken> {
     let lifetime = &body["expires_in"];
     let lifetime_s = lifetime.as_u64().or_else(|| lifetime.as_str()?.parse().ok());
     let used_ms = lifetime_s.unwrap_or(USUAL_LIFETIME_S).saturating_mul(750);
-    // Other recipients, which waited for this request, have read the clock a little earlier.
+    // The period starts a second early, as other recipients, which waited for this request, have
+    // read the clock a little earlier.
     let usable_ms = now_ms.saturating_sub(1_000)..now_ms.saturating_add(used_ms);
     Some(AccessToken { text, usable_ms })
 }

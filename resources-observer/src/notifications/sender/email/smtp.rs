@@ -47,8 +47,8 @@ pub(super) enum TlsMode {
 pub(super) struct Login {
     credentials: Credentials,
     is_token: bool,
-    /// The secret in each form in which it is sent, as a server may echo a command that it does not
-    /// know.
+    /// The password or token in each encoding in which it is sent. These are masked in responses,
+    /// as a server may echo a command that it does not know.
     secrets: Secrets,
 }
 
@@ -79,6 +79,7 @@ impl Login {
 
     async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), SendError> {
         let refused = |error: Error| match error.is_permanent() {
+            // Even a permanent refusal is retried, as somebody may fix the account.
             true => SendError::temporary(FailureKind::Credentials, causes(&error)),
             false => about_server(error),
         };
@@ -105,9 +106,9 @@ pub(super) struct Server {
     pub(super) name: String,
     port: u16,
     mode: TlsMode,
-    /// These accept any certificate whose key the server has, as lettre cannot use our verifier.
-    /// [`verify`](Self::verify) checks the certificate before the credentials or the email are
-    /// sent.
+    /// These TLS parameters accept any certificate, as long as the server has its private key,
+    /// because lettre cannot use our verifier. [`verify`](Self::verify) checks the certificate
+    /// before the credentials or the email are sent.
     parameters: TlsParameters,
     trust: Trust,
     hello: ClientId,
@@ -226,8 +227,8 @@ impl Server {
         Ok(connection)
     }
 
-    /// lettre could resolve the name itself, but its error would not tell a failed lookup from a
-    /// failed connection.
+    /// Looks up the server's addresses. lettre could do that itself, but its error would not tell a
+    /// failed lookup from a failed connection.
     async fn resolve(&self) -> Result<Vec<SocketAddr>, SendError> {
         let addresses = lookup_host((&*self.name, self.port)).await.map_err(|error| {
             let kind = FailureKind::Connect(ConnectFailure::Dns);

@@ -1,12 +1,14 @@
-//! Cleans up the URLs and tokens of presets, so that they work in any form in which people copy
-//! them from a service's website.
+//! Cleans up the URLs and tokens of channels for services such as ntfy or Telegram, so that they
+//! work in any form in which people copy them from a service's website.
 
 use serde::Deserialize;
 use url::Url;
 
 use crate::notifications::secret::{Hidden, unescaped};
 
-/// Strips one of the `stripped_paths`, or the beginning of one, from the end of `url`.
+/// Strips one of the `stripped_paths`, or the beginning of one, from the end of `url`. These are
+/// API paths that people copy along with the base URL. The first `kept_segments` segments are never
+/// stripped.
 pub(super) fn base_url(mut url: Url, stripped_paths: &[&str], kept_segments: usize) -> Url {
     let path = url.path().trim_end_matches('/').to_owned();
     if stripped_paths.is_empty() {
@@ -38,7 +40,8 @@ impl TryFrom<Hidden> for Token {
     type Error = &'static str;
 
     fn try_from(secret: Hidden) -> Result<Self, Self::Error> {
-        // The examples of services show a token within its header.
+        // Words to skip before the token. People copy them too, as the examples of services show
+        // the token within its HTTP header.
         const BEFORE: [&str; 4] = ["authorization:", "x-gotify-key:", "bearer", "geniekey"];
         let is_before = |word: &&str| BEFORE.iter().any(|known| known.eq_ignore_ascii_case(word));
         let is_plain = |byte: u8| byte.is_ascii_graphic() && !matches!(byte, b'"' | b'\\');

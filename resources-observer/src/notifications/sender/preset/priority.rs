@@ -1,4 +1,4 @@
-//! Converts the `priority` of a preset to the scale of its service.
+//! Converts the `priority` of a channel to the scale of its service, such as ntfy or PagerDuty.
 
 use std::ops::RangeInclusive;
 
@@ -27,7 +27,8 @@ pub(super) struct Priority(Option<i64>);
 pub(super) struct Scale {
     /// The numbers that the rules file may use.
     pub(super) numbers: Option<RangeInclusive<i64>>,
-    /// The name of each number in order. They count from the start of `numbers`, or else from 0.
+    /// The names of the priorities, in the order of their numbers. The first name stands for the
+    /// start of `numbers`, or for 0 if there are no `numbers`.
     pub(super) words: &'static [&'static str],
     pub(super) allowed: &'static str,
 }
@@ -80,8 +81,8 @@ impl Priority {
         self.0.unwrap_or(default)
     }
 
-    /// The priority of `notification`. An alarm gets the configured priority, by default `alarm`.
-    /// Other notifications get at most `calm`.
+    /// The priority of `notification`. If it reports a current problem, that is the configured
+    /// priority, or `alarm` if none is configured. Other notifications get at most `calm`.
     pub(super) fn number(self, notification: &Notification, alarm: i64, calm: i64) -> i64 {
         if notification.is_alarm() { self.or(alarm) } else { self.or(alarm).min(calm) }
     }

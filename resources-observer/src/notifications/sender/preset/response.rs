@@ -39,8 +39,8 @@ impl dyn Service {
         at_least(self.with_pause(response.retry(), Some(status)), self.announced_pause(response))
     }
 
-    /// Extends `retry` to the pause that the service wants after `status`. That is `None` if there
-    /// was no response.
+    /// Extends `retry` to the pause that the service wants after `status`. `status` is `None` if
+    /// there was no response.
     pub(super) fn with_pause(&self, retry: Retry, status: Option<u16>) -> Retry {
         at_least(retry, self.pause_s(retry, status).map(Duration::from_secs))
     }

@@ -1,5 +1,5 @@
-//! Defines what each preset must provide: a [`ServiceSpec`] and an implementation of [`Service`].
-//! Only [`Service::request`] has no default.
+//! Defines what each *preset*, the channel type for a service such as ntfy, must provide: a
+//! [`ServiceSpec`] and an implementation of [`Service`]. Only [`Service::request`] has no default.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, SpannedError>;
 /// The fixed properties of a service.
 pub(super) struct ServiceSpec {
     pub(super) read: Read,
-    /// If there is no default, the key `url` is required.
+    /// The service's URL. If there is no default, the key `url` is required.
     pub(super) default_url: Option<&'static str>,
     /// Paths that people copy along with the base URL, and that are stripped from it. `*` matches
     /// any segment, and `bot*` a Telegram token.
@@ -36,9 +36,10 @@ pub(super) struct ServiceSpec {
     pub(super) max_parallel: usize,
     /// Whether the service has an incident for each alert, and so needs a request for each.
     pub(super) opens_incidents: bool,
-    /// Whether an incident stays open when its alert ends for a reason that does not resolve it.
+    /// Whether an incident stays open if its alert ends without a recovery, for example because
+    /// another alert replaces it.
     pub(super) keeps_incidents_open: bool,
-    /// How often each raised alert must be sent again, if the service has alerts only in memory.
+    /// How often each raised alert must be sent again, if the service keeps alerts only in memory.
     pub(super) resend_every: Option<Duration>,
     pub(super) priorities: Option<Scale>,
 }
@@ -99,7 +100,8 @@ pub(super) trait Service: Send + Sync {
         false
     }
 
-    /// The shortest pause in seconds after this status. That is `None` if there was no response.
+    /// The shortest pause in seconds after a failure with this status. The status is `None` if
+    /// there was no response.
     fn pause_s(&self, _retry: Retry, _status: Option<u16>) -> Option<u64> {
         None
     }

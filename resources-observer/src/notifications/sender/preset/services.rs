@@ -1,5 +1,5 @@
-//! Lists the presets. Each has a module that is named like its `type`. `build.rs` reads the `mod`
-//! lines below, and generates `ALL` from them.
+//! Lists the *presets*: the channel types for well-known services. Each has a module that is named
+//! like its `type`. `build.rs` reads the `mod` lines below, and generates `ALL` from them.
 
 mod alertmanager;
 mod discord;

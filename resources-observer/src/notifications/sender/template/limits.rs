@@ -23,10 +23,11 @@ const FUEL: u64 = 5_000_000;
 /// memory.
 const STACK_BYTES: usize = 128 << 20;
 
-/// Makes MiniJinja look a filter up by its name.
+/// The cache slot that makes MiniJinja look a filter up by its name each time.
 const NOT_CACHED: u8 = u8::MAX;
 
-/// An environment for [`render`]. It holds no template, as an included one would not be measured.
+/// An environment for [`render`]. It holds no templates, so that nothing can be included: an
+/// included template would run without the checks.
 pub(super) fn environment() -> Environment<'static> {
     let mut environment = Environment::new();
     environment.set_fuel(Some(FUEL));

@@ -1,4 +1,7 @@
 //! Measures the values of a running template, and ends it before they take too much memory.
+//!
+//! The module `limits` inserts calls to the filters of this module around the instructions of the
+//! compiled template.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -14,8 +17,8 @@ pub(super) const MAX_TEXT_BYTES: usize = 1 << 20;
 /// The most that one instruction may read or create. A thousand alerts take about a quarter of it.
 const MAX_VALUE_BYTES: usize = 4 << 20;
 
-/// The most that a template may write in total. The text of a macro or a `set` block is written
-/// more than once.
+/// The most that a template may write in total. This is more than its final text, as the text of a
+/// macro or a `set` block is written more than once.
 const MAX_WRITTEN_BYTES: usize = 8 << 20;
 
 /// The most that all strings in use, and all lists ever created, may take together.
@@ -24,8 +27,9 @@ const MAX_RETAINED_BYTES: usize = 64 << 20;
 /// The assumed size of an item of a list or map, apart from its text.
 const ITEM_BYTES: usize = 16;
 
-/// The assumed size of each list or map that is created. This also limits how deeply namespaces can
-/// be chained, which [`walk`] cannot see if they are changed after they were stored.
+/// The assumed size of each list or map that is created. Counting it also limits how deeply
+/// namespaces can be nested. [`walk`] alone cannot enforce that, as a namespace can be changed
+/// after it was stored in another.
 const OBJECT_BYTES: usize = 512;
 
 /// Shorter strings are not counted as retained, as the limit on steps bounds their number.
@@ -33,7 +37,7 @@ const LONG_TEXT_BYTES: usize = 256;
 
 const MAX_DEPTH: usize = 64;
 
-/// One step may read megabytes, so the number of steps does not limit the time.
+/// The time limit for rendering. The limit on steps is not enough, as one step may read megabytes.
 const RENDER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The filters that check the operands of an instruction, and return them for `UnpackList`.
@@ -103,7 +107,8 @@ impl Meter {
             text_bytes: 0,
             list_bytes: 0,
         });
-        // The CPU time must be over too, so that a host that stalls loses no notification.
+        // Both the elapsed time and the CPU time must exceed the limit, so that no notification is
+        // lost just because the host has stalled.
         let is_over = meter.begun.elapsed() > RENDER_TIMEOUT && thread_cpu_time() > RENDER_TIMEOUT;
         if is_over { Err(too_long()) } else { Ok(meter) }
     }
@@ -113,7 +118,8 @@ impl Meter {
         values.iter().try_fold(0, |before, value| walk(value, before, 0, &mut |_| Ok(())))
     }
 
-    /// Only the lengths count, as adding lists reads none of their items.
+    /// Checks the operands of `+`. Only their lengths count, as adding lists reads none of their
+    /// items.
     fn summands(&mut self, values: &[Value]) -> Result<usize, Error> {
         within(values.iter().map(length_bytes).sum(), MAX_VALUE_BYTES)
     }
@@ -137,7 +143,7 @@ impl Meter {
     fn result(&mut self, value: &Value) -> Result<(), Error> {
         self.list_bytes += value.as_object().map_or(0, |_| OBJECT_BYTES);
         match value.kind() {
-            // An iterable creates its items only when they are read.
+            // An iterable is not measured here, as it creates its items only when they are read.
             ValueKind::Iterable => return Ok(()),
             ValueKind::Seq => self.list_bytes += length_bytes(value),
             _ => {}
@@ -216,7 +222,8 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
         let filter = move |state: &mut State<'_, '_>, values: Rest<ValueOrKwargs>| {
             let mut values = values.into_values();
             check(Meter::of(state)?, &values)?;
-            // `UnpackList` leaves the first item on top of the stack.
+            // Reverse the operands to restore their order, as `UnpackList` leaves the first item on
+            // top of the stack.
             values.reverse();
             Ok::<_, Error>(Value::from(values))
         };
@@ -254,8 +261,8 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
     environment.add_function("debug", debug);
 }
 
-/// Wraps MiniJinja's `debug`. Without arguments it prints all variables, which no instruction has
-/// measured.
+/// Wraps MiniJinja's `debug`. Without arguments it prints all variables, so their size is checked
+/// here first.
 fn debug(state: &mut State<'_, '_>, arguments: Rest<Value>) -> Result<String, Error> {
     if arguments.is_empty() {
         let names = state.known_variables();

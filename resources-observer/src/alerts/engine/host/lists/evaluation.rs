@@ -1,4 +1,5 @@
-//! Evaluates the problem of one item, metric or list, by what the newest list says about it.
+//! Evaluates the problem of one item, metric or list, by what the newest list says about it. A
+//! *list* is what one collector reports, such as all containers, and an *item* is one of them.
 
 use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -23,7 +24,7 @@ pub(in super::super) struct Evaluation<'a> {
 }
 
 impl Evaluation<'_> {
-    /// Evaluates `problem`, whose kind has the list `held`.
+    /// Evaluates `problem`. `latest` is the newest list of the problem's kind.
     pub(super) fn evaluate(
         self,
         problem: &mut Problem,
@@ -49,7 +50,8 @@ impl Evaluation<'_> {
             Observation::Omitted if age_ms < FORGET_AFTER_MS => {
                 problem.condition.mark_unknown(at_ms);
             }
-            // The time for which it was unknown before does not count towards the clear hold.
+            // A missing item first counts as unknown for its whole clear hold, so that any earlier
+            // time in which it was unknown does not shorten the wait.
             Observation::Gone if age_ms < rule.clear_hold_ms => {
                 problem.condition.mark_unknown(at_ms);
             }
@@ -69,7 +71,7 @@ impl Evaluation<'_> {
         }
     }
 
-    /// What the list `held` currently says about `problem`.
+    /// What the `latest` list currently says about `problem`.
     fn observe(
         self,
         problem: &Problem,
@@ -85,7 +87,8 @@ impl Evaluation<'_> {
             (About::List, Status::Stale, _) => unknown_list(STALE),
             (_, _, Some(Observation::Gone)) => Observation::Gone,
             (_, Status::Known, Some(observation)) => observation.clone(),
-            // The alert was adopted, and no list of its kind has arrived since.
+            // The alert was taken over from an earlier process, and no list of its kind has arrived
+            // since.
             (_, Status::Absent, _) if unseen_ms >= FORGET_AFTER_MS => Observation::Gone,
             _ => Observation::Unknown,
         }
@@ -121,7 +124,8 @@ impl Evaluation<'_> {
             };
         }
         let is_in_list = status == Status::Known && problem.listed.is_some();
-        // A unit that should be running stays failed in the list after `systemctl reset-failed`.
+        // After `systemctl reset-failed`, a unit that should be running is still failed in the
+        // list, but no longer in `failed_services`. From then on only the list counts.
         if problem.sampled_ms == at_ms
             && matches!(observation, Observation::State { state: ItemState::Failed, .. })
         {
@@ -133,7 +137,8 @@ impl Evaluation<'_> {
         }
         match observation {
             _ if is_only_listed => observation,
-            // Both sources leave out a unit that works again.
+            // A unit that is missing from both sources has recovered, as both leave out a unit that
+            // works again.
             Observation::Gone if is_in_list => Observation::ok(),
             Observation::Omitted if !is_beyond => Observation::ok(),
             _ if is_in_list => observation,
@@ -175,8 +180,9 @@ impl Evaluation<'_> {
         condition.evaluate(is_met, self.at_ms, &ConditionRule { since_ms, end, ..rule }, context);
     }
 
-    /// Ends the alert about a warning once its item has failed for the hold time, and the other way
-    /// round. The condition then raises the new alert.
+    /// Ends an item's warning alert once the item has been failed for the hold time, and its
+    /// failure alert once it has had only a warning for the clear hold. The condition then raises
+    /// the new alert.
     fn switch_warning_and_failure(
         self,
         problem: &mut Problem,

@@ -1,4 +1,5 @@
-//! Notices items that used to be readable and have become unknown.
+//! Notices items of a list, such as containers or drives, that used to be readable and have become
+//! unknown.
 //!
 //! They share the alert of their list: when a container engine hangs, a hundred containers are one
 //! problem. An item that has never been readable, such as a virtual drive without SMART, raises no
@@ -27,8 +28,9 @@ pub(super) struct Watched {
     pub(super) has_worked: bool,
     /// The fingerprints of the listed items that have had a known state.
     items: ThinVec<u32>,
-    /// The fingerprints of the items that have become unknown since all were last known, in that
-    /// order. Each further one raises the severity.
+    /// The fingerprints of the items that have become unknown since the last time when all were
+    /// known, in that order. Each further item raises the severity, so that the alert notifies
+    /// again.
     unknown: ThinVec<u32>,
     /// The observation for the list's alert, which describes the unknown items.
     #[serde(rename = "news")]
@@ -41,7 +43,8 @@ pub(super) struct Watched {
 }
 
 impl Watched {
-    /// The state for a `list` whose alert was adopted. Any of its items may have worked before.
+    /// The state for a `list` whose alert was taken over from an earlier process. Any of its items
+    /// may have worked before, so all are watched.
     pub(super) fn for_adopted_alert(list: &List) -> Self {
         Self { has_worked: true, items: list.items.iter().map(key).collect(), ..Self::default() }
     }
@@ -56,8 +59,9 @@ impl Watched {
         matches!(self.observation.as_deref(), Some(Observation::State { .. }))
     }
 
-    /// Handles the end of the list of unreadable file systems or sensors. A file system that
-    /// `sample` lacks was unmounted, and has not recovered.
+    /// Handles that the tracker no longer reports any file system or sensor of this `kind` as
+    /// unreadable. That is a recovery, unless `sample` lacks one of those file systems, which was
+    /// then unmounted.
     pub(super) fn end_unreadable(&mut self, kind: &str, sample: &Analysis) {
         let is_read = |key: &u32| sample.disks.iter().any(|disk| key_of(&disk.mount_point) == *key);
         let is_gone = kind == unreadable::DISKS && !self.items.iter().all(is_read);
@@ -85,7 +89,8 @@ impl Watched {
             return;
         }
         let is_unknown = |item: &Item| item.state == Some(ItemState::Unknown);
-        // A check was configured on purpose, so it counts from its first attempt on.
+        // Unlike other items, a check is watched from its first attempt on, even if it has never
+        // worked, as somebody configured it on purpose.
         let is_attempted = |item: &Item| {
             (&*list.kind == List::CHECKS && item.read_ms.is_some())
                 || unreadable::is_kind(&list.kind)
@@ -96,7 +101,8 @@ impl Watched {
         let watched = list.items.iter().filter(is_watched);
         let mut unknown: Vec<&Item> = watched
             .clone()
-            // The location's cut-off alert reports these checks.
+            // Skip checks that cannot run because the location has no network connection, as the
+            // location has its own alert for that.
             .filter(|item| !(&*list.kind == List::CHECKS && is_disconnected(item)))
             .filter(|item| is_unknown(item) && rules.watches_item(&list.kind, &item.name))
             .collect();

@@ -36,7 +36,8 @@ impl Service for Alertmanager {
                 alert.timestamp_ms.min(now_ms.saturating_sub(CLOCK_MARGIN_MS))
             }
         };
-        // The labels identify an alert, so its end must have the same labels.
+        // The labels identify an alert, so the message that clears it must have the same labels,
+        // even if the host was renamed in between.
         let mut labels = json!({
             "alertname": alert.kind, "instance": first_host.as_ref().unwrap_or(&alert.host), "id": alert.id,
             "severity": priority.severity(is_critical(alert.kind)),
@@ -61,8 +62,8 @@ impl Service for Alertmanager {
         notification.lines(false).join("\n")
     }
 
-    /// Times an end by Alertmanager's clock, if its response shows that [`CLOCK_MARGIN_MS`] is too
-    /// small.
+    /// Dates the end of an alert by Alertmanager's clock instead of ours, if its response shows
+    /// that it is so far behind that [`CLOCK_MARGIN_MS`] is too small.
     fn correct_clock_skew(
         &self,
         sent: &Notification,
@@ -83,8 +84,8 @@ impl Service for Alertmanager {
 /// a raised alert gets an `endsAt` this far in the future.
 const FAR_END_MS: u64 = 365 * 24 * 60 * 60 * 1_000;
 
-/// Alertmanager ignores an end that lies in its future. So ends are dated this much earlier than
-/// our clock.
+/// Alertmanager does not resolve an alert whose `endsAt` lies in the future by its own clock. So
+/// the end of an alert is dated at least this much earlier than our current time.
 const CLOCK_MARGIN_MS: u64 = 5 * 60 * 1_000;
 
 #[cfg(test)]

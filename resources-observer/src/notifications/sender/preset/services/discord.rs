@@ -43,7 +43,8 @@ impl Service for Discord {
         )
     }
 
-    /// Discord blocks an IP address that keeps repeating such requests.
+    /// These errors are not retried, as Discord blocks an IP address that keeps repeating such
+    /// requests.
     fn is_final(&self, status: u16) -> bool {
         matches!(status, 401 | 403 | 404)
     }

@@ -25,7 +25,8 @@ struct Matrix {
 impl Service for Matrix {
     fn request(&self, input: RequestInput<'_>) -> Option<Request> {
         let RequestInput { url, text, priority, notification, .. } = input;
-        // The server drops a second message with the same id.
+        // The notification's id is the transaction id, so the server drops a notification that is
+        // sent twice.
         let (room, id) = (&*self.room.0, &*notification.id);
         let path = ["_matrix", "client", "v3", "rooms", room, "send", "m.room.message", id];
         let kind = if priority.is_quiet() { "m.notice" } else { "m.text" };

@@ -1,5 +1,5 @@
-//! Posts notifications to a Mattermost webhook. Mattermost has no plain text mode, but ignores
-//! Markdown and mentions in a code block.
+//! Posts notifications to a Mattermost webhook. The text is sent as a code block, in which
+//! Mattermost ignores Markdown and mentions, as it has no plain text mode.
 
 use serde::Deserialize;
 use serde_json::json;
@@ -7,7 +7,8 @@ use serde_json::json;
 use super::{MaxLength, Request, RequestInput, Service, ServiceSpec, with_link};
 use crate::notifications::notification::Notification;
 
-/// Servers with an old database schema split posts at 4,000 characters, even within a code block.
+/// The length stays below 4,000 characters, at which servers with an old database schema split a
+/// post, even within a code block.
 pub(super) const SPEC: ServiceSpec =
     ServiceSpec { max_length: MaxLength::Bytes(3_900), ..ServiceSpec::of::<Mattermost>() };
 
@@ -28,13 +29,14 @@ impl Service for Mattermost {
     }
 }
 
-/// Zero-width spaces keep names from closing the block, and the server from rewriting `<!channel>`.
+/// Wraps `lines` in a code block. It inserts zero-width spaces, so that backticks in a name cannot
+/// close the block, and the server does not rewrite `<!channel>`.
 fn code_block(lines: &str) -> String {
     let escaped = lines.replace('`', "`\u{200b}").replace('<', "<\u{200b}");
     format!("```\n{escaped}{CLOSING_FENCE}")
 }
 
-/// Truncating a long alert removes the closing fence.
+/// Adds the closing fence of the code block again, if truncating a long alert has removed it.
 fn with_closing_fence(mut text: String) -> String {
     if !text.lines().skip(1).any(|line| line == "```") {
         text.push_str(CLOSING_FENCE);

@@ -63,13 +63,15 @@ impl Service for Ntfy {
             .then_some("url ends in the topic, as in \"https://ntfy.sh/TOPIC\"")
     }
 
-    /// ntfy's response names no wait. It allows one more request every 5 to 10 seconds.
+    /// Waits 10 seconds after a 429. ntfy does not say how long to wait, but allows one more
+    /// request every 5 to 10 seconds.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
         (status == Some(429) && retry == Retry::Later).then_some(10)
     }
 }
 
-/// ntfy decodes RFC 2047, so a name that looks like it must be encoded too.
+/// Encodes a header's text by RFC 2047 if it is not ASCII. Text that merely looks like that
+/// encoding is encoded too, as ntfy would otherwise decode it.
 fn header_text(text: String) -> String {
     if text.is_ascii() && !text.contains("=?") {
         text

@@ -33,8 +33,9 @@ impl Service for PagerDuty {
         let mut body = json!({"routing_key": self.key.reveal(), "dedup_key": alert.id});
         match alert.end_reason() {
             Some(reason) if reason.resolves_incident() => body["event_action"] = "resolve".into(),
-            // Nothing is sent for other ends. PagerDuty has no event for a note, and a trigger
-            // would reopen an incident that a person has closed.
+            // Nothing is sent if the alert ends for another reason, such as being replaced, so the
+            // incident stays open. PagerDuty has no event for a note, and a trigger would reopen an
+            // incident that a person has closed.
             Some(_) => return None,
             None => {
                 body["event_action"] = "trigger".into();

@@ -50,8 +50,8 @@ impl Service for Pushover {
         vec![&self.token, &self.user]
     }
 
-    /// Pushover blocks an IP address that repeats such requests. Its 429 means that the month's
-    /// messages are used up.
+    /// No 4xx error is retried, as Pushover blocks an IP address that repeats such requests. That
+    /// includes 429, which here means that the month's messages are used up.
     fn is_final(&self, status: u16) -> bool {
         matches!(status, 400..=499)
     }

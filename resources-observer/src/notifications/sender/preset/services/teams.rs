@@ -37,13 +37,13 @@ impl Service for Teams {
         }
     }
 
-    /// The response of Teams names no wait.
+    /// Waits 10 seconds after a 429, as Teams does not say how long to wait.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
         (status == Some(429) && retry == Retry::Later).then_some(10)
     }
 }
 
-/// An Adaptive Card. Unlike a `TextBlock`, a `TextRun` is not read as Markdown.
+/// Builds an Adaptive Card. Its texts are `TextRun`s, as a `TextBlock` would be read as Markdown.
 fn card(title: &str, text: &str, outcome: Outcome, dashboard_url: Option<&str>) -> Value {
     let block = |run: Value| json!({"type": "RichTextBlock", "inlines": [run]});
     let color = match outcome {

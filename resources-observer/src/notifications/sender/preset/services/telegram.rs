@@ -79,7 +79,7 @@ impl Chat {
         let path = name.split_once("t.me/").map_or(name, |(_, path)| path);
         let mut segments = path.split(['/', '?']);
         match (segments.next().unwrap_or_default(), segments.next()) {
-            // The link of a private group has its number without the `-100` before it.
+            // The link to a private group lacks the `-100` with which the group's id begins.
             ("c", Some(number)) => format!("-100{number}").into(),
             (name, _) if name.starts_with(char::is_alphabetic) => format!("@{name}").into(),
             _ => name.into(),
