@@ -5,8 +5,8 @@
 //!   reads the headers of reverse proxies for it.
 //! - `rules` looks up the role that a route requires.
 //! - `users_file` keeps the database of accounts open.
-//! - `gate` decides whether a server without users is open, and `first_admin` has the code that
-//!   adds the first user.
+//! - `gate` decides whether a server without users is open to everybody, and `first_admin` has the
+//!   one-time code for adding the first admin.
 //! - `attempts` rate-limits password guesses, and `hashing` limits concurrent password hashes.
 
 mod attempts;
@@ -84,7 +84,8 @@ pub(crate) enum Credential {
 pub(crate) enum AuthError {
     /// The visitor has to sign in, or to sign in again.
     SignIn,
-    /// The request from this peer used plain HTTP, so others could read a password or a session.
+    /// The request, which came from this address, used plain HTTP, so others could read a password
+    /// or a session.
     NeedsHttps(IpAddr),
     /// The server should have users but has none, so it serves nobody.
     NoUsers,
@@ -313,7 +314,7 @@ impl Access {
         }
     }
 
-    /// Whether the dashboard has to warn `visitor` that strangers can use it.
+    /// Whether the dashboard has to warn `visitor` that strangers can use it without signing in.
     pub(crate) fn is_open_to_others(&self, visitor: &Visitor, connection: ConnectionInfo) -> bool {
         visitor.is_open && self.gate.warn_if_open(visitor.name.is_some(), connection.transport)
     }

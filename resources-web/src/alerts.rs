@@ -2,8 +2,8 @@
 //!
 //! `alerts_feed` reads the stream of alerts, decodes each message as an [`Event`], and applies it
 //! to the [`Board`], which does no I/O. `api/events` publishes an acknowledgement or a silence,
-//! which takes effect only when it comes back through the stream. So several servers agree, also
-//! after a restart.
+//! which takes effect only when the server reads it back from the stream. So several servers have
+//! the same state, even after a restart.
 
 mod board;
 
@@ -24,9 +24,11 @@ pub(crate) enum Event {
     Alert(AlertMessage),
     Acknowledgement(Acknowledgement),
     Silence(SilenceMessage),
-    /// The rules of some hosts, and their settings unless the observer is an older one.
+    /// The observer's report of the rules for some hosts, with their settings. Older observers send
+    /// no settings.
     Report(Report, Option<HostSettings>),
-    /// A report with the observer's heartbeat, which has the rules of checks and the deliveries.
+    /// A report with the observer's heartbeat, which contains the rules of checks and the latest
+    /// deliveries of notifications.
     Heartbeat(Report, Heartbeat),
     Jobs(JobsMessage),
     /// The observer has applied the removal of a host, at this time.

@@ -1,4 +1,5 @@
-//! Reads the stream of alerts, applies it to the board, and writes the changes to the database.
+//! Reads the stream of alerts, applies it to the board (the active alerts and silences in memory),
+//! and writes the changes to the database.
 //!
 //! Reading begins at the stored position, and `writer` stores the changes with their position in
 //! one transaction. `heartbeats` learns from the same stream whether the observer is running, and
@@ -31,7 +32,7 @@ use crate::live::Live;
 use crate::rejecter::Rejecter;
 use crate::service_metrics::METRICS;
 
-/// Messages that the broker sends ahead of their acknowledgement.
+/// How many messages the broker may send before they are acknowledged.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// With this many changes waiting to be written, the stream is not read any further, and the broker
@@ -44,16 +45,17 @@ const DELETE_EVERY: Duration = Duration::from_secs(600);
 /// How often skipped messages are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
-/// The maximum wait for a silence to begin or end, as the system clock may be set meanwhile.
+/// The longest single sleep until a silence begins or ends. It is limited because the system clock
+/// may be set meanwhile.
 const MAX_WAIT: Duration = Duration::from_secs(60);
 
-/// How long the last acknowledgements may take.
+/// How long acknowledging the last messages to the broker may take at shutdown.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The reader of the stream of alerts, with its open database.
 ///
-/// Unlike history, it is not a worker on a thread of its own: the board belongs to the live view,
-/// and must show alerts also while they cannot be written.
+/// Unlike the writer of history, it does not run on a thread of its own. The board is part of the
+/// live state, and must show alerts even while they cannot be written.
 #[derive(Debug)]
 pub(crate) struct AlertsFeed {
     store: AlertStore,
@@ -121,7 +123,9 @@ impl AlertsFeed {
                     }
                     if let Some(last) = chunk.last() {
                         writer.changed();
-                        // This only asks for more messages. The position is stored with the alerts.
+                        // Acknowledging before the write is safe: on a stream it only asks for more
+                        // messages. The position from which a restart continues is stored with the
+                        // alerts.
                         alerts.acknowledge_through(last.receipt).await;
                     }
                 }

@@ -106,7 +106,7 @@ async fn serve_from_dir(mut files: ServeDir, request: Request) -> Response {
     }
 }
 
-/// The built dashboard. Release builds embed it, and debug builds read it from its directory, which
+/// The built dashboard. Release builds embed it, and debug builds read it from the directory that
 /// `build.rs` names.
 #[derive(RustEmbed)]
 #[folder = "$RESOURCES_PAGE"]

@@ -1,5 +1,8 @@
 //! Computes the current verdict of each check, by joining the results of all locations by the
 //! check's name. It does no I/O.
+//!
+//! Each location sends a *list* of results, with one *item* for each check that it runs. A
+//! location's result is its *vote*, and the verdict is the state that the votes agree on.
 
 mod jobs;
 mod results;
@@ -34,7 +37,7 @@ pub(crate) struct Locations {
     pub(crate) jobs: ReportedJobs,
     /// Why no result can reach this server, if that is so.
     pub(crate) blocked_reason: Option<&'static str>,
-    /// Since when this server has its link to the broker.
+    /// Since when this server has been connected to the broker.
     pub(crate) linked_ms: u64,
     pub(crate) now_ms: u64,
 }
@@ -54,8 +57,9 @@ impl Locations {
         }
     }
 
-    /// Until when a location is awaited. A location that is late but not offline may just be slower
-    /// to return than the others.
+    /// Until when verdicts wait for the vote of `location`; `None` if they do not wait. They wait
+    /// briefly for a location that is late but not offline, because after an outage it may just be
+    /// slower to reconnect than the others.
     fn awaited_until_ms(&self, location: &LocationState) -> Option<u64> {
         let late_ms = location.last_sample?.late_ms;
         let is_offline = location.cached.unknown() == Some(UnknownReason::Silent);
@@ -63,8 +67,8 @@ impl Locations {
         (!is_offline && (late_ms..until_ms).contains(&self.now_ms)).then_some(until_ms)
     }
 
-    /// The locations that are awaited. As for alerts, a check is not down while their votes could
-    /// change that.
+    /// The late locations whose votes are still awaited. A check does not count as down while these
+    /// votes could change its verdict; the observer applies the same rule to alerts.
     pub(crate) fn awaited(&self) -> impl Iterator<Item = &LocationState> {
         self.all.iter().filter(|location| self.awaited_until_ms(location).is_some())
     }
@@ -81,7 +85,8 @@ impl Locations {
             .min()
     }
 
-    /// Whether `other` is sure to give the same checks.
+    /// Whether `other` is certain to produce the same checks, so that they need not be computed
+    /// again.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.quorums, &other.quorums)
             && self.jobs.is_same(self.now_ms, &other.jobs, other.now_ms)
@@ -110,8 +115,8 @@ impl Locations {
         self.join(|other| other == name).pop()
     }
 
-    /// Whether the check `name` is down, but its alert still waits for its `hold` or its
-    /// `failures`.
+    /// Whether the check `name` is down, but has no alert yet, because its hold time has not passed
+    /// or it has not failed often enough.
     pub(crate) fn is_pending(&self, name: &str) -> bool {
         let check = self.join(|other| other == name).pop();
         let Some(check) = check.filter(|check| check.verdict == Verdict::Down) else {
@@ -120,6 +125,7 @@ impl Locations {
         let voting = self.all.iter().filter(|location| self.no_vote_reason(location).is_none());
         let counted = voting.filter_map(|location| {
             let item = location.cached.list.items.iter().find(|item| &*item.name == name)?;
+            // An item has this fact while its failures are too few for an alert.
             let is_pending = item.facts.contains_key(FAILURES);
             Some(if is_pending {
                 Vote::Up
@@ -196,7 +202,7 @@ fn result(
         cause_code: known.and_then(CauseCode::of),
         target: item.facts.get(TARGET).cloned(),
         since_ms: known.and_then(|item| item.since_ms),
-        // A script need not say when it read its result.
+        // A result from a script may have no time of its own. Then use the time of the list.
         attempt_ms: known.and_then(|item| {
             let has_result = Vote::of(item, reach) != Vote::Unknown;
             item.read_ms.or(has_result.then_some(location.cached.timestamp_ms))
@@ -241,8 +247,8 @@ fn joined(
     }
 }
 
-/// Shows a location as cut off only on evidence: its own report, or another location that reaches
-/// the target.
+/// Adjusts the votes for display. A location is shown as cut off from the network only with
+/// evidence: it reports that it has no connection, or another location reaches the target.
 fn as_shown(mut locations: Vec<CheckLocation>) -> Vec<CheckLocation> {
     let passes = locations.iter().any(|location| location.vote == Vote::Up);
     for location in &mut locations {
@@ -282,8 +288,9 @@ fn cause(
     }
 }
 
-/// Since when the current votes give `verdict`: the time of the newest change without which they
-/// would not.
+/// When the current `verdict` began. The agreeing votes are reversed one by one, newest first,
+/// until the verdict changes. The vote that changes it is the decisive one, and its time is
+/// returned.
 fn since_ms(
     locations: &[CheckLocation],
     verdict: Verdict,

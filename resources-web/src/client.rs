@@ -122,8 +122,8 @@ impl View {
         hosts.find_map(|(index, host)| (host.info.host.as_str() == name).then_some((*index, host)))
     }
 
-    /// The active alerts, newest first, how many there are, and how many each host has, sorted by
-    /// name.
+    /// The active alerts, newest first, with their total and the number for each host. The hosts
+    /// are sorted by name.
     pub const fn alerts(&self) -> &Alerts {
         &self.alerts
     }

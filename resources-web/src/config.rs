@@ -237,8 +237,8 @@ pub struct WebArgs {
 }
 
 impl WebArgs {
-    /// Whether other hosts can reach the port itself. In a container, the published address
-    /// decides.
+    /// Whether other hosts can reach the server's port directly, without a reverse proxy. In a
+    /// container, the published address decides.
     pub(crate) fn is_exposed(&self) -> bool {
         match &self.published_on {
             Some(address) => !is_loopback(address) && address != "::1",

@@ -54,7 +54,8 @@ pub(crate) const MAX_SOCKETS: u32 = 1000;
 /// `--push-interval`: the minimum time between two batches of changes.
 pub(crate) const PUSH_INTERVAL: &str = "80ms";
 
-/// With a longer push interval, a browser would consider the connection lost between two batches.
+/// The maximum of `--push-interval`. With a longer interval, a browser would consider the
+/// connection lost between two batches.
 pub(crate) const MAX_PUSH_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The maximum number of concurrent connections, not counting WebSockets. Further ones wait to be
@@ -75,7 +76,7 @@ pub(crate) const MAX_BODY_BYTES: usize = 2 << 20;
 /// `--relay-max-connections`: the maximum number of concurrent tracker connections.
 pub(crate) const MAX_RELAYED: u32 = 5000;
 
-/// `--relay-max-per-address`.
+/// `--relay-max-per-address`: the maximum number of tracker connections from one address.
 pub(crate) const MAX_RELAYED_PER_ADDRESS: u32 = 250;
 
 // Hosts
@@ -84,7 +85,8 @@ pub(crate) const MAX_RELAYED_PER_ADDRESS: u32 = 250;
 /// alert.
 pub(crate) const FORGET_AFTER: &str = "24h";
 
-/// With a shorter `--forget-after`, a host would be forgotten between two of its samples.
+/// The minimum of `--forget-after`. With a shorter time, a host would be forgotten between two of
+/// its samples.
 pub(crate) const MIN_FORGET_AFTER: Duration = Duration::from_secs(10);
 
 // Alerts
@@ -98,7 +100,8 @@ pub(crate) const MAX_PLANNED_AHEAD_MS: u64 = 2 * 366 * 24 * 60 * 60 * 1_000;
 
 // Lists
 
-/// A stale list is forgotten after a week, as the observer forgets its alerts.
+/// A list (a host's containers, services or other items) that is no longer updated is forgotten
+/// after a week. The observer forgets the list's alerts after the same time.
 pub(crate) const UNKNOWN_LIST_KEPT_MS: u64 = 7 * 24 * 3_600_000;
 
 /// The memory for the lists of all hosts. A list that does not fit is shortened, and marked as
@@ -136,7 +139,8 @@ pub(crate) const MAX_RETENTION: Duration = Duration::from_secs(36_525 * 24 * 3_6
 /// How long a late location keeps a check from being down, if its vote could change the verdict.
 pub(crate) const LOCATION_WAIT_MS: u64 = 60_000;
 
-/// An unknown time up to this long, such as a restart of a checker, does not split an outage.
+/// A period of unknown state up to this long, such as a restart of a checker, does not split an
+/// outage.
 pub(crate) const OUTAGE_BRIDGE_MS: u64 = 300_000;
 
 /// The maximum number of outages in the report on one check or host.
@@ -150,7 +154,7 @@ pub(crate) const MAX_UPTIME_ROWS: usize = 100_000;
 /// The range of a request for history or processes without `from`.
 pub(crate) const DEFAULT_RANGE_MS: u64 = 3_600_000;
 
-/// The number of history columns in a request without `points`.
+/// The number of columns (time steps) in a history request without `points`.
 pub(crate) const DEFAULT_POINTS: u64 = 1_000;
 
 /// The maximum number of history columns.
@@ -176,11 +180,11 @@ pub(crate) const MAX_REPLAYED_SERIES: usize = 200;
 /// minute.
 pub(crate) const MAX_REFINED_HOURS: usize = 600;
 
-/// The maximum length of a request for the usual range.
+/// The longest time range in a request for a metric's usual range.
 pub(crate) const MAX_USUAL_DAYS: u64 = 32;
 
-/// The maximum length of a request for processes: at five minutes each, fewer than a thousand
-/// lists.
+/// The longest time range in a request for processes. With one process list every five minutes, a
+/// response has fewer than a thousand lists.
 pub(crate) const MAX_PROCESSES_DAYS: u64 = 3;
 
 /// The number of alerts in a response without `limit`.
@@ -205,8 +209,8 @@ pub(crate) const MAX_SEARCH_WORDS: usize = 8;
 /// further ones wait.
 pub(crate) const MAX_SEARCHES: usize = 2;
 
-/// The maximum length of a column's pattern. A longer text matches only the metric of exactly that
-/// name.
+/// The maximum length of the metric pattern for a column of the host table. A longer text matches
+/// only the metric of exactly that name.
 pub(crate) const MAX_PATTERN_BYTES: usize = 256;
 
 /// The maximum number of `*`, `?`, `[` and `{` in a column's pattern. A text with more is also
@@ -219,7 +223,7 @@ pub(crate) const MAX_CHECK_RESULTS: usize = 50;
 /// The maximum number of checks that keep their latest results. Further checks have none.
 pub(crate) const MAX_CHECKS_WITH_RESULTS: usize = 10_000;
 
-/// A job may send this many pings at once, and then one in each period.
+/// A job may send this many pings at once, and then one in each `PING_PERIOD`.
 pub(crate) const PING_BURST: u32 = 60;
 pub(crate) const PING_PERIOD: Duration = Duration::from_secs(1);
 /// A job may send this much output at once, and then 10 kB a minute.
@@ -228,5 +232,5 @@ pub(crate) const OUTPUT_TIME_PER_BYTE: Duration = Duration::from_millis(6);
 /// How much of a ping's body is read, and for how long.
 pub(crate) const MAX_PING_BYTES: usize = 16 << 20;
 pub(crate) const PING_BODY_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long storing a ping may take. runitor gives up after 5 s.
+/// How long storing a ping may take. The ping client runitor gives up after 5 s.
 pub(crate) const PING_STORE_TIMEOUT: Duration = Duration::from_secs(4);

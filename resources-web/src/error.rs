@@ -22,7 +22,7 @@ pub(crate) struct ApiError {
     retry_after_s: Option<u64>,
     /// The path of the invalid value in the request; empty if the error concerns no single value.
     field: Vec<String>,
-    /// The message without the name of the entry that has the error, if it begins with that.
+    /// If the message begins with the name of the invalid settings entry: the rest of the message.
     detail: Option<Box<str>>,
     /// A change as TOML, for the user to copy into a file.
     text: Option<Box<str>>,
@@ -44,15 +44,16 @@ pub enum ApiErrorCode {
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Error"))]
 pub(crate) struct ErrorBody<'a> {
-    /// One sentence.
+    /// What went wrong, in one sentence.
     error: &'a str,
     /// Identifies some errors for programs. Unlike the sentence, it never changes.
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<ApiErrorCode>,
-    /// The keys that lead to the value that is refused.
+    /// The path of keys to the invalid value in the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     field: Option<&'a [String]>,
-    /// If the sentence begins by naming the entry that has the error, the rest of it.
+    /// If `error` begins with the name of the invalid settings entry, this is the rest of the
+    /// sentence.
     #[serde(skip_serializing_if = "Option::is_none")]
     detail: Option<&'a str>,
     /// A change as TOML, to copy into the file of a service that runs elsewhere.

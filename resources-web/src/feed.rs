@@ -1,4 +1,5 @@
-//! Reads the stream of analyses, applies it to the fleet, and hands it over to history.
+//! Reads the broker's stream of analyses, applies them to the fleet (the live state of all hosts),
+//! and hands them over to history. An analysis is a sample to which the analyzer has added levels.
 //!
 //! The live subscription begins two seconds in the past, so that the present is shown first.
 //! `replay` then reads the five minutes before that, or after a lost connection everything that was
@@ -32,8 +33,8 @@ use replay::Replay;
 /// thousand messages per second.
 const BEGIN_AGO: Duration = Duration::from_secs(2);
 
-/// After a longer outage of the link, the live subscription restarts at the present. If it
-/// continued, the missed messages would delay the newest ones.
+/// If the link (the connection to the broker) was down for longer than this, the live subscription
+/// restarts at the present. If it continued, the missed messages would delay the newest ones.
 const MAX_OUTAGE_MS: u64 = 2_000;
 
 /// For how long after connecting the analyses may come from a backlog.
@@ -42,13 +43,14 @@ const CATCH_UP_MS: u64 = 10_000;
 /// How many analyses the broker sends ahead of their acknowledgement.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(500).expect("not zero");
 
-/// How long the last acknowledgements may take.
+/// How long acknowledging the last messages may take at shutdown.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How often the counts of repeated errors are logged.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
-/// Applies analyses until `stop`. Without history there is no `handover`.
+/// Applies analyses until `stop`. `handover` is the queue that passes them on to history; it is
+/// `None` when history is off.
 ///
 /// # Errors
 /// When the bus is closed before that.
@@ -86,8 +88,8 @@ pub(crate) async fn run(
                     // On a stream, an acknowledgement only asks for more messages.
                     analyses.acknowledge_through(receipt).await;
                 } else {
-                    // The link was down for long. The replay reads the rest of this chunk again,
-                    // with all that was missed.
+                    // The link was down for a long time. Drop the rest of this chunk: the replay
+                    // reads it again, together with everything else that was missed.
                     analyses = subscribe(&bus);
                     // Connect first: the replay waits only a limited time for live analyses, which
                     // a slow connect must not use up.
@@ -175,8 +177,10 @@ impl Feed {
 
     /// Whether `delivery` is the first message after a long outage of the link.
     ///
-    /// Our own clock shows that this host was suspended. The sender's timestamp shows it too, in
-    /// case the host first read messages that arrived before it was suspended.
+    /// The length of the outage is measured in two ways: the time since the last message was read,
+    /// and the age of `delivery` by its sender's timestamp. The second is needed after this host
+    /// was suspended, because it may have just read messages that were buffered before the
+    /// suspension.
     fn follows_outage(&self, delivery: &Delivery, now_ms: u64) -> bool {
         self.last.as_ref().is_some_and(|last| {
             let sent_ms = delivery.timestamp_ms.unwrap_or(now_ms);
@@ -265,8 +269,9 @@ impl Feed {
         let applied = self.live.apply(&message, &body, time);
         self.count_dropped(applied, delivery);
         let skipped_reason = message.skipped.as_ref().map(|skipped| skipped.reason.clone());
-        // If missing fields were filled in, history decodes the original body instead. It could not
-        // fill them in the same way while it is behind.
+        // Pass the decoded message to history only if decoding filled in no missing fields, such as
+        // the timestamp. Otherwise history decodes the original body itself, so that it stores the
+        // same values as when it is behind and reads the stream on its own.
         let is_as_sent = std::ptr::eq(body.as_ptr(), delivery.body.as_ptr());
         Ok(Accepted {
             timestamp_ms,
@@ -275,8 +280,8 @@ impl Feed {
         })
     }
 
-    /// Applies a replayed message, which may already be known, and which was received at `since_ms`
-    /// at the earliest.
+    /// Applies a replayed message, which the fleet may already have. `since_ms` is the earliest
+    /// time at which it can have been received.
     fn apply_replayed(&mut self, delivery: &Delivery, since_ms: u64) -> Result<(), Rejection> {
         let now_ms = now_ms();
         if is_removal(delivery) {
@@ -284,8 +289,8 @@ impl Feed {
         }
         // An analysis without a timestamp is dated by the time its sender published it, if known.
         let sent_ms = delivery.timestamp_ms.unwrap_or(since_ms).max(since_ms);
-        // That date is never later than now, however many such analyses there are, because live
-        // ones must count as newer.
+        // Each such analysis gets a later time than the previous one, but never a time after now,
+        // because live analyses must count as newer.
         let untimed_ms = sent_ms.max(self.untimed_ms).min(now_ms);
         let (message, body) =
             AnalysisMessage::decode_received(&delivery.topic, &delivery.body, untimed_ms)?;

@@ -1,10 +1,11 @@
 //! Holds the current state of every host. It reads no clock and does no I/O: times are arguments.
 //!
 //! The fleet also tracks what browsers were sent. [`Fleet::take_changes`] returns the changes since
-//! its last call, and [`Fleet::snapshot`] returns everything that was sent until then.
+//! its last call, and [`Fleet::snapshot`] returns the whole state as of that call.
 //!
-//! The `table` has one `entry` for each host. `lists` holds the hosts' containers, services and
-//! checks, and `current` is a copy of one host for readers outside the lock.
+//! The `table` has one `entry` for each host. `lists` holds the hosts' *lists*, which are their
+//! containers, services, checks and other items, one list for each kind. `current` is a copy of one
+//! host for readers outside the lock.
 
 mod arrival;
 mod cached_list;
@@ -49,7 +50,8 @@ pub(crate) struct Fleet {
     table: HostTable,
     removed: Removed,
     lists: Lists,
-    /// Kept apart from the entries, as a host may be reported before its first sample arrives.
+    /// Kept apart from the entries, because the observer may report a host's display name before
+    /// its first sample arrives.
     display_names: BTreeMap<HostName, DisplayName>,
     max_hosts: usize,
     /// Increases with every change to a host.
@@ -174,7 +176,7 @@ impl Fleet {
         self.table.get(host.as_str())?.tracker()
     }
 
-    /// Takes the last value of a custom metric from history, if its host is known.
+    /// Restores the last value of a custom metric from history, if its host is known.
     pub(crate) fn restore_custom_metric(&mut self, host: &str, metric: LatestCustomMetric) {
         let revision = self.revision + 1;
         if let Some((_, entry)) = self.table.find_mut(host) {
@@ -213,7 +215,8 @@ impl Fleet {
         }
     }
 
-    /// The samples of a shown host between the revision `known` and its latest one.
+    /// For a host that a dashboard shows in detail: its samples after the revision `known`, except
+    /// the latest sample.
     pub(crate) fn samples_after(&self, host: &str, known: u64) -> Vec<Arc<Analysis>> {
         self.table.get(host).map(|entry| entry.intermediate.after(known)).unwrap_or_default()
     }
@@ -320,11 +323,11 @@ impl Fleet {
         (hosts, rows)
     }
 
-    /// Returns the chart points of those hosts in `indices` that a dashboard knows when it has all
-    /// messages up to `number`.
+    /// Returns the sparkline points of the hosts in `indices`, for a dashboard that has received
+    /// all messages up to `number`.
     ///
-    /// These indices are removed from `indices`, as are those without a host. The others stay until
-    /// the dashboard has the message that introduces them.
+    /// The returned indices are removed from `indices`, and so are indices that belong to no host.
+    /// An index whose host the dashboard does not know yet stays in `indices` for a later call.
     pub(crate) fn take_series(&self, indices: &mut Vec<u32>, number: u64) -> Vec<(u32, Series)> {
         let mut series = Vec::new();
         indices.retain(|index| match self.table.at(*index) {
@@ -351,7 +354,8 @@ impl Fleet {
 
     // Lists
 
-    /// Takes the lists of a sample, after the sample was `applied` to the host at `index`.
+    /// Stores the lists of a sample. The sample itself was already applied to the host at `index`,
+    /// with the result `applied`.
     fn apply_lists(
         &mut self,
         index: u32,
@@ -363,7 +367,9 @@ impl Fleet {
         let revision = self.revision + 1;
         let Some(entry) = self.table.at_mut(index) else { return };
         let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
-        // While systemd cannot be read, failed services must become stale, not healthy.
+        // Update the list that is derived from `failed_services` if this sample or the previous one
+        // has any. Skip that while the tracker cannot read systemd: the failed services must then
+        // become stale, not healthy.
         let derives_services = is_newest
             && (has_failed || entry.latest().can_read_services())
             && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
@@ -396,7 +402,7 @@ impl Fleet {
         }
     }
 
-    /// Takes a list from history, unless a newer one is known. Its host may be added later.
+    /// Restores a list from history, unless a newer one is known. Its host may be added later.
     pub(crate) fn restore_list(
         &mut self,
         host: &HostName,
@@ -430,7 +436,8 @@ impl Fleet {
         }
     }
 
-    /// Hides these `items` of `host` while they are missing.
+    /// Hides these `items` of `host` while they are missing, because a user has said that they were
+    /// removed on purpose.
     pub(crate) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>) {
         let revision = self.revision + 1;
         if self.lists.dismiss(host, items, revision) {
@@ -509,8 +516,8 @@ impl Fleet {
         self.display_names.clone()
     }
 
-    /// Sets or clears the display name that the observer reported. Once there are `max_hosts`
-    /// names, those of unknown hosts are dropped.
+    /// Sets or clears the display name that the observer reported. Once `max_hosts` display names
+    /// are stored, a new name is accepted only for a host that is in the fleet.
     pub(crate) fn set_display_name(&mut self, host: HostName, name: Option<DisplayName>) {
         let known = self.table.find_mut(host.as_str());
         let has_capacity = known.is_some() || self.display_names.len() < self.max_hosts;

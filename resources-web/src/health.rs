@@ -19,7 +19,7 @@ const MAX_RESPONSE_BYTES: u64 = 64 * 1024;
 /// Checks that the web server with these settings can receive analyses.
 ///
 /// # Errors
-/// If no web server responds, or its link to the broker is not up.
+/// If no web server responds, or it is not connected to the broker.
 pub async fn check(settings: &Settings) -> Result<(), Failure> {
     let address = reachable(settings.args.listen);
     if address.port() == 0 {

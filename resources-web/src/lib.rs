@@ -2,18 +2,20 @@
 //! WebSocket and the dashboard. `docs/reference/routes.md` describes every route, and [`protocol`]
 //! the WebSocket.
 //!
-//! - `feed` applies analyses from the broker to the `fleet`, the current state of all hosts.
+//! - `feed` applies the analyses (samples to which the analyzer has added levels) from the broker
+//!   to the `fleet`, the current state of all hosts.
 //! - `live` sends the fleet to every browser: a snapshot, then the changes, serialised once for
 //!   all.
-//! - `pipeline` watches whether analyses arrive.
-//! - `alerts_feed` applies the stream of alerts to the board in `alerts`, which `live` sends too.
+//! - `pipeline` watches whether analyses arrive, and diagnoses why when none does.
+//! - `alerts_feed` applies the stream of alerts to the board in `alerts`, which holds the active
+//!   alerts and silences. `live` sends the board to browsers too.
 //! - `resources-history` stores past samples and alerts.
 //! - `checks` joins the check results of all locations, and `uptime` computes the uptime of checks
 //!   and hosts from history.
 //! - `pings` passes the pings of jobs to the observer, and `replay` tests a threshold against
 //!   history.
-//! - `server` binds, accepts connections and stops. `api` responds to requests from the `state`,
-//!   and `assets` has the dashboard's files.
+//! - `server` binds the ports, accepts connections, and starts and stops all tasks. `api` responds
+//!   to requests from the `state`, and `assets` has the dashboard's files.
 //! - `status_page_feed` renders the public status page of `resources-status` ahead of requests.
 //! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
@@ -92,8 +94,9 @@ pub mod fuzz {
         }
     }
 
-    /// The client of a request with these headers, and whether it used HTTPS. Proxies are in
-    /// 10.0.0.0/8. `None` when HTTP does not allow one of the headers.
+    /// Returns the client address of a request with these headers, and whether the client used
+    /// HTTPS. Proxies in 10.0.0.0/8 are trusted. Returns `None` if one of the headers is not valid
+    /// in HTTP.
     pub fn proxy_headers(lines: &[(&str, &[u8])]) -> Option<(IpAddr, bool)> {
         let mut headers = HeaderMap::new();
         for &(name, value) in lines {

@@ -6,8 +6,12 @@
 //! `slow_browser` skips to a new snapshot when the browser falls behind, and a browser that was
 //! briefly disconnected can `resume`.
 //!
-//! Two modules send messages to a single browser: `on_screen` has the details of the hosts that it
-//! shows, and `columns` its chosen metrics of all hosts. `checks` announces changed votes to all.
+//! Two modules make messages for a single browser: `on_screen` sends the details of the hosts that
+//! the browser shows, and `columns` sends the extra metrics that it shows for all hosts. `checks`
+//! tells all browsers when a location's result for a check has changed.
+//!
+//! The state consists of the *fleet*, which has all hosts, and the *board*, which has the active
+//! alerts and silences.
 
 mod broadcast;
 mod checks;
@@ -173,7 +177,8 @@ impl Live {
         self.changed.notify_one();
     }
 
-    /// Forgets a removed host and its samples until `until_ms`. Its `successor` gets its lists.
+    /// Forgets a removed host and its samples until `until_ms`. If the host was renamed, its new
+    /// name `successor` gets its lists of containers, services and other items.
     pub(crate) fn remove(&self, host: &HostName, successor: Option<&HostName>, until_ms: u64) {
         let mut state = self.state();
         if let Some(successor) = successor {
@@ -283,7 +288,7 @@ impl Live {
         read(&mut self.state().alerts)
     }
 
-    /// Changes the board, and has the result sent to browsers.
+    /// Changes the board, and wakes the task that sends the changes to browsers.
     pub(crate) fn change_alerts(&self, change: impl FnOnce(&mut Board)) {
         let mut state = self.state();
         change(&mut state.alerts);
@@ -421,8 +426,9 @@ impl Live {
         self.state().journal.next(cursor, since)
     }
 
-    /// The whole state that all browsers were sent until now, or until a moment ago. It is for a
-    /// browser that connects or fell behind.
+    /// Returns a snapshot of the whole state, for a browser that connects or has fallen behind. A
+    /// snapshot that was made a moment ago is reused, if the journal still has all messages since
+    /// then.
     fn snapshot(&self) -> Opening {
         let mut state = self.state();
         state.drop_old_snapshot();

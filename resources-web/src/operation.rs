@@ -12,11 +12,12 @@ pub(crate) type Type = fn(&mut SchemaGenerator) -> Schema;
 
 pub(crate) const JSON: &str = "application/json";
 
-/// The description of a route, without what follows from its method, path and rule of access.
+/// The description of a route. It leaves out the method, the path and the required role, which the
+/// table of routes provides.
 #[derive(Default)]
 pub(crate) struct Operation {
     pub(crate) summary: &'static str,
-    /// Markdown.
+    /// Further explanation, in Markdown.
     pub(crate) details: String,
     pub(crate) parameters: Vec<Parameter>,
     /// Whether an unknown parameter is an error.
@@ -24,16 +25,17 @@ pub(crate) struct Operation {
     /// Whether the handler needs a session, although its access rule admits anybody.
     pub(crate) needs_session: bool,
     pub(crate) body: Option<Type>,
-    /// Whether the body is a file instead.
+    /// Whether the request body is an uploaded file instead of JSON.
     pub(crate) is_upload: bool,
-    /// By status.
+    /// The possible responses, by HTTP status.
     pub(crate) responses: BTreeMap<u16, Response>,
 }
 
 #[derive(Default)]
 pub(crate) struct Response {
     pub(crate) meaning: String,
-    /// By media type. Empty for an error, and for a response without a body.
+    /// The type of the body for each media type. Empty for an error, whose body is always the same,
+    /// and for a response without a body.
     pub(crate) content: Vec<(&'static str, Type)>,
 }
 
@@ -42,7 +44,8 @@ pub(crate) struct Parameter {
     pub(crate) is_in_path: bool,
     pub(crate) meaning: String,
     pub(crate) schema: Value,
-    /// A test sends all examples of a route together, and expects a response.
+    /// An example value. A test sends the examples of all parameters of a route in one request, so
+    /// they must be valid together.
     pub(crate) example: Value,
 }
 
@@ -67,7 +70,8 @@ impl Operation {
         self.path("host", "The name of the host.", "web-1")
     }
 
-    /// Describes the parameters that the handler accepts, which are `known`.
+    /// Describes the query parameters. `known` are the names that the handler accepts, and `all`
+    /// must describe exactly these, in the same order.
     #[track_caller]
     pub(crate) fn query<const N: usize>(mut self, known: &[&str], all: [Parameter; N]) -> Self {
         assert_eq!(all.each_ref().map(|one| one.name), known, "describe every parameter");
@@ -83,12 +87,13 @@ impl Operation {
         Self { is_upload: true, ..self }
     }
 
-    /// A response with a body of JSON.
+    /// Adds a response whose body is the JSON of `T`.
     pub(crate) fn json<T: JsonSchema>(self, status: u16, meaning: &str) -> Self {
         self.status(status, meaning).content::<T>(status, JSON)
     }
 
-    /// An error, or a response whose [`content`](Self::content) follows, if it has any.
+    /// Adds a response with this status. If it has a body other than the usual error body, describe
+    /// that with [`content`](Self::content).
     pub(crate) fn status(mut self, status: u16, meaning: &str) -> Self {
         meaning.clone_into(&mut self.responses.entry(status).or_default().meaning);
         self
@@ -100,12 +105,12 @@ impl Operation {
         self
     }
 
-    /// For a route that reads the database of history.
+    /// Adds the 503 response of a route that reads the history database.
     pub(crate) fn reads_history(self) -> Self {
-        self.status(503, "History is off or damaged, or too many requests wait for it.")
+        self.status(503, "History is off or damaged, or too many requests are waiting for it.")
     }
 
-    /// For a route that publishes an event.
+    /// Adds the 503 response of a route that publishes an event to the broker.
     pub(crate) fn publishes(self) -> Self {
         self.status(503, "The broker did not confirm the event within 5 s.")
     }
@@ -120,7 +125,8 @@ impl Parameter {
         Self::new(name, meaning, json!({"type": "string"}), example.into())
     }
 
-    /// Names of `things`, with commas between them.
+    /// A parameter with a comma-separated list of names. `things` says what they name, such as
+    /// "hosts".
     pub(crate) fn names(name: &'static str, things: &str, example: &str) -> Self {
         let max = crate::defaults::MAX_NAMES;
         Self::text(
@@ -130,30 +136,30 @@ impl Parameter {
         )
     }
 
-    /// The words of a search `within` some texts.
+    /// A parameter with search terms. `within` says which texts are searched.
     pub(crate) fn words(name: &'static str, within: &str, example: &str) -> Self {
         let max = crate::defaults::MAX_SEARCH_WORDS;
         Self::text(
             name,
-            &format!("At most {max} words; each must occur in {within}, in any case."),
+            &format!("Up to {max} search terms. Each must occur in {within}, ignoring case."),
             example,
         )
     }
 
-    /// For [`words`](Self::words) that can be negated.
+    /// Adds to a [`words`](Self::words) parameter that its terms can be negated.
     pub(crate) fn with_exclusions(mut self) -> Self {
-        self.meaning += " A word after `-` or `!` must not occur.";
+        self.meaning += " A term that begins with `-` or `!` must not occur.";
         self
     }
 
-    /// `metric`, which goes with `resource`.
+    /// The parameter `metric`, for a route that also takes `resource`.
     pub(crate) fn metric() -> Self {
-        let meaning = "One whole name, which may contain commas. May be repeated; these names follow \
-                       those of `resource`, and replace its default.";
+        let meaning = "One metric name, which may contain commas. May be repeated. These metrics \
+                       are added after the ones in `resource`, and replace its default.";
         Self::text("metric", meaning, "cpu")
     }
 
-    /// `limit`, which may be 0.
+    /// The parameter `limit`, from 0 to `max`.
     pub(crate) fn limit(meaning: &str, default: usize, max: usize) -> Self {
         let schema = json!({"type": "integer", "minimum": 0, "maximum": max, "default": default});
         Self::new("limit", meaning, schema, 10.into())
@@ -163,18 +169,19 @@ impl Parameter {
         Self::new(name, meaning, json!({"type": "boolean", "default": false}), true.into())
     }
 
-    /// A whole number from 1 to `max`.
+    /// A parameter with a whole number from 1 to `max`.
     pub(crate) fn count(name: &'static str, meaning: &str, max: u64, example: u64) -> Self {
         let schema = json!({"type": "integer", "minimum": 1, "maximum": max});
         Self::new(name, meaning, schema, example.into())
     }
 
-    /// One of `words`.
+    /// A parameter whose value must be one of `words`.
     pub(crate) fn word(name: &'static str, meaning: &str, words: &[&str], example: &str) -> Self {
         Self::new(name, meaning, json!({"type": "string", "enum": words}), example.into())
     }
 
-    /// A word of the enum `T`, which the body of some route has too.
+    /// A parameter whose value is a variant of the enum `T`. It only refers to the schema of `T`,
+    /// so some route must also use `T` in a request or response body.
     pub(crate) fn of<T: JsonSchema>(name: &'static str, meaning: &str, example: &str) -> Self {
         let schema = json!({"$ref": format!("#/components/schemas/{}", T::schema_name())});
         Self::new(name, meaning, schema, example.into())
@@ -186,7 +193,7 @@ impl Parameter {
         Self::new(name, &meaning, schema, example.into())
     }
 
-    /// `from`, with an example that fits that of [`to`](Self::to).
+    /// The parameter `from`. Its example is an hour before the example of [`to`](Self::to).
     pub(crate) fn from(meaning: &str) -> Self {
         Self::time("from", meaning, 1_790_000_000_000)
     }
@@ -195,9 +202,9 @@ impl Parameter {
         Self::time("to", meaning, 1_790_003_600_000)
     }
 
-    /// `to` of a range that ends now by default.
+    /// The parameter `to`, for a range that ends now by default.
     pub(crate) fn to_now() -> Self {
-        Self::to("The end of the range, not included; by default now.")
+        Self::to("The end of the range, exclusive; by default now.")
     }
 
     pub(crate) fn default(mut self, value: impl Into<Value>) -> Self {

@@ -1,5 +1,5 @@
-//! Passes the pings of jobs to the observer, with heartbeats that say since when no ping can have
-//! been lost.
+//! Passes the pings of jobs to the observer, and sends heartbeats between them. Each message says
+//! since when this server has been receiving pings without interruption.
 //!
 //! A heartbeat goes through the observer's queue after all earlier pings. So the observer reports a
 //! run as missed only when a heartbeat shows that its ping would have been received.
@@ -28,8 +28,9 @@ use crate::throttled_log::ThrottledLog;
 /// The rate limits of all jobs, and the publisher of their pings.
 #[derive(Debug, Default)]
 pub(crate) struct Pings {
-    /// The publisher is isolated, as the credentials may lack the permission for pings. A hub
-    /// without jobs never creates it.
+    /// Pings have a broker connection of their own, because the server's credentials may lack the
+    /// permission to publish them, and a refusal must not disturb other messages. A hub without
+    /// jobs never opens this connection.
     publisher: OnceLock<Publisher>,
     receiving: Mutex<Receiving>,
     runs: Allowances,
@@ -93,8 +94,8 @@ impl Pings {
         allowances.take(job, PING_PERIOD, PING_PERIOD * PING_BURST)
     }
 
-    /// Replaces the output of a job that has sent too much, as that would push alerts out of their
-    /// stream.
+    /// Replaces the output of a job that has sent too much, because the output is kept in the
+    /// broker's stream of alerts, where it would displace alerts.
     pub(crate) fn limit_output(&self, ping: &mut Ping) {
         let Some(Output(text)) = &mut ping.output else { return };
         let cost = OUTPUT_TIME_PER_BYTE * u32::try_from(text.len()).unwrap_or(u32::MAX);
@@ -108,7 +109,7 @@ impl Pings {
 /// ping it publishes a heartbeat.
 ///
 /// # Errors
-/// A message that says why the ping may not be stored, and what to do.
+/// A message that says why the ping might not have been stored, and what to do.
 pub(crate) async fn store(
     pings: &Pings,
     bus: &Bus,

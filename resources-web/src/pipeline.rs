@@ -1,5 +1,9 @@
-//! Reports whether analyses arrive at this server and, when none does, what the broker's queue of
-//! measures says about the cause.
+//! Reports whether samples flow through the pipeline from the trackers to this server, and if not,
+//! why.
+//!
+//! Trackers put their samples (*measures*) into a queue at the broker. An analyzer takes them from
+//! there, and publishes them with levels as *analyses*. When no analysis arrives, the state of that
+//! queue shows the cause.
 
 mod classify;
 mod watch;
@@ -8,37 +12,40 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use watch::{Arrivals, PipelineWatch};
 
-/// Whether analyses arrive. After three seconds without one, the server looks at the queue of
-/// measures, and again every three seconds.
+/// Whether analysed samples arrive at the server. When none has arrived for three seconds, the
+/// server inspects the broker's queue of measures (samples that wait for an analyzer), and repeats
+/// that every three seconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Pipeline {
-    /// The state of the way from trackers to this server.
+    /// Whether samples from the trackers reach this server, and if not, why.
     pub state: PipelineState,
-    /// Since when analyses arrive, or when the last one did, or the server started: milliseconds
-    /// since the Unix epoch, UTC, by the server's clock.
+    /// In the state `flowing`, when analyses began to arrive. Otherwise when the last analysis
+    /// arrived, or when the server started if none has. Milliseconds since the Unix epoch, by the
+    /// server's clock.
     pub since_ms: u64,
     /// How many measures are in the queue; absent when the server has not seen the queue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub waiting_measures: Option<u64>,
 }
 
-/// The state of the way from trackers to this server.
+/// Whether samples from the trackers reach this server, and if not, why.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum PipelineState {
     /// Analyses arrive.
     Flowing,
-    /// No analysis arrives, because no tracker sends. Known only where all run in one process.
+    /// No analysis arrives, because no tracker sends. The server can know this only when all
+    /// services run in one process.
     Idle,
     /// No analyzer takes measures from the queue.
     NoAnalyzer,
-    /// Analyzers are connected, but measures are waiting all the same.
+    /// Analyzers are connected, but measures are still waiting in the queue.
     Stalled,
     /// No analysis arrives, and this server is not allowed to see the queue, which may say why.
     Hidden,
-    /// No analysis arrives, and the queue does not say why: it is empty, or cannot be looked at.
+    /// No analysis arrives, and the queue does not say why: it is empty, or cannot be inspected.
     Unknown,
 }
 

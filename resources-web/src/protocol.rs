@@ -5,31 +5,36 @@
 //!
 //! # The WebSocket
 //! Both sides of `/ws` send text frames of JSON, distinguished by `type`: the server sends a
-//! [`Message`], and the dashboard a [`DashboardMessage`]. Readers ignore unknown fields, and unknown
-//! bits of a [`Row`], whose values come last. The bits are the [`Field`]s, from 0.
+//! [`Message`], and the dashboard a [`DashboardMessage`]. Readers ignore unknown fields.
+//!
+//! A [`Row`] carries the metrics of one host for the host table, with a bit mask that says which
+//! metrics are present. Bit 0 is the first [`Field`], and so on. Readers also ignore unknown bits,
+//! whose values come last in the row.
 //!
 //! - The first message is a [`Snapshot`], followed by all [`Alerts`]. A new snapshot is sent when
 //!   the dashboard is more than 2 s behind.
 //! - Messages to all dashboards are numbered consecutively. A dashboard that sees a gap, or no
 //!   message for 15 s, reconnects. The server sends a heartbeat after 5 s without a message.
-//! - An index stands for a host in one run of the server, until it is in [`Changes::gone`].
-//! - Each newer sample has a row. `[index,0]` means that it arrived just now, one interval after
-//!   the previous one, and that nothing else changed.
-//! - Points and details are sent only for the hosts in the dashboard's last [`Look`], which the
-//!   server applies every 200 ms. They have no number, and on a slow connection may be newer than
-//!   the rows. A row that the dashboard begins to show gets at most 161 points, which cover at
-//!   least two minutes.
-//! - A [`Detail`] has only the lists that changed since the previous one, including those that
-//!   became unknown.
-//! - The response to a look with `metrics` is [`MetricColumns`]: first all hosts, then at most once
-//!   a second those that changed. No other dashboard gets that message.
+//! - Messages identify a host by a numeric index. An index is valid for one run of the server,
+//!   until it appears in [`Changes::gone`].
+//! - Each new sample is sent as a row. The shortest row, `[index,0]`, means that the sample arrived
+//!   just now, one interval after the previous sample, and that nothing else changed.
+//! - The dashboard sends a [`Look`] to say which hosts it shows, and the server applies the latest
+//!   look every 200 ms. Sparkline points and details are sent only for these hosts. Such messages
+//!   are not numbered, and on a slow connection they may be newer than the rows. When the dashboard
+//!   begins to show a host's row, it gets at most 161 points, which cover at least two minutes.
+//! - A [`Detail`] contains only the lists (of containers, services and so on) that changed since
+//!   the previous detail message, including lists that became unknown.
+//! - The response to a look with `metrics` is [`MetricColumns`]: first all hosts, then, at most
+//!   once a second, the hosts whose values changed. No other dashboard gets that message.
 //!
-//! `/ws?resume=SESSION.NUMBER` continues after that message with [`Resumed`], and the dashboard
-//! sends its look again. It gets a snapshot instead after a restart of the server, when the missed
-//! messages are no longer among the last 1,024 or 8 MiB, or when it does not read them within 5 s.
-//! The alerts that follow a snapshot are not kept, so a dashboard that missed them must not resume.
+//! A dashboard that reconnects with `/ws?resume=SESSION.NUMBER` gets [`Resumed`], followed by the
+//! messages after `NUMBER`, and then sends its look again. It gets a snapshot instead if the server
+//! has restarted, if the missed messages are no longer among the last 1,024 messages or 8 MiB, or
+//! if it does not read them within 5 s. The server does not keep the alerts message that follows a
+//! snapshot, so a dashboard that missed this message must not resume.
 //!
-//! | code of a close | cause |
+//! | close code | cause |
 //! |---|---|
 //! | 1001 | the server stops |
 //! | 1008 | no response to two pings, 20 s apart; or a message that is not a look, or over 16 KiB |
@@ -105,8 +110,8 @@ pub(crate) use tracker::SERVER_VERSION;
 pub use tracker::Tracker;
 pub use uptime::{Check, CheckCounts, CheckLocation, CheckResult, Checks, Outage, Uptime};
 
-/// How many sparkline points are kept for each host. They cover at least two minutes, because any
-/// two points with one between them are at least [`CLOSEST_MS`] apart.
+/// How many sparkline points are kept for each host. They cover at least two minutes, because the
+/// two neighbours of any point are at least [`CLOSEST_MS`] apart.
 pub(crate) const POINTS_KEPT: usize = 161;
 
 /// A point is dropped when its neighbours are less than this apart. Otherwise the points of a host
@@ -116,55 +121,56 @@ pub(crate) const CLOSEST_MS: u64 = 1_500;
 /// The version of the protocol. It changes when an older dashboard could not read the messages.
 pub const PROTOCOL: u32 = 2;
 
-/// One text frame to the dashboard. `A` is an analysis as it arrived over the bus.
+/// One text frame from the server to the dashboard. `A` is the type of the analysis in a `detail`
+/// message.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(concrete(A = Analysis)))]
 pub enum Message<A = Analysis> {
-    /// The whole state; replaces what the dashboard had.
+    /// The whole state, which replaces the dashboard's state.
     Snapshot(Snapshot),
-    /// The messages that the dashboard missed follow; it keeps what it has.
+    /// The dashboard keeps its state, and the messages that it missed follow.
     Resumed(Resumed),
-    /// Changes of hosts since the message before.
+    /// The changes of hosts since the previous message.
     Changes(Changes),
-    /// The state of the link to the broker changed.
+    /// The state of the server's connection to the broker changed.
     Link {
-        /// One more than that of the message before.
+        /// The message number, which is the previous number plus one.
         #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
-        /// When it was sent.
+        /// When the message was sent.
         server_time_ms: u64,
         /// The new state.
         link: Link,
     },
     /// The state of history changed.
     History {
-        /// One more than that of the message before.
+        /// The message number, which is the previous number plus one.
         #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
-        /// When it was sent.
+        /// When the message was sent.
         server_time_ms: u64,
         /// The new state.
         history: HistoryState,
     },
-    /// The state of the pipeline changed.
+    /// The state of the pipeline, the path of samples from the trackers to this server, changed.
     Pipeline {
-        /// One more than that of the message before.
+        /// The message number, which is the previous number plus one.
         #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
-        /// When it was sent.
+        /// When the message was sent.
         server_time_ms: u64,
         /// The new state.
         pipeline: Pipeline,
     },
-    /// A vote on a check changed. At most one a second.
+    /// A location's vote on a check changed. Sent at most once a second.
     Checks {
-        /// One more than that of the message before.
+        /// The message number, which is the previous number plus one.
         #[cfg_attr(test, schemars(range(min = 1)))]
         number: u64,
-        /// When it was sent.
+        /// When the message was sent.
         server_time_ms: u64,
-        /// The new counts.
+        /// How many checks now have each verdict.
         #[serde(flatten)]
         checks: CheckCounts,
     },
@@ -172,24 +178,24 @@ pub enum Message<A = Analysis> {
     Alerts(Alerts),
     /// Nothing changed, and the connection works.
     Heartbeat {
-        /// When it was sent.
+        /// When the message was sent.
         server_time_ms: u64,
     },
-    /// The points of hosts that the dashboard began to show.
+    /// The sparkline points of the hosts that the dashboard has begun to show.
     Points {
-        /// When it was sent.
+        /// When the message was sent.
         server_time_ms: u64,
-        /// For each host its index and its points.
+        /// The index and the points of each host.
         hosts: Vec<(u32, Series)>,
     },
-    /// Everything about one host that the dashboard shows alone.
+    /// Everything about one host that the dashboard shows in detail.
     Detail(Detail<A>),
-    /// The metrics that the dashboard named in its `look`, of all hosts.
+    /// Every host's values of the metrics that the dashboard requested in its `look` message.
     Metrics(MetricColumns),
 }
 
 impl<A> Message<A> {
-    /// When it was sent, by the server's clock.
+    /// When the message was sent, by the server's clock.
     pub const fn server_time_ms(&self) -> u64 {
         match self {
             Self::Snapshot(snapshot) => snapshot.server_time_ms,
@@ -212,33 +218,35 @@ impl<A> Message<A> {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Snapshot {
-    /// [`PROTOCOL`].
+    /// The version of the protocol, [`PROTOCOL`].
     #[cfg_attr(test, schemars(range(min = PROTOCOL, max = PROTOCOL)))]
     pub protocol: u32,
-    /// Identifies this run of the server. Numbers of messages and indices of hosts belong to it.
+    /// Identifies this run of the server. Message numbers and host indices are valid only within
+    /// one run.
     pub session: Box<str>,
-    /// Number of the last message whose changes it has.
+    /// The number of the last message whose changes this snapshot includes.
     pub number: u64,
     /// Version of the server.
     pub server_version: Box<str>,
-    /// When it was made.
+    /// When the message was created.
     pub server_time_ms: u64,
-    /// Least time between two `changes`, in milliseconds; 0 if each change is sent at once.
+    /// The minimum time between two `changes` messages, in milliseconds; 0 if each change is sent
+    /// at once.
     pub push_interval_ms: u64,
-    /// The command that adds a host, to be followed by its name; empty if there is none.
+    /// The command that adds a host, to be followed by the host's name; empty if there is none.
     pub add_host_command: Box<str>,
-    /// State of the link to the broker.
+    /// The state of the server's connection to the broker.
     pub link: Link,
     /// State of history.
     pub history: HistoryState,
-    /// State of the way from trackers to this server.
+    /// Whether samples from the trackers reach this server.
     pub pipeline: Pipeline,
     /// How many checks have each verdict.
     #[serde(default)]
     pub checks: CheckCounts,
     /// Every host with its index.
     pub hosts: Vec<(u32, Info)>,
-    /// All metrics of each host's row.
+    /// A complete row of metrics for each host.
     pub rows: Vec<Row>,
 }
 
@@ -246,20 +254,20 @@ pub struct Snapshot {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Resumed {
-    /// [`PROTOCOL`].
+    /// The version of the protocol, [`PROTOCOL`].
     #[cfg_attr(test, schemars(range(min = PROTOCOL, max = PROTOCOL)))]
     pub protocol: u32,
-    /// This run of the server, as the dashboard named it.
+    /// Identifies this run of the server. It is the same as in the dashboard's `resume` parameter.
     pub session: Box<str>,
     /// Number of the last message that the dashboard has.
     pub number: u64,
-    /// When it was made.
+    /// When the message was created.
     pub server_time_ms: u64,
-    /// State of the link to the broker now.
+    /// The current state of the server's connection to the broker.
     pub link: Link,
-    /// State of history now.
+    /// The current state of history.
     pub history: HistoryState,
-    /// State of the way from trackers to this server now.
+    /// Whether samples from the trackers currently reach this server.
     pub pipeline: Pipeline,
     /// How many checks have each verdict now.
     #[serde(default)]
@@ -270,12 +278,13 @@ pub struct Resumed {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Changes {
-    /// One more than that of the message before.
+    /// The message number, which is the previous number plus one.
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub number: u64,
-    /// When it was sent.
+    /// When the message was sent.
     pub server_time_ms: u64,
-    /// Hosts that were forgotten. From here on their indices may stand for others.
+    /// The indices of the hosts that the server has forgotten. From now on they may be reused for
+    /// other hosts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<u32>>", optional))]
     #[cfg_attr(test, schemars(length(min = 1)))]
@@ -288,13 +297,14 @@ pub struct Changes {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Row>>", optional))]
     pub rows: Vec<Row>,
-    /// Samples without a row, because a newer one arrived before the batch was sent: index,
-    /// timestamp and tenths of a percent of CPU.
+    /// The sparkline points of samples that got no row, because a newer sample arrived before this
+    /// message was sent. Each is the host's index, the timestamp, and the CPU usage in tenths of a
+    /// percent.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(u32, u64, u16)>>", optional))]
     pub points: Vec<(u32, u64, u16)>,
-    /// `true` when an item of any host came, went or got another state or text. Values do not
-    /// count.
+    /// `true` when a container, service or other item of any host appeared, disappeared, or changed
+    /// its state or text. A change of its metrics does not count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<bool>", optional))]
     pub items_changed: bool,
@@ -304,28 +314,28 @@ pub struct Changes {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Info {
-    /// Its name.
+    /// The name of the host.
     pub host: HostName,
-    /// What people call it.
+    /// The host's display name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<Box<str>>,
-    /// Longest time between two messages, as the tracker promises it; 1000 applies when it is
-    /// absent.
+    /// The maximum time between two messages, as stated by the tracker. If it is absent, assume
+    /// 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub interval_ms: Option<u64>,
-    /// Time between samples; absent unless that is less than `interval_ms`.
+    /// The time between two samples. Present only if it is less than `interval_ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub sample_interval_ms: Option<u64>,
-    /// Its labels.
+    /// The host's labels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Arc<Labels>>,
     /// Main memory, in bytes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub memory_total_bytes: Option<u64>,
-    /// When it started, by its own clock, to within 5 s.
+    /// When the host booted, by its own clock, to within 5 s.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub booted_ms: Option<u64>,
     /// The resources that cause the host's level; absent when the level is LOW, or caused only by
@@ -334,27 +344,29 @@ pub struct Info {
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
     #[cfg_attr(test, schemars(length(min = 1)))]
     pub causes: Vec<Box<str>>,
-    /// How many samples arrived after one that was at least 2 s newer.
+    /// How many samples were late, which means that they arrived after a sample at least 2 s newer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub late_samples: Option<u64>,
-    /// When the last of them arrived, by the server's clock.
+    /// When the last late sample arrived, by the server's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late_ms: Option<u64>,
-    /// Samples its tracker dropped since the server first saw the host.
+    /// How many samples the tracker has dropped since the server first saw the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub dropped_samples: Option<u64>,
-    /// Its items and lists that need attention; absent when none does.
+    /// How many of the host's items (such as containers) and lists need attention; absent if none
+    /// does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub items: Option<ItemCounts>,
-    /// Its tracker; absent while its version is unknown.
+    /// Whether the host's tracker is up to date; absent while the tracker's version is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tracker: Option<Tracker>,
 }
 
-/// Points of one host, oldest first: a timestamp and tenths of a percent of CPU, then for each
-/// further point the milliseconds since the one before and its CPU.
+/// The sparkline points of one host as pairs of numbers, oldest first. The first pair is a
+/// timestamp and the CPU usage in tenths of a percent. Each further pair is the milliseconds since
+/// the previous point and the CPU usage.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "PointSeries"))]
@@ -364,74 +376,79 @@ pub struct Series(#[cfg_attr(test, schemars(length(max = 2 * POINTS_KEPT)))] pub
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields, concrete(A = Analysis)))]
 pub struct Detail<A = Analysis> {
-    /// When it was sent.
+    /// When the message was sent.
     pub server_time_ms: u64,
     /// The name that the dashboard asked for.
     pub host: Box<str>,
-    /// Its newest analysis as it arrived over the bus, without `earlier`; `null` for an unknown
-    /// host, without any further field.
+    /// The host's newest analysis as it arrived from the broker, without the field `earlier`. For
+    /// an unknown host it is `null`, and all optional fields are absent.
     #[cfg_attr(test, ts(as = "Option<Analysis>", optional = false))]
     pub analysis: Option<A>,
-    /// When the server received that.
+    /// When the server received `analysis`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub received_ms: Option<u64>,
-    /// Time between samples; absent unless that is less than `interval_ms` of `analysis`.
+    /// The time between two samples. Present only if it is less than the `interval_ms` in
+    /// `analysis`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sample_interval_ms: Option<u64>,
-    /// With `sample_interval_ms`: the samples between the last `detail` of this host and
-    /// `analysis`, oldest first.
+    /// The samples between the previous `detail` message about this host and `analysis`, oldest
+    /// first. Present only together with `sample_interval_ms`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub between: Option<Vec<SampleValues>>,
-    /// Its system; the tracker sends it about once a minute.
+    /// The facts about the host's system, which the tracker sends about once a minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub system: Option<Arc<System>>,
-    /// Its labels.
+    /// The host's labels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub labels: Option<Arc<Labels>>,
-    /// The thresholds of its analyzer.
+    /// The thresholds from which the analyzer derives the host's levels.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub thresholds: Option<Arc<[ResourceThresholds]>>,
-    /// Its busiest processes; the tracker sends them about every ten seconds.
+    /// The host's busiest processes, which the tracker sends about every ten seconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub processes: Option<Arc<[Process]>>,
-    /// The last value in the last week of each custom metric from its scripts, by name.
+    /// The latest value of each custom metric that the host's scripts sent in the last week, sorted
+    /// by name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 64)))]
     pub figures: Option<Vec<LatestCustomMetric>>,
-    /// The host's clock minus the server's, by the sample of the last minute that was delayed
-    /// least.
+    /// The host's clock minus the server's, estimated from the least delayed sample of the last
+    /// minute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock_offset_ms: Option<i64>,
-    /// How many samples arrived after one that was at least 2 s newer.
+    /// How many samples were late, which means that they arrived after a sample at least 2 s newer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub late_samples: Option<u64>,
-    /// Samples its tracker dropped since the server first saw the host.
+    /// How many samples the tracker has dropped since the server first saw the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub dropped_samples: Option<u64>,
-    /// The sources that its tracker cannot read.
+    /// The data sources, such as disks or sensors, that the host's tracker cannot read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 16)))]
     pub unreadable: Option<Arc<[UnreadableSource]>>,
-    /// `true` when its load may be that of the host on which its container runs.
+    /// `true` when the host is a container, and its load average may be the load of the underlying
+    /// host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub shared_load: Option<bool>,
-    /// The metrics of `analysis`, `processes` and `figures`. Those of a list are with the list.
+    /// The metrics of `analysis`, `processes` and `figures`. The metrics of items are in `lists`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metrics: Option<Metrics>,
-    /// The kinds of all its lists, sorted; absent without any. The dashboard drops the lists of
-    /// other kinds.
+    /// The kinds of all the host's lists, such as `container`, sorted; absent if it has no lists.
+    /// The dashboard drops the lists of other kinds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub list_kinds: Option<Vec<Box<str>>>,
-    /// Its lists that changed since the last `detail` of this host. The first one has them all.
+    /// The lists that changed since the previous `detail` message about this host. The first such
+    /// message contains all lists.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lists: Option<Vec<HostList>>,
 }
 
-/// A source that a tracker cannot read, in the words of this server.
+/// A data source that a tracker cannot read, with the server's explanation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct UnreadableSource {
-    /// The source and the cause; `unknown` for the code of a newer tracker.
+    /// Identifies the source and the cause; `unknown` if a newer tracker sent a code that this
+    /// server does not know.
     #[cfg_attr(test, ts(type = "string"))]
     #[cfg_attr(test, schemars(with = "String"))]
     pub code: UnreadableCode,

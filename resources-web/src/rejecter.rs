@@ -1,5 +1,5 @@
-//! Publishes messages that violate the contract to the queue of rejected messages, without holding
-//! up the reader of the stream.
+//! Publishes invalid messages, which violate the message contract, to the broker's queue of
+//! rejected messages, without holding up the reader of the stream.
 
 use std::time::Duration;
 
@@ -10,9 +10,9 @@ use resources_core::contract::Rejection;
 use resources_core::service::{RejectionLog, within};
 use tokio::time::Instant;
 
-/// The maximum number of rejections in flight. Further messages are only counted, and stay in the
-/// stream, because a broker that accepts nothing must not keep the dashboard from showing what it
-/// still delivers.
+/// The maximum number of rejections in flight. Further invalid messages are only counted, and stay
+/// in the stream. Waiting instead would freeze the dashboard whenever the broker delivers messages
+/// but accepts none.
 const MAX_IN_FLIGHT: usize = 256;
 
 /// How long the last rejections may take at shutdown.

@@ -12,8 +12,8 @@ use crate::error::HtmlError;
 use crate::protocol::Remedy;
 use crate::security::{Network, is_loopback};
 
-/// The remedy page has an inline style, because the server would reject the request for a style
-/// sheet too.
+/// The content security policy of the remedy page. It allows an inline style, because the server
+/// would reject the request for a style sheet too.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
 /// A request that was rejected for its host name or its transport.
@@ -91,8 +91,8 @@ impl RejectedRequest<'_> {
         // harmless characters.
         let name = self.host.trim_matches(['[', ']']);
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-:".contains(&byte);
-        // A proxy may send its own name for the server, which must not become the address for
-        // hosts.
+        // A reverse proxy may send an internal name in `Host`, such as `localhost`. Do not suggest
+        // that name, because the setup command makes it the address at which hosts reach the hub.
         let is_internal = is_loopback(self.host) || name == NAME_IN_COMPOSE;
         let name = Some(name)
             .filter(|name| name.bytes().all(is_plain) && !name.starts_with('-') && !is_internal);

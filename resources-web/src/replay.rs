@@ -1,7 +1,7 @@
 //! Replays a threshold over history, to tell how often it would have raised an alert.
 //!
 //! `sources` finds the stored series behind each metric, `steps` reads them, and `resources-rules`
-//! counts.
+//! counts the alerts. The threshold is a `Draft`, because it need not be saved yet.
 
 mod sources;
 mod steps;
@@ -26,11 +26,12 @@ use crate::protocol::{ReplayedMetric, ThresholdReplay};
 const STEP_MS: u64 = Tier::Minute.width_ms();
 const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
 
-/// How many metrics a response names.
+/// How many of the metrics with the most alerts a response lists.
 const NAMED: usize = 5;
 
-/// How many series are read together. Each read decodes all fresh samples of its host, and each
-/// series takes about 0.5 MB.
+/// How many series are read together. Larger batches are faster, because each read decodes all of
+/// the host's recent samples that history has not yet packed into blocks. But each series takes
+/// about 0.5 MB of memory.
 const SERIES_PER_READ: usize = 16;
 
 /// A host for which the threshold is replayed.
@@ -49,8 +50,8 @@ pub(crate) fn spread<T: Clone>(all: &[T], limit: usize) -> Vec<T> {
     (0..count).map(|at| all[at * all.len() / count].clone()).collect()
 }
 
-/// Replays `draft` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller sets
-/// `hosts`.
+/// Replays `draft` for `subjects`, until [`MAX_REPLAYED_SERIES`] series are read. The caller fills
+/// in the result's field `hosts`.
 pub(crate) fn replay(
     view: View<'_>,
     subjects: &[Subject],
@@ -63,7 +64,8 @@ pub(crate) fn replay(
         let Found { sources, lacks_history, interval_ms } =
             sources(draft, view, host, current.as_ref())?;
         let needed: usize = sources.iter().map(|source| source.parts.len()).sum();
-        // Only the first host with data is read in part, because the response counts whole hosts.
+        // Stop before a host whose series exceed the remaining limit, because the response counts
+        // whole hosts. Only if no host has had data yet is such a host read in part.
         if needed > replayer.series_left && replayer.total.hosts_with_data > 0 {
             break;
         }
@@ -165,7 +167,8 @@ impl<'a> Replayer<'a> {
             return Ok(0);
         };
         let period_ms = match name.kind {
-            // A custom metric keeps its last value until the next one.
+            // A custom metric keeps its value until its script sends the next one, however long
+            // that takes.
             "figure" => REPLAYED_MS,
             _ => first
                 .every_ms

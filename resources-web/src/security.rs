@@ -42,9 +42,9 @@ impl RequestGuard {
         Self { loopback, hosts, origins, proxy_warnings: Arc::default() }
     }
 
-    /// Checks the name by which a request addresses the server. In DNS rebinding, a foreign site
-    /// resolves its own name to this server to count as the same origin; only the `Host` header
-    /// reveals that.
+    /// Checks the name by which a request addresses the server. In DNS rebinding, an attacker
+    /// points their own domain at this server, so that the browser treats the server as part of the
+    /// attacker's origin. Only the `Host` header reveals that.
     pub(crate) fn allows_host(&self, host: &str) -> bool {
         let any_name = !self.loopback && self.hosts.is_empty();
         any_name || is_loopback(host) || self.hosts.iter().any(|rule| rule.allows(host))

@@ -81,8 +81,8 @@ fn router(state: Arc<AppState>) -> Router {
     with_pings(state, guarded).layer(map_response(security::add_headers))
 }
 
-/// Adds the ping URLs, which bypass the middleware: a job has only its token, and scripts follow no
-/// redirect to HTTPS.
+/// Adds the ping URLs, which bypass the middleware: a job authenticates only with its token, and
+/// scripts do not follow redirects to HTTPS.
 fn with_pings(state: Arc<AppState>, others: Router) -> Router {
     api::ping_router(&state.settings.args.base_path).with_state(state).fallback_service(others)
 }
@@ -253,8 +253,9 @@ impl Server {
             if stop.is_cancelled() {
                 return Ok(());
             }
-            // The tasks get history only when they start, hence the restart. Dashboards reconnect
-            // by themselves.
+            // `serve` returned because history can be opened now. The tasks get their handle to
+            // history only when they start, so restart them all. Dashboards reconnect by
+            // themselves.
             tracing::info!("history can be opened now, so the dashboard starts again");
             self = Self::bind_with(settings, bus, status_file).await?;
         }
@@ -336,8 +337,8 @@ fn spawn_sample_tasks(
     tasks.spawn(pipeline.run(closing.clone()).map(Ok));
 }
 
-/// Starts the tasks that render the status page, send heartbeats for jobs, and move the settings
-/// of renamed hosts.
+/// Starts the tasks that render the status page, send heartbeats for jobs, and update the settings
+/// of renamed and removed hosts.
 fn spawn_background_tasks(
     tasks: &mut Tasks,
     state: &Arc<AppState>,
@@ -362,7 +363,8 @@ fn spawn_listeners(
 ) {
     let closing = &state.closing;
     if let Some((listener, _)) = status_listener {
-        // No TLS here: the dashboard's certificate has the hub's internal names.
+        // The public status port uses no TLS, because the dashboard's certificate contains the
+        // hub's internal names.
         let router = status_router(Arc::clone(state));
         tasks.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
     }

@@ -1,4 +1,4 @@
-//! The Prometheus metrics in which the readers of the two streams report on themselves.
+//! The Prometheus metrics of the tasks that read the broker's streams of analyses and of alerts.
 
 use std::sync::LazyLock;
 

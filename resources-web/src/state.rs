@@ -48,9 +48,10 @@ pub(crate) struct AppState {
 /// The progress of updating the dashboard's settings after hosts were renamed or removed.
 #[derive(Debug, Default)]
 pub(crate) struct Moves {
-    /// The parts of the settings that are already updated, by the id of an open move. A retry skips
-    /// them, as they may have newer settings by then.
+    /// For each unfinished move (the rename or removal of a host), by id: the parts of the settings
+    /// that are already updated. A retry skips these parts, because somebody may have changed them
+    /// since.
     pub(crate) done: Mutex<BTreeMap<u64, Vec<Part>>>,
-    /// Why a move is still open.
+    /// Why a move could not be finished.
     pub(crate) problem: watch::Sender<Option<String>>,
 }

@@ -1,7 +1,8 @@
 //! Renders the public status page ahead of requests, and keeps its cache current.
 //!
 //! After each event it compares the [`CurrentStates`], which are cheap to read. It reads uptime and
-//! renders only when they differ, or when enough time has passed.
+//! renders only when they differ from the states that the page shows, or when enough time has
+//! passed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -28,21 +29,22 @@ use crate::state::AppState;
 use crate::throttled_log::ThrottledLog;
 use crate::uptime::{self, MaintenanceWindows, Subject, Timeline, TimelinePages};
 
-/// States are shown without uptime when history takes longer.
+/// If reading history takes longer than this, the page is rendered without uptime.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The pause after a rendering is at least this many times as long as the rendering, so that a
 /// large page with a flapping check takes a bounded share of a core.
 const PAUSE_FACTOR: u32 = 4;
 
-/// A host's outage that raised no alert, such as a quick reboot, is an incident only from this
-/// length on.
+/// A host's outage that raised no alert, such as a quick reboot, is shown as an incident only if it
+/// lasted at least this long.
 const HOST_HOLD_MS: u64 = 5 * 60_000;
 
 /// The part of the status page's content that does not come from history.
 #[derive(Debug, Clone, PartialEq)]
 struct CurrentStates {
     file: Arc<StatusFile>,
+    /// Whether samples and check results currently reach this server.
     news: ResultFlow,
     /// One for each entry, without uptime and outages.
     observed: Vec<Observed>,
@@ -61,6 +63,8 @@ struct Feed {
     /// read, so that no incident or maintenance leaves the page and then returns as new.
     planned: MaintenanceWindows,
     outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
+    /// The incidents and feed entries that the page has shown. They are kept across restarts, so
+    /// that their ids stay the same.
     published: Published,
     /// The file in which `published` is stored; `None` without a history file.
     published_file: Option<PathBuf>,
@@ -110,7 +114,8 @@ impl Feed {
             events.mark_unchanged();
             let began = Instant::now();
             let current = self.current_states(file).await;
-            // After startup, locations and hosts need a moment to report.
+            // Do not warn about unknown checks and hosts right after startup, because they need a
+            // moment to report.
             if current.news != ResultFlow::Interrupted
                 && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
             {
@@ -172,8 +177,8 @@ impl Feed {
         CurrentStates { news, observed: file.shown().map(observe).collect(), file }
     }
 
-    /// Renders the page, and returns the states that it shows. They are read after history, which
-    /// can take seconds, because older states would contradict the incidents.
+    /// Renders the page, and returns the states that it shows. Reading history can take seconds, so
+    /// the states are read again afterwards. The earlier states could contradict the incidents.
     async fn render(&mut self, file: Arc<StatusFile>) -> CurrentStates {
         let mut uptime = BTreeMap::new();
         if self.state.history.reader().is_some() {

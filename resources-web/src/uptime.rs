@@ -1,8 +1,10 @@
 //! Computes the uptime and the outages of checks, jobs and hosts.
 //!
-//! History stores spans, but no verdicts. `sources` reads the spans together with alerts,
-//! maintenance and the newest results. `check` and `host` decide when their subject was up and
-//! down, and `timeline` adds those times up. The reads run on the threads of history's readers.
+//! History stores *spans*: the periods in which a host sent samples, or in which a check had the
+//! same result at one location. It stores no verdicts. `sources` reads the spans together with
+//! alerts, maintenance and the newest results. `check` and `host` decide when a *subject* (a check,
+//! a job or a host) was up and down, and `timeline` adds those times up. The reads run on the
+//! threads of history's readers.
 
 mod check;
 mod host;
@@ -160,7 +162,8 @@ impl<'a> TimelinePages<'a> {
         if input.is_empty() {
             return Ok(None);
         }
-        // This is a separate read, as alerts have their own database while history is in memory.
+        // Read the alerts separately from the spans, because with `--history memory` they are in a
+        // different database.
         let input = state.alerts.read(move |connection| {
             for one in &mut input {
                 if let Subject::Host(host) = &one.subject {

@@ -1,9 +1,9 @@
 //! Rate-limits guesses at passwords and 2FA codes. It does no I/O.
 //!
-//! Attempts are counted by the client's address and by the user name. An attacker cannot lock a
-//! user out from elsewhere, because the first attempts from each address do not count against the
-//! name. All attempts through one proxy also share a generous limit, as its clients may forge
-//! addresses.
+//! Attempts are counted by the client's address and by the user name. An attacker at another
+//! address cannot lock a user out, because the first few attempts from each address are exempt from
+//! the name's shared limit. All attempts through one proxy also share a generous limit, as its
+//! clients may forge addresses.
 //!
 //! Many people may share an address, for example behind an untrusted proxy. So the strict limit for
 //! an address counts distinct names, and one person's typos use up little of it.
@@ -92,8 +92,8 @@ impl Attempts {
         self.count(keys, now)
     }
 
-    /// Counts a 2FA code from somebody who knows the password of `name`. Six digits are soon
-    /// guessed from many addresses, so all addresses share one counter.
+    /// Counts a 2FA code from somebody who knows the password of `name`. An attacker with many
+    /// addresses would soon guess six digits, so all addresses share one counter.
     ///
     /// # Errors
     /// As [`begin`](Self::begin).
@@ -138,7 +138,8 @@ impl Attempts {
             return;
         }
         counts.retain(|_, until| *until > now);
-        // A flood of other attempts must not clear the count of a user's codes.
+        // Never evict a counter of 2FA codes, or an attacker could reset it with a flood of other
+        // attempts.
         let others = counts.iter().filter(|(key, _)| !matches!(key, Key::Code(_)));
         if counts.len() >= MAX_COUNTS
             && let Some(first) = others.min_by_key(|(_, until)| **until)

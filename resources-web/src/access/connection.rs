@@ -41,7 +41,7 @@ pub(crate) struct ConnectionInfo {
     pub(crate) is_trusted: bool,
     /// Whether the request has the headers of a reverse proxy, trusted or not.
     pub(crate) is_forwarded: bool,
-    /// Whether the request was sent from this host to `localhost`, with no sign of a proxy.
+    /// Whether the request was sent from this host to `localhost`, and has no header of a proxy.
     pub(crate) is_direct: bool,
 }
 
@@ -58,7 +58,7 @@ impl ConnectionInfo {
             if is_trusted { forwarded::client(address, headers, is_proxy) } else { address };
         // A request through a proxy is not local, even if it is for `localhost`. A proxy that sets
         // none of these headers is noticed only if it forwards the client's `Host`, or if the
-        // browser sends `Origin`, as it does with a password.
+        // browser sends `Origin`, as it does when it posts a password.
         let is_forwarded = [FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP]
             .iter()
             .any(|name| headers.contains_key(name));

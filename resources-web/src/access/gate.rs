@@ -1,16 +1,16 @@
 //! Decides whether a server without users is open to everybody or to nobody.
 //!
 //! An empty users file looks the same after a first start and after an accident. So the server
-//! records that it had users, and opens again only when a person removes the last user on purpose.
-//! It uses two kinds of files for this.
+//! records that it had users, and admits everybody again only when a person removes the last user
+//! on purpose. It uses two kinds of files for this.
 //!
-//! A *marker* is beside the users file: `users.sqlite.login-required` says that the file must have
-//! a user, and `users.sqlite.login-off` that its last user was removed on purpose.
+//! A *marker* is a file next to the users file: `users.sqlite.login-required` says that the file
+//! must have a user, and `users.sqlite.login-off` that its last user was removed on purpose.
 //!
-//! A *record* holds the path at which the server had its users, and so survives a wrong `--users`.
-//! It is `login-required` in the service's state directory. Without such a directory it is
-//! `history.sqlite.login-required` and, for a server that other hosts can reach, also
-//! `~/.local/state/resources/port-8888.login-required`.
+//! A *record* contains the path of the users file, and is stored independently of that path, so it
+//! is still found when `--users` is wrong. The record is `login-required` in the service's state
+//! directory. Without such a directory it is `history.sqlite.login-required` and, for a server that
+//! other hosts can reach, also `~/.local/state/resources/port-8888.login-required`.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -66,7 +66,8 @@ pub(crate) struct LoginGate {
 #[derive(Debug, Default)]
 struct Seen {
     last: Option<Admission>,
-    /// Whether a user was seen. This protects a server that cannot write its records.
+    /// Whether a user was seen. This keeps the server closed after a loss of its users, even if it
+    /// could not write its records.
     had_users: bool,
     /// The code for the first admin, while one may be added.
     code: Option<FirstAdminCode>,
@@ -95,8 +96,8 @@ impl LoginGate {
         }
     }
 
-    /// The role of a visitor while there is no user. An admin can make the hub call any address and
-    /// can add hosts, so a stranger must never be one.
+    /// The role of a visitor while there is no user. An admin can make the hub connect to any
+    /// address and can add hosts, so a stranger must never be an admin.
     pub(super) const fn role_without_login(&self, connection: ConnectionInfo) -> Role {
         if self.is_personal && connection.is_direct { Role::Admin } else { Role::Operator }
     }
@@ -156,8 +157,8 @@ impl LoginGate {
             return admission;
         }
         if let Some(cause) = closed {
-            // A hub that requires sign-in starts in this state, which is no error: the message with
-            // the code says what to do.
+            // Log no error for the first start of a hub with `--login required`. It has no user
+            // yet, which is normal, and the message with the first admin's code says what to do.
             if self.mode != LoginMode::Required || !self.may_add_first_admin(seen.had_users) {
                 self.log_closed(&cause);
             }
@@ -180,13 +181,13 @@ impl LoginGate {
         seen.code.clone().filter(|_| self.may_add_first_admin(seen.had_users))
     }
 
-    /// Whether the first admin may be added with a code. A server that lost its users prints none,
-    /// because more people can read its log than change its files, and a new admin would hide the
-    /// loss.
+    /// Whether the first admin may be added with a code. A server that lost its users prints no
+    /// code, because more people can read its log than can change its files, and because a new
+    /// admin would hide the loss.
     fn may_add_first_admin(&self, had_users: bool) -> bool {
         let Some(users) = self.users.as_deref().filter(|_| !self.is_locked) else { return false };
-        // The first start of a server for other hosts also marks its new file as required. Only the
-        // records distinguish that from a loss.
+        // The marker `login-required` does not prove a loss, because the first start of a server
+        // that other hosts can reach also sets it. In that case no record exists yet.
         let records = &self.records.files;
         let never_had_users =
             !had_users && !records.is_empty() && !records.iter().any(|record| record.exists());
@@ -264,8 +265,8 @@ impl LoginGate {
                  STATE_DIRECTORY, or {REQUIRE_LOGIN}"
             );
         }
-        // Skip the records that are up to date, because rewriting one on a full disk would empty
-        // it.
+        // Skip the records that are up to date, because rewriting a record on a full disk would
+        // leave it empty.
         let is_missing = |record: &&PathBuf| {
             !fs::read_to_string(record).is_ok_and(|text| text == users.to_string_lossy())
         };
@@ -286,7 +287,8 @@ impl LoginGate {
             let _removed = fs::remove_file(record);
         }
         self.has_warned.store(false, Ordering::Relaxed);
-        // Pass the values of a harmless request, so that only the settings decide.
+        // There is no request here. Pretend that a local, named visitor sent one, so that only the
+        // settings decide whether to warn.
         if !self.warn_if_open(true, Transport::Local) {
             tracing::info!("there is no user, so this server asks nobody to sign in");
         }
@@ -313,7 +315,8 @@ impl LoginGate {
 fn require_login_if_lost(path: &Path, users_path: UsersPath, serves_others: bool) {
     let is_lost = match users_path {
         UsersPath::Mistyped => true,
-        // On a server for other hosts, a missing file is more often a typo than a first start.
+        // On a server that other hosts can reach, a missing file is more often a typo than a first
+        // start.
         UsersPath::New => serves_others,
         // None of our programs leaves a file of zero bytes, so it was truncated.
         UsersPath::Expected => {

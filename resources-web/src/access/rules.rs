@@ -10,8 +10,9 @@ pub(crate) enum Requirement {
     Nothing,
     /// A visitor with this role or a higher one.
     Role(Role),
-    /// Any authenticated visitor. Others get a WebSocket that closes at once, because a browser
-    /// does not tell a page why a handshake failed.
+    /// Any authenticated visitor; for the WebSocket. Other visitors are not rejected, but get a
+    /// WebSocket that closes at once with a special code, because a browser does not tell a page
+    /// why a handshake failed.
     Socket,
 }
 
@@ -35,6 +36,8 @@ impl AccessRules {
             Some((.., requirement)) => *requirement,
             // The dashboard's files.
             None if !path.starts_with("/api/") => Requirement::Nothing,
+            // An unknown API route still needs a role, so that only signed-in visitors get its 404
+            // or 405.
             None if is_read(method) => Requirement::Role(Role::Viewer),
             None => Requirement::Role(Role::Operator),
         }

@@ -1,5 +1,9 @@
 //! Keeps the users file open while the server runs, and copes with a file that is replaced, damaged
 //! or on a full disk.
+//!
+//! People can still sign in on a full disk: changes to sessions and used 2FA codes then wait in
+//! memory as *pending writes*. A file in an older format that cannot be migrated, because it is not
+//! writable, is used through a read-only *copy* in memory.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -167,8 +171,8 @@ impl UsersFile {
                     self.changed.send_replace(());
                     opened.insert(new)
                 }
-                // This is a first start on a full disk, so act as if there were no users. The gate
-                // knows whether there were users before.
+                // This is a first start on a full disk, so act as if there were no users. This is
+                // safe, because `access/gate` keeps the server closed if it had users before.
                 Err(error)
                     if error.is_out_of_space()
                         && !self.path.metadata().is_ok_and(|file| file.len() > 0) =>
@@ -183,7 +187,8 @@ impl UsersFile {
         let done = work(users);
         let is_waiting = users.pending_write_count() > 0 || users.is_copy();
         self.has_pending_writes.store(is_waiting, Ordering::Relaxed);
-        // The file watch does not see a session that ends only in memory, so notify here.
+        // The file watch misses a sign-out that is only a pending write, so notify the open
+        // WebSockets here.
         if users.pending_write_count() != before {
             self.changed.send_replace(());
         }

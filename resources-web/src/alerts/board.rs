@@ -47,9 +47,10 @@ pub(crate) struct Board {
     position: Option<Position>,
     /// When the newest event was published.
     newest_ms: u64,
-    /// The `known_since_ms` of the observer's last report.
+    /// The `known_since_ms` of the observer's last report. The observer has forgotten the alerts
+    /// whose last message is older than that.
     known_since_ms: u64,
-    /// Whether the board is still reading past events, which dashboards do not see.
+    /// Whether the board is still reading past events, during which dashboards get no alerts.
     is_catching_up: bool,
 
     active: Active,
@@ -66,14 +67,15 @@ pub(crate) struct Board {
     unsent_silences: BTreeSet<HostName>,
     pending: PendingWrites,
     outgoing: Outgoing,
-    /// The settings of recently reported hosts, until the fleet takes them.
+    /// The settings of recently reported hosts, until `live` passes them on to the fleet.
     pub(crate) host_settings: Vec<(HostName, HostSettings)>,
 }
 
 impl Board {
     // Reading the stream
 
-    /// Takes the state from the database. Without a stored position, the board starts to catch up.
+    /// Takes the state from the database. Without a stored stream position, the stream is read from
+    /// its start, and the board is catching up until it reaches the present.
     pub(crate) fn restore(&mut self, stored: RestoredAlerts, now_ms: u64) {
         self.now_ms = now_ms;
         for silence in stored.silences {
@@ -113,7 +115,8 @@ impl Board {
         self.newest_ms = self.newest_ms.max(event.timestamp_ms());
         self.tick(now_ms);
         match event {
-            // An update changes nothing if its alert has ended, or if the stream lost its start.
+            // An update changes nothing if its alert has ended, or if the message that raised the
+            // alert is no longer in the stream.
             Event::Alert(alert) if alert.is_update => self.revise(alert),
             Event::Alert(alert) => match alert.state {
                 AlertState::Raised => self.raise(alert),
@@ -167,7 +170,8 @@ impl Board {
         }
     }
 
-    /// Applies a reminder or an update, unless a later message is known.
+    /// Applies a reminder or an update to an active alert, unless a later message was already
+    /// applied.
     fn revise(&mut self, alert: AlertMessage) {
         let Some(known) = self.active.get(&alert.id) else { return };
         let (before, progress) = (known.progress.unwrap_or_default(), alert.progress());
@@ -176,7 +180,8 @@ impl Board {
         {
             return;
         }
-        // Between two episodes the alert keeps the text and the values of the last one.
+        // An alert is dormant while its problem is absent but expected to return. It then keeps the
+        // text and the values of the last episode.
         let mut entry = match progress.is_dormant() {
             true => AlertEntry {
                 progress: Some(progress),
@@ -186,6 +191,7 @@ impl Board {
             false => AlertEntry { repeat: alert.repeat.max(known.repeat), ..entry_of(alert) },
         };
         entry.acknowledged =
+            // An acknowledgement no longer applies once the problem has become worse.
             known.acknowledged.clone().filter(|_| progress.worse_revision <= before.worse_revision);
         if entry.log_lines.is_empty() {
             entry.log_lines.clone_from(&known.log_lines);
@@ -241,7 +247,7 @@ impl Board {
         self.has_update = true;
     }
 
-    /// Moves the alerts of `host` to its `successor`.
+    /// Moves the alerts of a renamed `host` to its new name, `successor`.
     fn rename(&mut self, host: &HostName, successor: &HostName) {
         for entry in self.active.take_of_host(host) {
             self.put_and_write(AlertEntry { host: successor.clone(), ..entry }.worded());
@@ -443,12 +449,14 @@ impl Board {
         self.silences.remaining_capacity()
     }
 
-    /// The rules of checks. Any change gives a new allocation, so comparing pointers detects it.
+    /// The rules of checks, such as how many locations must agree. Any change creates a new `Arc`,
+    /// so callers can detect changes by comparing pointers.
     pub(crate) fn quorums(&self) -> Arc<Quorums> {
         Arc::clone(&self.reported.quorums)
     }
 
-    /// All jobs. While the result is held, any change gives a new allocation, as for the quorums.
+    /// All jobs. As long as the caller holds the result, any change creates a new `Arc`, so the
+    /// caller can detect changes by comparing pointers.
     pub(crate) fn jobs(&self) -> Arc<Jobs> {
         Arc::clone(&self.reported.jobs)
     }
@@ -530,7 +538,7 @@ impl Board {
         self.pending.entries.values().filter(|entry| entry.cleared_ms.is_some())
     }
 
-    /// Whether the database has the ping that the job `name` got at `at_ms`.
+    /// Whether the ping that the job `name` sent at `at_ms` is stored in the database.
     pub(crate) fn has_stored_ping(&self, name: &str, at_ms: u64) -> bool {
         let is_known = self.reported.jobs.get(name).is_some_and(|job| job.pinged_ms >= Some(at_ms));
         is_known && self.pending.jobs.is_empty()
@@ -543,7 +551,7 @@ impl Board {
 
     // Messages to the stream
 
-    /// Records that `host` was removed or renamed at `until_ms`.
+    /// Records that `host` was removed at `until_ms`, or was renamed to `successor`.
     pub(crate) fn record_removal(
         &mut self,
         host: HostName,
@@ -558,8 +566,9 @@ impl Board {
         self.outgoing.successor_of(host)
     }
 
-    /// Whether [`take_messages`](Self::take_messages) may return any. It does not while catching
-    /// up, because the end of a silence may be yet to come.
+    /// Whether [`take_messages`](Self::take_messages) may return messages. This is `false` while
+    /// the board is catching up, because a silence that looks open may be ended later in the
+    /// stream.
     pub(crate) fn may_have_messages(&self) -> bool {
         !self.is_catching_up && self.outgoing.may_have_messages()
     }

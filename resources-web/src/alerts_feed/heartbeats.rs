@@ -1,8 +1,9 @@
 //! Decides from the observer's heartbeats whether alerting is on.
 //!
 //! The clocks of observer and server may differ, so the time in a heartbeat is never used. A
-//! heartbeat counts from its arrival, and the broker selects the recent ones by its own clock. That
-//! needs a separate subscription, because the board's may begin with a backlog of any age.
+//! heartbeat counts from its arrival. To get only recent heartbeats, this module subscribes from a
+//! few seconds ago by the broker's clock. It cannot share the subscription of `alerts_feed`, which
+//! may begin with a backlog of any age.
 
 use std::num::NonZeroU16;
 use std::sync::Arc;
@@ -18,14 +19,15 @@ use tokio_util::sync::CancellationToken;
 use crate::live::Live;
 use crate::protocol::{Alerting, AlertingState};
 
-/// Messages that the broker sends ahead of their acknowledgement.
+/// How many messages the broker may send before they are acknowledged.
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
-/// How far back a subscription begins, so that it finds a heartbeat at once. An observer that died
-/// just before counts as alive for this much longer, which is still less than a minute in all.
+/// How far back a subscription begins, so that it finds a heartbeat at once. If the observer died
+/// just before the subscription began, it counts as alive for up to this much longer. Its failure
+/// is still noticed within a minute.
 const LOOK_BACK: Duration = Duration::from_secs(14);
 
-/// How long to wait for the first heartbeat: three of the longest periods.
+/// How long to wait for the first heartbeat: three times the longest interval between heartbeats.
 const FIRST_HEARTBEAT_TIMEOUT: Duration = Duration::from_millis(3 * Heartbeat::EVERY_MS);
 
 /// A timer that fires this much too late shows that the server itself was frozen.
@@ -119,7 +121,8 @@ fn log_change(before: AlertingState, now: AlertingState) {
     }
 }
 
-/// Derives the state of alerting from heartbeats, the link and the time. It does no I/O.
+/// Derives the state of alerting from heartbeats, the state of the link (the connection to the
+/// broker) and the time. It does no I/O.
 #[derive(Debug, Default)]
 struct Heartbeats {
     /// The state while the link is up.
@@ -139,15 +142,16 @@ struct Heartbeats {
 impl Heartbeats {
     fn set_link(&mut self, is_up: bool, now: Instant) {
         let has_changed = std::mem::replace(&mut self.is_link_up, is_up) != is_up;
-        // When the link comes up, keep `On`: a heartbeat may have arrived while the link's other
-        // connections were still down.
+        // When the link comes up, keep `On`. The link counts as up only once all of the server's
+        // broker connections are up, so a heartbeat may have arrived on this one a moment earlier.
         if has_changed && !(is_up && self.state == AlertingState::On) {
             self.wait_again(now);
         }
     }
 
-    /// Starts waiting anew, because heartbeats may have been missed. Only a heartbeat ends `Off`,
-    /// since otherwise a link that keeps breaking would hide it.
+    /// Starts waiting anew, because heartbeats may have been missed. The state `Off` stays until a
+    /// heartbeat arrives, because otherwise a link that keeps breaking would hide that the observer
+    /// is down.
     fn wait_again(&mut self, now: Instant) {
         if self.state != AlertingState::Off {
             self.state = AlertingState::Unknown;

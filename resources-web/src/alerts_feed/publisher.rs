@@ -1,8 +1,9 @@
-//! Publishes the messages that the board produces for other readers of the stream of alerts.
+//! Publishes the messages that the board (the server's active alerts and silences) produces for
+//! other readers of the stream of alerts.
 //!
-//! These move or end the silences of a renamed or removed host, and repeat the silences and
-//! acknowledgements that the broker lost with its stream. Every server publishes the same messages,
-//! and readers count them once.
+//! These messages move or end the silences of a renamed or removed host. If the broker has lost the
+//! stream, they also repeat the silences and acknowledgements. Every server publishes the same
+//! messages, and readers count them once.
 
 use std::sync::Arc;
 

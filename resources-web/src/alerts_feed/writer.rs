@@ -1,4 +1,5 @@
-//! Writes the board's changes to the database, without holding up the live view.
+//! Writes the changes of the board (the active alerts and silences in memory) to the database,
+//! without holding up the live view.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -26,7 +27,7 @@ pub(super) struct Writer {
     /// Why the last attempt failed.
     error: Option<Box<str>>,
     /// Whether an attempt failed for a reason other than a busy database. The dashboard then shows
-    /// it.
+    /// the error.
     is_lagging: bool,
 }
 
@@ -72,7 +73,7 @@ impl Writer {
         self.live.change_alerts(|board| board.set_status(status));
     }
 
-    /// Writes all changes in one transaction with their position.
+    /// Writes all changes in one transaction with the stream position that they reach.
     ///
     /// # Errors
     /// When the write panicked. A write that merely fails is retried.

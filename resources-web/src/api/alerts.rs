@@ -29,7 +29,8 @@ pub(super) async fn alerts(cx: Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
     let format = Format::from_query(&query)?;
     let search = AlertQuery::read(&query)?;
-    // Read the status first, so that it never promises more alerts than the response has.
+    // Read the status before the alerts. Otherwise the server could finish catching up in between,
+    // and an incomplete list would be reported as complete.
     let status = cx.state.live.alerts(|board| board.status());
     let (mut alerts, next) = find_page(&cx.state, search).await?;
     if !cx.visitor.sees_causes() {
@@ -96,8 +97,8 @@ fn sheet(alerts: &[AlertEntry]) -> Sheet {
     sheet
 }
 
-/// Keeps only the cleared entry of an alert that cleared between the two searches, and so is in
-/// both results.
+/// Removes duplicates. An alert that clears between the search for active alerts and the search for
+/// cleared alerts is found by both; only its cleared entry is kept.
 fn without_duplicates(mut found: Vec<AlertEntry>) -> Vec<AlertEntry> {
     let cleared = found.iter().filter(|entry| entry.cleared_ms.is_some());
     let cleared: HashSet<Box<str>> = cleared.map(|entry| entry.id.clone()).collect();
@@ -105,15 +106,16 @@ fn without_duplicates(mut found: Vec<AlertEntry>) -> Vec<AlertEntry> {
     found
 }
 
-/// Returns a page of cleared alerts, from the database and from those that wait to be written.
+/// Returns a page of cleared alerts, both from the database and from the alerts in memory that are
+/// not written yet.
 async fn cleared_alerts(state: &AppState, page: Page) -> ApiResult<Vec<AlertEntry>> {
     let is_in_page = |entry: &&AlertEntry| {
         let position = (entry.cleared_ms.unwrap_or(0), &entry.id);
         let is_behind = |(cleared_ms, id): &(u64, Box<str>)| position < (*cleared_ms, id);
         page.filter.matches(entry) && page.after.as_ref().is_none_or(is_behind)
     };
-    // Read these before the database. An alert that is written in between is then found twice,
-    // instead of not at all.
+    // Read the unwritten alerts before the database. An alert that is written in between is then
+    // found twice, instead of not at all.
     let mut found: Vec<AlertEntry> =
         state.live.alerts(|board| board.pending_cleared().filter(is_in_page).cloned().collect());
     let limit = page.limit;
@@ -267,28 +269,36 @@ impl Cursor {
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let parameters = [
-        Parameter::word("state", "Which alerts.", &["active", "cleared", "all"], "all")
+        Parameter::word("state", "Which alerts to return.", &["active", "cleared", "all"], "all")
             .default("active"),
         Parameter::text("host", "Only alerts of this host.", "web-1"),
         Parameter::text("resource", "Only alerts of this resource.", "cpu"),
         Parameter::of::<AlertKind>("kind", "Only alerts of this kind.", "level"),
         Parameter::from("Only alerts that were active at this time or later."),
         Parameter::time("to", "Only alerts that began before this time.", 4_102_444_800_000),
-        Parameter::count("limit", "Most alerts in the response.", MAX_ALERTS_IN_RESPONSE, 50)
-            .default(DEFAULT_ALERTS_IN_RESPONSE),
+        Parameter::count(
+            "limit",
+            "The maximum number of alerts to return.",
+            MAX_ALERTS_IN_RESPONSE,
+            50,
+        )
+        .default(DEFAULT_ALERTS_IN_RESPONSE),
         Parameter::text(
             "before",
-            "`next` of the previous response: continues after it.",
+            "For the next page: the value of `next` in the previous response.",
             "active.4102444800000.ffff",
         ),
         Format::describe(),
     ];
     Operation::new("Active and cleared alerts.")
-        .details("An empty list means that all is well only while `status` and `alerting` are both `on`.")
+        .details(
+            "An empty list means that there are no problems only if `status` and `alerting` \
+             are both `on`.",
+        )
         .query(PARAMETERS, parameters)
         .json::<AlertList>(200, "Active alerts, then cleared ones; both newest first.")
         .content::<String>(200, "text/csv")
-        .status(503, "The database is damaged, or too many requests wait for it.")
+        .status(503, "The database is damaged, or too many requests are waiting for it.")
 }
 
 #[cfg(test)]
@@ -297,14 +307,14 @@ pub(super) fn describe_acknowledge() -> Operation {
         .details(super::events::TAKES_EFFECT)
         .path("id", "The id of the alert.", "c1d8a04e92b7")
         .body::<NewAcknowledgement>()
-        .json::<AlertEntry>(200, "The alert as it will be.")
+        .json::<AlertEntry>(200, "The alert, with the acknowledgement.")
         .status(404, "The alert does not exist.")
         .publishes()
 }
 
 #[cfg(test)]
 pub(super) fn describe_alerting() -> Operation {
-    Operation::new("Whether the observer runs, and how its notifications fare.")
+    Operation::new("Whether the observer is running, and which notification channels are failing.")
         .query(&[], [])
         .json::<Alerting>(200, "The state of alerting.")
 }

@@ -25,8 +25,8 @@ pub(crate) const PATH: &str = "/api/v1/check-import";
 /// How long an upload may send nothing.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Allows one upload at a time, because each takes space in the temporary directory. A second one
-/// is rejected.
+/// Allows one upload at a time, because each takes space in the temporary directory. A concurrent
+/// upload is rejected.
 static UPLOADS: Semaphore = Semaphore::const_new(1);
 
 pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImport>> {
@@ -81,15 +81,16 @@ async fn receive(body: Body) -> ApiResult<Upload> {
 pub(super) fn describe() -> crate::operation::Operation {
     crate::operation::Operation::new("Convert the checks and jobs of another tool.")
         .details(
-            "The body is the file itself: the `kuma.db` of Uptime Kuma, the YAML of Gatus, or the JSON \
-             list of healthchecks. Nothing is stored, and no target is called. Save the tables with \
-             `POST /api/v1/settings/{part}/changes`.",
+            "The body is the file itself: the `kuma.db` of Uptime Kuma, the YAML of Gatus, \
+             or the JSON list of healthchecks. Nothing is stored, and no check is run. To \
+             save the result, send the `table` of each entry to `POST \
+             /api/v1/settings/{part}/changes`.",
         )
         .upload()
         .json::<CheckImport>(200, "The checks and jobs, with their notes.")
-        .status(400, "The file has no known format, or is a text of more than 2 MiB.")
-        .status(408, "The upload stood still for 30 s.")
-        .status(413, "The file has more than 256 MiB.")
+        .status(400, "The file has an unknown format, or is a text file larger than 2 MiB.")
+        .status(408, "The upload stalled for 30 s.")
+        .status(413, "The file is larger than 256 MiB.")
         .status(423, "Editing is locked.")
         .status(503, "Another import is in progress, or the temporary directory is full.")
 }

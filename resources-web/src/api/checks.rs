@@ -21,6 +21,7 @@ use crate::state::AppState;
 use crate::uptime::{MaintenanceWindows, Subject, Timeline, TimelinePages};
 
 const LIST_PARAMETERS: &[&str] = &["period", "results", "format", "only"];
+/// The route for a single check takes the same parameters, except `only`.
 const CHECK_PARAMETERS: &[&str] = LIST_PARAMETERS.split_at(3).0;
 
 pub(super) async fn checks(cx: Context) -> ApiResult {
@@ -104,7 +105,8 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     format.respond("check", &check, |check| sheet(slice::from_ref(check)))
 }
 
-/// Adds what the live state lacks: maintenance, and the uptime in `period`.
+/// Adds the data that comes from the database: whether each check is in maintenance, and its uptime
+/// in `period`.
 async fn add_details(
     state: &AppState,
     checks: &mut [Check],
@@ -112,8 +114,8 @@ async fn add_details(
     now_ms: u64,
 ) -> ApiResult<()> {
     let subjects: Vec<_> = checks.iter().map(|check| Subject::Check(check.name.clone())).collect();
-    // Ignore read errors: verdicts, like hosts, are shown even while the database is damaged or
-    // busy.
+    // Ignore errors while reading maintenance, because verdicts must be shown even while the
+    // database is damaged or busy.
     let wanted = subjects.clone();
     let planned = state
         .alerts
@@ -136,20 +138,22 @@ async fn add_details(
 #[cfg(test)]
 fn shared_parameters() -> [Parameter; 3] {
     let period = uptime::describe_period("Adds the uptime in this period, unless history is off.");
-    let results = "Adds up to this many of the latest results to each check in JSON.";
+    let results = "Adds up to this many of the latest results to each check. Only for JSON.";
     [period, Parameter::count("results", results, MAX_CHECK_RESULTS as u64, 20), Format::describe()]
 }
 
 #[cfg(test)]
 fn described(summary: &'static str) -> Operation {
-    Operation::new(summary)
-        .status(503, "With `period`: history is damaged, or too many requests wait for it.")
+    Operation::new(summary).status(
+        503,
+        "Only with `period`: history is damaged, or too many requests are waiting for it.",
+    )
 }
 
 #[cfg(test)]
 pub(super) fn describe_all() -> Operation {
     let [period, results, format] = shared_parameters();
-    described("Every job, and every check that a location lists with what its locations agree on.")
+    described("All checks and jobs, each with its current verdict.")
         .query(
             LIST_PARAMETERS,
             [period, results, format, Parameter::names("only", "checks", "shop")],
@@ -160,10 +164,10 @@ pub(super) fn describe_all() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_one() -> Operation {
-    described("One check, and what its locations agree on.")
+    described("One check, with its current verdict.")
         .query(CHECK_PARAMETERS, shared_parameters())
         .path("check", "The name of the check.", "shop")
         .json::<Check>(200, "The check.")
         .content::<String>(200, "text/csv")
-        .status(404, "No location lists the check.")
+        .status(404, "No location reports this check.")
 }

@@ -44,8 +44,9 @@ pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let (name, retention) = (host.clone(), cx.state.history.retention().unwrap_or_default());
     let moved = reader
         .read_values(move |view| read::moved(view, &name, range, limit, &retention, now_ms()));
-    // These hosts have no history, but are no 404: a new host is not stored yet, and the
-    // pseudo-hosts of the hub and the checks have only alerts.
+    // Two kinds of hosts have no history, but must not get a 404: a new host that is not stored
+    // yet, and the reserved host names under which alerts about the hub and about checks are
+    // raised.
     let is_known = Alert::is_reserved_host(host.as_str())
         || cx.state.live.fleet(|fleet| fleet.has(host.as_str()));
     let moved = moved
@@ -69,7 +70,7 @@ pub(super) fn describe_alert() -> Operation {
         .path("id", "The id of the alert.", "c1d8a04e92b7")
         .json::<AlertReport>(200, "The alert.")
         .status(404, "The alert does not exist.")
-        .status(503, "The database is damaged, or too many requests wait for it.")
+        .status(503, "The database is damaged, or too many requests are waiting for it.")
 }
 
 #[cfg(test)]
@@ -77,17 +78,22 @@ pub(super) fn describe_changes() -> Operation {
     let from = format!(
         "The start of the range, at most {MAX_DAYS} days before its end; by default 15 minutes before it."
     );
-    let limit =
-        Parameter::count("limit", "Most metrics.", MAX_ENTRIES as u64, 8).default(DEFAULT_METRICS);
-    let details = "The ranking compares averages of a minute, or of an hour for ranges that are old or longer \
-                   than a day. It says what moved, not why.";
+    let limit = Parameter::count(
+        "limit",
+        "The maximum number of metrics to return.",
+        MAX_ENTRIES as u64,
+        8,
+    )
+    .default(DEFAULT_METRICS);
+    let details = "The ranking compares one-minute averages, or hourly averages if the range is \
+                   old or longer than a day. It shows which metrics changed, but not why.";
     Operation::new(
-        "The metrics of one host that moved most in a range, and the alerts that began in it.",
+        "A host's metrics that changed most in a range, and the alerts that began in it.",
     )
     .details(details)
     .host()
     .query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), limit])
     .json::<HostChanges>(200, "The metrics and the alerts.")
-    .status(404, "History does not have the host.")
+    .status(404, "The host has no history.")
     .reads_history()
 }

@@ -1,7 +1,7 @@
 //! Publishes the events that users cause: acknowledgements, silences and removals of hosts.
 //!
-//! An event takes effect only when it comes back through the stream. So all web servers agree, and
-//! none loses it.
+//! An event takes effect only when the server reads it back from the broker's stream. So all web
+//! servers apply the same events, and none of them misses one.
 
 use std::time::Duration;
 
@@ -15,8 +15,8 @@ use crate::state::AppState;
 
 /// The explanation of this delay in the reference.
 #[cfg(test)]
-pub(super) const TAKES_EFFECT: &str = "The request becomes an event on the bus. It takes effect when \
-    that comes back through the stream: a moment after the response, and on all web servers.";
+pub(super) const TAKES_EFFECT: &str = "The request is published as an event. It takes effect on \
+    all web servers when they read the event from the broker, a moment after the response.";
 
 /// How long the broker may take to confirm.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(5);

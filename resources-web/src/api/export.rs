@@ -99,28 +99,37 @@ pub(super) fn describe() -> Operation {
         Parameter::metric(),
         Parameter::from("Only buckets that start at this time or later."),
         Parameter::to("Only buckets that start before this time."),
-        Parameter::word("tier", "The width of the buckets; `raw` has every sample, with its time cut to a tenth of a second.", &Tier::ALL.map(Tier::name), "10s")
-            .default("1m"),
+        Parameter::word(
+            "tier",
+            "The resolution, which is the width of each bucket. `raw` returns every sample, \
+             with its time truncated to a tenth of a second.",
+            &Tier::ALL.map(Tier::name),
+            "10s",
+        )
+        .default("1m"),
         Parameter::word(
             "format",
-            "RFC 4180, or a JSON object in each line.",
+            "CSV as in RFC 4180, or one JSON object per line.",
             &["csv", "jsonl"],
             "jsonl",
         )
         .default("csv"),
     ];
-    Operation::new("Rows of history; without parameters, all.")
-        .details("- CSV is made for spreadsheets. It begins with a byte-order mark and the names of the fields. A \
-             name that would be taken for a number, a date or a formula is written `=\"007\"`. Programs \
-             read `jsonl`.\n\
-             - The rows of one host and metric are in order of time; hosts and metrics come in any order. \
-             Rows that are written meanwhile may be missing, and no row comes twice.\n\
-             - A connection lasts at most 2 minutes, and a longer response is cut off in a way that clients \
-             notice. Request a large export in several ranges or by host.")
+    Operation::new("Exports history as rows. Without parameters it exports all hosts and metrics.")
+        .details(
+            "- CSV is made for spreadsheets. It begins with a byte-order mark and the names \
+             of the fields. A name that a spreadsheet would convert to a number, a date or \
+             a formula is written like `=\"007\"`. Programs should use `jsonl`.\n\
+             - The rows of one host and metric are in order of time; hosts and metrics come \
+             in any order. Rows that are stored during the export may be missing. No row \
+             appears twice.\n\
+             - A connection lasts at most 2 minutes, and clients get an error if a response \
+             is cut off at that limit. Request a large export in several ranges or by host.",
+        )
         .query(PARAMETERS, parameters)
         .status(200, "The rows, as a file to save.")
         .content::<String>(200, "text/csv")
         .content::<format::Line<'_>>(200, "application/jsonl")
-        .status(404, "History does not have one of the hosts.")
+        .status(404, "One of the hosts has no history.")
         .reads_history()
 }

@@ -1,5 +1,6 @@
-//! Reads the stored history of a host: its metrics over time (`/api/v1/hosts/{host}/history`), its
-//! series and its tracker's runs. `/api/v1/history` reports the state of history as a whole.
+//! Reads the stored history of a host: its metrics over time (`/api/v1/hosts/{host}/history`), the
+//! names of its stored series, and which samples history has from each run (start to stop) of its
+//! tracker. `/api/v1/history` reports the state of history as a whole.
 
 use axum::Json;
 use axum::response::IntoResponse;
@@ -31,7 +32,8 @@ struct HistoryQuery {
     range: Range,
     points: usize,
     resources: Vec<Box<str>>,
-    /// The kind of a list and one of its columns, such as `container` and `memory`.
+    /// For a stacked chart: a kind of item and one of its metrics, such as `container` and
+    /// `memory`.
     stack: Option<(String, String)>,
 }
 
@@ -45,6 +47,7 @@ impl HistoryQuery {
         if resources.is_empty() && stack.is_none() {
             resources = DEFAULT_RESOURCES.map(Into::into).into();
         }
+        // A stack has one series for each of its top items, and one for the sum of all others.
         let stacked = if stack.is_some() { ITEMS_IN_STACK + 1 } else { 0 };
         if points.saturating_mul(resources.len() + stacked) > MAX_HISTORY_VALUES {
             return Err(ApiError::bad_request(format!(
@@ -56,6 +59,7 @@ impl HistoryQuery {
     }
 }
 
+/// Parses the parameter `stack`, such as `container:*:memory`, into the kind and the metric.
 fn kind_and_column(pattern: &str) -> ApiResult<(String, String)> {
     match pattern.split_once(":*:") {
         Some((kind, column)) if CustomMetric::is_name(kind) && CustomMetric::is_name(column) => {
@@ -67,27 +71,29 @@ fn kind_and_column(pattern: &str) -> ApiResult<(String, String)> {
     }
 }
 
-/// The history of one host. A column without samples is a gap.
+/// The history of one host. The range is divided into time steps of equal width, called columns. A
+/// column without samples is a gap in the chart.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct HostHistory {
-    /// Its name.
+    /// The name of the host.
     host: HostName,
     /// As requested.
     from_ms: u64,
     /// As requested.
     to_ms: u64,
-    /// The width of a column: a multiple of that of the tier, for `raw` of the tracker's interval.
+    /// The width of a column. It is a multiple of the tier's resolution; for the tier `raw`, a
+    /// multiple of the tracker's interval.
     #[cfg_attr(test, schemars(range(min = 1)))]
     step_ms: u64,
-    /// Where the values come from.
+    /// The tier (resolution of history) from which the values were read.
     #[cfg_attr(test, schemars(extend("enum" = ["raw", "10s", "1m", "1h"])))]
     tier: &'static str,
     /// The start of each column: a multiple of `step_ms`, unless there is only one. The first and
     /// the last column may reach beyond the range.
     #[cfg_attr(test, schemars(length(min = 1, max = MAX_POINTS)))]
     timestamps_ms: Vec<u64>,
-    /// One for each metric, in the order requested; then those of `stack`.
+    /// One series for each metric, in the requested order, followed by the series for `stack`.
     #[cfg_attr(test, schemars(length(max = crate::defaults::MAX_NAMES + ITEMS_IN_STACK + 1)))]
     series: Vec<Series>,
 }
@@ -97,11 +103,15 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let now_ms = now_ms();
     let HistoryQuery { range, points, resources, stack } =
         HistoryQuery::read(&cx.query(PARAMETERS)?, now_ms)?;
+    // The empty range selects no samples. This call only finds out whether the host is in the live
+    // state, and what its interval is.
     let recent = cx.state.live.fleet(|fleet| fleet.recent(host.as_str(), 0, 0));
     let interval_ms = recent.as_ref().and_then(|recent| recent.interval_ms);
     let retention = cx.state.history.retention().unwrap_or_default();
     let (name, names) = (host.clone(), resources.clone());
     let reading = reader.read_values(move |view| {
+        // Raw samples around the start of an alert are kept beyond their retention, so the raw tier
+        // may cover even an old range.
         let is_kept_for_alert = stack.is_none()
             && read::is_kept_for_alert(view.connection, name.as_str(), &names, &range.ms())?;
         let plan = Plan::new(
@@ -130,7 +140,7 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let mut series = stored.unwrap_or_else(|| {
         resources.iter().map(|resource| Series::empty(resource, grid.columns)).collect()
     });
-    // History may lag behind, but the live state has the last minutes of a few metrics.
+    // History may lag behind, so add the last minutes of CPU, memory and swap from the live state.
     let (start_ms, end_ms) = (grid.start_ms, grid.end_ms());
     if let Some(recent) = cx.state.live.fleet(|fleet| fleet.recent(host.as_str(), start_ms, end_ms))
     {
@@ -173,11 +183,12 @@ pub(super) async fn series(cx: Context, HostPath(host): HostPath) -> ApiResult<J
     series.map(Json).ok_or_else(|| unknown_host(host.as_str()))
 }
 
-/// Reports which samples history has counted, for each run of the host's tracker.
+/// Reports which samples history has received from each run of the host's tracker.
 pub(super) async fn runs(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Runs>> {
     let reader = history_reader(&cx.state.history)?;
     cx.require_no_query()?;
     let name = host.clone();
+    // Ask history to commit its pending samples, because runs are read only from the database.
     reader.refresh().await;
     let runs = reader.read_values(move |view| Runs::of(view, name.as_str())).await?;
     runs.map(Json).ok_or_else(|| unknown_host(host.as_str()))
@@ -194,10 +205,11 @@ struct HistoryStatus {
     /// Absent when history is off.
     #[serde(flatten)]
     extent: Option<HistoryExtent>,
-    /// Age of the newest sample that charts have while some wait to be written, else 0; `null`
-    /// when nothing was written since the start.
+    /// How far history is behind. While samples are waiting to be written, this is the age of the
+    /// newest sample that charts can show; otherwise it is 0. It is `null` if nothing has been
+    /// written since the server started.
     behind_ms: Option<u64>,
-    /// The problems of the server's disk and files; absent without any.
+    /// The problems of the server's disk and files; absent if there are none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     storage: Vec<StorageProblem>,
 }
@@ -229,12 +241,18 @@ pub(super) async fn status(cx: Context) -> ApiResult<impl IntoResponse> {
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    let points = format!("Most columns. Points times metrics may be at most {MAX_HISTORY_VALUES}.");
+    let points = format!(
+        "The maximum number of columns (time steps). `points` multiplied by the number \
+         of metrics must not exceed {MAX_HISTORY_VALUES}."
+    );
     let stack = format!(
-        "One column of all items of a list, in place of the default metrics: the {ITEMS_IN_STACK} items with the \
-         highest peaks in the range, then the sum of the others under this pattern. An item counts as 0 \
-         while it is absent, and the minimum equals the average. The maximum of the sum is that of its \
-         highest item, or its average if that is higher."
+        "Returns one metric of all items of a kind for a stacked chart, instead of the \
+         default metrics. Write it as `KIND:*:COLUMN`. The response has a series for \
+         each of the {ITEMS_IN_STACK} items with the highest peaks in the range, and \
+         then a series with the sum of all other items, which is named like the \
+         pattern. An item counts as 0 while it is absent. In these series the minimum \
+         equals the average. The maximum of the sum is the highest maximum of its \
+         items, or the sum's average if that is higher."
     );
     let parameters = [
         Parameter::from("The start of the range; by default an hour before its end."),
@@ -245,37 +263,45 @@ pub(super) fn describe() -> Operation {
         Parameter::metric(),
         Parameter::text("stack", &stack, "container:*:memory"),
     ];
-    Operation::new("The history of one host, in columns.")
-        .details("Of the tiers that still have the beginning of the range, the coarsest answers whose buckets are \
-             no wider than the range divided by `points`. If none is that narrow, the finest answers. `raw` \
-             has every sample; it also answers for a range within 10 minutes of the start of an alert, for as \
-             long as the alert is kept.\n\n\
-             The newest columns include samples that are not in the database yet. A metric without \
-             samples has only gaps.")
+    Operation::new("The metrics of one host over time.")
+        .details(
+            "The range is divided into at most `points` time steps, called columns. The \
+             values come from one tier, or resolution, of history. The server considers the \
+             tiers whose retention reaches back to the start of the range. It uses the \
+             coarsest tier whose buckets are no wider than the range divided by `points`, \
+             or the finest tier if none is that fine.\n\n\
+             The tier `raw` contains every sample. It is also available for a range within \
+             10 minutes of the start of an alert, for as long as the alert is kept.\n\n\
+             The newest columns include samples that are not in the database yet. A metric \
+             without samples has only gaps.",
+        )
         .host()
         .query(PARAMETERS, parameters)
-        .json::<HostHistory>(200, "The columns.")
-        .status(404, "The host is not in the database, and has not sent since this server started.")
+        .json::<HostHistory>(200, "The series of the requested metrics.")
+        .status(
+            404,
+            "The host is not in the database, and has sent nothing since this server started.",
+        )
         .reads_history()
 }
 
 #[cfg(test)]
 pub(super) fn describe_series() -> Operation {
-    Operation::new("The names and units of the series that history has of one host.")
+    Operation::new("The names and units of a host's stored series.")
         .host()
         .query(&[], [])
         .json::<HostSeries>(200, "The series.")
-        .status(404, "History does not have the host.")
+        .status(404, "The host has no history.")
         .reads_history()
 }
 
 #[cfg(test)]
 pub(super) fn describe_runs() -> Operation {
-    Operation::new("Which samples of a host history has counted.")
+    Operation::new("Which samples history has received from each run of a host's tracker.")
         .host()
         .query(&[], [])
-        .json::<Runs>(200, "Each run of its tracker.")
-        .status(404, "History does not have the host.")
+        .json::<Runs>(200, "The runs of the tracker.")
+        .status(404, "The host has no history.")
         .reads_history()
 }
 
@@ -283,8 +309,8 @@ pub(super) fn describe_runs() -> Operation {
 pub(super) fn describe_status() -> Operation {
     Operation::new("The state of history.")
         .query(&[], [])
-        .json::<HistoryStatus>(200, "Also when history is off.")
-        .status(503, "Too many requests wait for the database.")
+        .json::<HistoryStatus>(200, "The state. The request also succeeds when history is off.")
+        .status(503, "Too many requests are waiting for the database.")
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Adds, renames and removes hosts (`/api/v1/machines`).
 //!
-//! These changes need root, so `resources hub serve` makes them. The web server checks the
-//! visitor's role, works out the address at which a host can reach the hub, and passes the request
-//! on. The API calls an install command an "offer".
+//! These changes need root, so `resources hub serve` makes them; "the hub" in these modules means
+//! that process. The web server checks the visitor's role, works out the address at which a host
+//! can reach the hub, and passes the request on. The API calls an install command an "offer".
 
 mod address;
 #[cfg(test)]
@@ -88,14 +88,15 @@ pub(super) async fn cancel(cx: Context, Path(id): Path<String>) -> ApiResult<Jso
 pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Json<RemovedHost>> {
     cx.require_editing()?;
     let NewRemoval { host } = body.parse()?;
-    // A separate task is not cancelled halfway when the browser disconnects.
+    // Run the removal in a separate task, so that it is not cancelled halfway when the browser
+    // disconnects.
     let by = cx.author()?;
     let removing = tokio::spawn(removal(cx.state, by, host));
     removing.await.map_err(|_| ApiError::internal())?.map(Json)
 }
 
-/// Removes `host` through the hub. Without a hub it publishes the removal itself, and the host
-/// keeps its credentials.
+/// Removes `host` through the hub. If `resources hub serve` is not running, the web server
+/// publishes the removal itself, and the host keeps its credentials.
 async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedHost> {
     let request = HostRequest::Remove { by: by.clone(), host: host.clone() };
     let had_login: Option<bool> = try_call_hub(&state, &request).await?;

@@ -1,5 +1,5 @@
-//! Serves the current state of all hosts and of one host (`/api/v1/hosts`), a host's name after
-//! renames, and its rules.
+//! Serves the current state of all hosts and of one host (`/api/v1/hosts`), a host's current name
+//! after renames, and the alert rules that apply to a host.
 
 mod sheet;
 
@@ -54,10 +54,12 @@ pub(super) async fn host(cx: Context, HostPath(host): HostPath) -> ApiResult {
 #[derive(serde::Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct CurrentName {
-    /// The name in the request, unless that host was renamed and no other has its name.
+    /// The host's new name if it was renamed, and no other host has taken the requested name since.
+    /// Otherwise the requested name.
     host: HostName,
 }
 
+/// Follows the renames of `host`, unless some host currently has that name.
 pub(super) async fn name(cx: Context, HostPath(host): HostPath) -> Json<CurrentName> {
     let is_used = cx.state.live.fleet(|fleet| fleet.has(host.as_str()));
     let successor = cx.state.live.alerts(|board| board.successor_of(&host).cloned());
@@ -73,14 +75,14 @@ pub(super) async fn rules(cx: Context, HostPath(host): HostPath) -> ApiResult<Js
 
 #[cfg(test)]
 pub(super) fn describe_name() -> Operation {
-    Operation::new("The name of a host after its renames.")
+    Operation::new("The current name of a host that may have been renamed.")
         .host()
-        .json::<CurrentName>(200, "Its name now.")
+        .json::<CurrentName>(200, "The current name.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_all() -> Operation {
-    let metric = "With CSV: a metric or pattern that gets a column. May be repeated.";
+    let metric = "Only for CSV: adds a column for this metric or pattern. May be repeated.";
     Operation::new("Every known host, with its latest analysis. Unknown parameters are ignored.")
         .query(PARAMETERS, [Format::describe(), Parameter::text("metric", metric, "load_5m")])
         .json::<crate::fleet::Hosts<'_>>(200, "The hosts.")
@@ -89,25 +91,33 @@ pub(super) fn describe_all() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_one() -> Operation {
-    Operation::new("Everything current about one host. Unknown parameters are ignored.")
+    Operation::new("The complete current state of one host. Unknown parameters are ignored.")
         .host()
         .query(HOST_PARAMETERS, [Format::describe()])
-        .json::<DetailMessage>(200, "The same message as on the WebSocket; as CSV, its metrics.")
+        .json::<DetailMessage>(
+            200,
+            "The WebSocket's `detail` message. The CSV contains only the host's metrics.",
+        )
         .content::<String>(200, "text/csv")
         .status(404, "The server has no such host now.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_rules() -> Operation {
-    Operation::new("The rules that the observer applies to one host, in words.")
-        .details("These are the lines of `resources observer check --host`. Both lists are empty for a host that \
-             no observer has reported. A report is deleted after three days.")
+    Operation::new("The rules that the observer applies to one host, as human-readable text.")
+        .details(
+            "These are the lines that `resources observer check --host` prints. Both lists \
+             are empty if no observer has reported rules for the host. The observer's \
+             report is deleted after three days.",
+        )
         .host()
-        .json::<HostRules>(200, "The rules as the observer reported them last.")
-        .status(503, "The database is damaged, or too many requests wait for it.")
+        .json::<HostRules>(200, "The rules that the observer last reported.")
+        .status(503, "The database is damaged, or too many requests are waiting for it.")
 }
 
-/// The one variant of [`Message`] with which [`host`] answers.
+/// The WebSocket's `detail` message, which contains everything about one host.
+// This type exists only for the reference. The handler `host` responds with `Message::Detail`, but
+// the schema of `Message` would list all its other variants too.
 #[cfg(test)]
 #[derive(schemars::JsonSchema)]
 #[schemars(tag = "type", rename_all = "lowercase", inline)]

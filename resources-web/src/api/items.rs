@@ -1,5 +1,8 @@
 //! Searches the containers, services, drives and other items of all hosts, for example for all
 //! failed services (`/api/v1/items`).
+//!
+//! A host reports its items in *lists*, one for each kind. An item has a state, metrics (the list's
+//! *columns*) and *facts*, which are named texts such as a container's image.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
@@ -54,8 +57,8 @@ async fn find(live: &Live, mut search: Search) -> ApiResult<FleetItems> {
     let permit = live.search_permit().await;
     let lists = live.fleet(Fleet::all_lists);
     search.display_names = live.fleet(Fleet::display_names);
-    // A large fleet has a million items, so the search blocks. The thread holds the permit, because
-    // it continues when the client disconnects.
+    // A large fleet has a million items, so the search runs on a blocking thread. That thread holds
+    // the permit, because it continues when the client disconnects.
     let found = tokio::task::spawn_blocking(move || {
         let _permit = permit;
         search.run(&lists, now_ms())
@@ -259,8 +262,8 @@ fn default_order<'a>(&(host, cached, item): &Found<'a>) -> impl Ord + use<'a> {
     (Reverse(cached.state_of(item)), &cached.list.kind, host, &item.name)
 }
 
-/// Counts a list in the summary of its kind, and takes the titles and columns that the summary
-/// still lacks.
+/// Counts a list in the summary of its kind. Titles and columns that the summary still lacks are
+/// copied from this list.
 fn count_list(counts: &mut KindCounts, cached: &CachedList) {
     counts.lists += 1;
     counts.unknown_lists += u64::from(cached.unknown().is_some());
@@ -325,18 +328,18 @@ fn fleet_item((host, cached, item): Found<'_>) -> FleetItem {
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    let states = "States, separated by commas: `failed`, `warning`, `unknown`, `ok`, or `none` for items that \
-                  only have numbers.";
-    let sort =
-        "`state`, `name`, `host`, `since`, or `column:NAME`. Items without the value come last.";
+    let states = "States, separated by commas: `failed`, `warning`, `unknown`, `ok`, or `none` \
+                  for items without a state.";
+    let sort = "`state`, `name`, `host`, `since`, or `column:NAME`. Items that lack the sorted \
+                value come last.";
     let parameters = [
-        Parameter::names("kind", "kinds of lists", "service"),
+        Parameter::names("kind", "kinds of items", "service"),
         Parameter::text("state", states, "failed,unknown"),
         Parameter::names("host", "hosts", "web-1"),
         Parameter::words("name", "the name of the item", "nginx"),
         Parameter::words(
             "text",
-            "the host's name or display name, kind, name, text or a fact",
+            "the host's name or display name, or in the item's kind, name, text or facts",
             "nginx",
         )
         .with_exclusions(),
@@ -345,13 +348,13 @@ pub(super) fn describe() -> Operation {
         Parameter::word("order", "The direction of `sort`.", &["asc", "desc"], "asc")
             .default("desc"),
         Parameter::limit(
-            "Most items in the response.",
+            "The maximum number of items to return.",
             DEFAULT_ITEMS_IN_RESPONSE,
             MAX_ITEMS_IN_RESPONSE,
         ),
         Format::describe(),
     ];
-    Operation::new("The items of the lists of all hosts, such as all failed services.")
+    Operation::new("Searches the containers, services, drives and other items of all hosts.")
         .query(PARAMETERS, parameters)
         .json::<FleetItems>(200, "The items that match every parameter.")
         .content::<String>(200, "text/csv")

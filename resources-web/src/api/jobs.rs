@@ -49,7 +49,8 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     let is_kuma = request.is_kuma;
     let mut ping = request.with_body(read_body_end(body).await);
     state.pings.limit_output(&mut ping);
-    // A separate task records a failure even if the client has disconnected.
+    // Store the ping in a separate task, so that a failure to store it is recorded even if the
+    // client disconnects.
     let storing = tokio::spawn(async move {
         pings::store(&state.pings, &state.bus, &state.live, Some(ping)).await
     });
@@ -62,8 +63,8 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     Ok(([(CACHE_CONTROL, "no-store")], limit, response).into_response())
 }
 
-/// Reads the body, and keeps its end. Reading stops early if the body is too long, too slow or
-/// broken, because the ping must still count.
+/// Reads the body, and keeps its last bytes. If the body is too long, too slow or broken, reading
+/// stops without an error, because the ping must still count.
 async fn read_body_end(body: Body) -> BodyEnd {
     let (mut chunks, mut end, mut bytes) = (body.into_data_stream(), BodyEnd::default(), 0);
     let reading = async {
@@ -107,14 +108,17 @@ pub(super) async fn next_runs(cx: Context) -> ApiResult<Json<NextRuns>> {
 #[cfg(test)]
 fn described(summary: &'static str) -> Operation {
     Operation::new(summary)
-        .details("Any method works, under any `Host`, and also on `--status-listen`. See [Jobs](jobs.md).")
+        .details(
+            "Accepts any method and any `Host` header, and is also served on \
+             `--status-listen`. See [Jobs](jobs.md).",
+        )
         .path("token", "The token of the job.", "5f0c1a7e-93b4-4d62-8e15-7c2b9a4d6f30")
         .status(200, "The ping is stored.")
         .status(404, "No job has this URL.")
         .status(405, "The job accepts only POST.")
-        .status(409, "Several jobs have the token, and the URL names none.")
+        .status(409, "Several jobs have the token, and the URL does not name one of them.")
         .status(429, "The job has sent too many pings.")
-        .status(503, "The ping may not be stored; send it again.")
+        .status(503, "The ping might not have been stored; send it again.")
 }
 
 #[cfg(test)]
@@ -137,7 +141,7 @@ pub(super) fn describe_push() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_runs() -> Operation {
-    Operation::new("The last runs of a job; for operators with their output.")
+    Operation::new("The last runs of a job. Operators and admins also get each run's output.")
         .path("job", "The name of the job, without `job:`.", "backup")
         .json::<JobRuns>(200, "The runs.")
         .status(404, "There is no such job.")

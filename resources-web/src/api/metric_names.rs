@@ -30,8 +30,8 @@ pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
 
 async fn search(live: &Live, terms: &SearchTerms, limit: usize) -> FleetMetrics {
     let _permit = live.search_permit().await;
-    // The key is the name and the unit. The number is that of the last host that was counted,
-    // because a host may have the same metric twice.
+    // The key is the name and the unit. The `usize` is the position of the last host that was
+    // counted for this metric, so that a host with the same metric twice counts only once.
     let mut found: HashMap<(String, String), (FleetMetric, usize)> = HashMap::new();
     let mut key = (String::new(), String::new());
     let (mut truncated, mut host) = (false, 0);
@@ -71,7 +71,7 @@ pub(super) fn describe() -> Operation {
     let parameters = [
         Parameter::words("text", "the name", "cpu").with_exclusions(),
         Parameter::limit(
-            "Most metrics in the response.",
+            "The maximum number of metrics to return.",
             DEFAULT_METRIC_NAMES_IN_RESPONSE,
             MAX_METRIC_NAMES_IN_RESPONSE,
         ),

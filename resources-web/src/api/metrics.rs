@@ -129,7 +129,7 @@ fn stream(
     pages: impl Iterator<Item = String> + Send + 'static,
     permit: SemaphorePermit<'static>,
 ) -> Body {
-    // `None` follows the last page.
+    // `None` marks the regular end. If the channel closes without it, sending has timed out.
     let (sender, receiver) = mpsc::channel::<Option<String>>(1);
     tokio::spawn(async move {
         let send = async {
@@ -154,8 +154,12 @@ fn stream(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     Operation::new("Metrics of this process and of every host, in the text format of Prometheus.")
-        .details("[Telemetry](telemetry.md) and [Metrics of a host](metrics.md) list them, and [Uptime](../internals/uptime.md) the verdicts on checks.")
-        .status(200, "The metrics; with `--host-metrics false`, none of hosts.")
+        .details(
+            "[Telemetry](telemetry.md) and [Metrics of a host](metrics.md) list the \
+             metrics. [Uptime](../internals/uptime.md) describes the metric for the \
+             verdicts of checks.",
+        )
+        .status(200, "The metrics. `--host-metrics false` omits the metrics of hosts.")
         .content::<String>(200, "text/plain")
         .status(503, "Other scrapes are running.")
 }

@@ -20,9 +20,9 @@ const PARAMETERS: &[&str] = &["from", "to", "when", "format"];
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct HostProcesses {
-    /// Its name.
+    /// The name of the host.
     host: HostName,
-    /// One for every five minutes that the range touches, oldest first.
+    /// One sample for each five-minute period that overlaps the range, oldest first.
     samples: Vec<Busiest>,
 }
 
@@ -79,6 +79,7 @@ async fn past(state: &AppState, host: &HostName, query: &Query) -> ApiResult<Vec
     let reader = history_reader(&state.history)?;
     let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;
     let name = host.clone();
+    // Ask history to commit its pending samples, because processes are read only from the database.
     reader.refresh().await;
     let samples = reader.read(move |connection| read::busiest(connection, name.as_str(), range));
     // A new host appears in the dashboard seconds before history has stored it, and must not get a
@@ -93,15 +94,18 @@ pub(super) fn describe() -> Operation {
     let from = format!(
         "The start of the range, at most {MAX_PROCESSES_DAYS} days before its end; by default an hour before it."
     );
-    let when = "`now` answers with the newest sample, also without history, and takes no range.";
+    let when = "`now` returns the newest sample. It works without history, and does not allow \
+                `from` or `to`.";
     let when = Parameter::word("when", when, &["past", "now"], "past").default("past");
     Operation::new("The busiest processes of one host, in the past or now.")
-        .details("Of every five minutes, history keeps the processes of the sample with most CPU in use, for as \
-             long as buckets of a minute.")
+        .details(
+            "For every five minutes, history keeps the processes of the sample with the \
+             highest CPU usage. They have the same retention as the 1-minute tier.",
+        )
         .host()
         .query(PARAMETERS, [Parameter::from(&from), Parameter::to_now(), when, Format::describe()])
         .json::<HostProcesses>(200, "The samples.")
         .content::<String>(200, "text/csv")
-        .status(404, "History does not have the host.")
+        .status(404, "The host has no history.")
         .reads_history()
 }

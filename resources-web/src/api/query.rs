@@ -15,7 +15,8 @@ use crate::error::{ApiError, ApiResult};
 /// commas.
 const METRIC: &str = "metric";
 
-/// The parameters of a request. The route knows each of them, and only `metric` can occur twice.
+/// The parameters of a request. All of them are valid for its route, and only `metric` can occur
+/// twice.
 #[derive(Debug)]
 pub(crate) struct Query(Vec<(String, String)>);
 
@@ -87,7 +88,8 @@ impl Query {
     /// Parses a time: milliseconds since the Unix epoch, or an ISO date or time.
     pub(super) fn time(&self, name: &str) -> ApiResult<Option<u64>> {
         let Some(value) = self.value(name) else { return Ok(None) };
-        // As milliseconds these numbers are in 1970 to 1973, so they are almost certainly seconds.
+        // Read as milliseconds, these numbers would be dates from 1970 to 1973, so they are almost
+        // certainly seconds.
         if value.parse().is_ok_and(|number: f64| (1e9..1e11).contains(&number)) {
             return Err(ApiError::bad_request(format!(
                 "{name} is in milliseconds since 1970, and {value} looks like seconds: multiply it by \
@@ -218,7 +220,7 @@ impl SearchTerms {
         Self { wanted, excluded: Vec::new() }
     }
 
-    /// Treats `-term` and `!term` as terms that must not occur. A sign alone is ignored.
+    /// Treats `-term` and `!term` as terms that must not occur. A lone `-` or `!` is ignored.
     pub(super) fn with_exclusions(self) -> Self {
         let (negated, wanted): (Vec<String>, _) =
             self.wanted.into_iter().partition(|term| term.starts_with(['-', '!']));

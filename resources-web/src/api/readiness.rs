@@ -20,8 +20,8 @@ pub(crate) async fn healthz() -> impl IntoResponse {
     Json(Health { status: "ok" })
 }
 
-/// `/readyz` reports whether analyses can arrive. It needs no sign-in, so it quotes no errors,
-/// which may name users and files.
+/// `/readyz` reports whether the server is connected to the broker, and so can receive samples. It
+/// needs no sign-in, so it quotes no errors, which may name users and files.
 pub(crate) async fn readyz(State(state): State<Arc<AppState>>) -> impl IntoResponse {
     let (alerts, alerting) = state.live.alerts(|board| (board.status(), board.alerting().state));
     let (status, readiness) = evaluate(&state.bus.link().borrow(), &alerts, alerting);
@@ -31,7 +31,7 @@ pub(crate) async fn readyz(State(state): State<Arc<AppState>>) -> impl IntoRespo
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Health {
-    /// The process serves.
+    /// Always `ok`: the process responds to requests.
     #[cfg_attr(test, schemars(extend("enum" = ["ok"])))]
     status: &'static str,
 }
@@ -39,26 +39,28 @@ struct Health {
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct Readiness {
-    /// Whether the link to the broker is up.
+    /// `ready` while the server is connected to the broker.
     #[cfg_attr(test, schemars(extend("enum" = ["ready", "not ready"])))]
     status: &'static str,
-    /// Why it is not ready. The server's log has the details.
+    /// Why the server is not ready. The server's log has the details.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<&'static str>,
-    /// The state of the server's connections to the broker, which is that of the worst.
+    /// The worst state among the server's connections to the broker.
     #[cfg_attr(test, schemars(schema_with = "schema_without_reason::<Link>"))]
     link: Value,
-    /// Does not affect readiness: pages show everything else.
+    /// Whether the server knows all alerts, and can store them. This does not affect readiness,
+    /// because the dashboard can still show everything else.
     #[cfg_attr(test, schemars(schema_with = "schema_without_reason::<AlertsStatus>"))]
     alerts: Value,
-    /// Does not affect readiness: a server taken out of service could not say that alerting is off.
+    /// Whether the observer is running. This does not affect readiness, because a server that is
+    /// taken out of service could not tell anybody that alerting is off.
     alerting: AlertingReadiness,
 }
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct AlertingReadiness {
-    /// Whether the observer's signs of life arrive.
+    /// Whether the observer's heartbeats arrive.
     state: AlertingState,
 }
 
@@ -112,14 +114,15 @@ fn schema_without_reason<T: schemars::JsonSchema>(
 
 #[cfg(test)]
 pub(super) fn describe_health() -> Operation {
-    Operation::new("Whether the process serves.").json::<Health>(200, "It does.")
+    Operation::new("Liveness probe: whether the process responds.")
+        .json::<Health>(200, "The process is running.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_readiness() -> Operation {
-    Operation::new("Whether analyses can arrive.")
-        .json::<Readiness>(200, "They can.")
-        .json::<Readiness>(503, "They cannot.")
+    Operation::new("Readiness probe: whether the server can receive samples.")
+        .json::<Readiness>(200, "The server is connected to the broker.")
+        .json::<Readiness>(503, "The connection to the broker is not up.")
 }
 
 #[cfg(test)]

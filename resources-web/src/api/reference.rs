@@ -1,5 +1,6 @@
 //! Generates `docs/reference/openapi.json` and `routes.md` from the table of routes. The schemas
-//! are those of the types that the handlers send, with their doc comments.
+//! are derived from the types that the handlers send, and their descriptions from the doc comments
+//! of these types.
 
 mod markdown;
 mod openapi;

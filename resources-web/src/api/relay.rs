@@ -1,5 +1,7 @@
 //! Handles `/relay`: decides which requests are relayed, and whether they go to the broker or to
 //! the installer.
+//!
+//! The relay lets hosts that can only use HTTPS reach the hub through the dashboard's port.
 
 use axum::extract::ws::WebSocketUpgrade;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
@@ -35,6 +37,8 @@ pub(super) async fn relay(
         Ok(slot) => slot,
         Err(full) => return Ok(cx.state.relay.reject(full, cx.connection)),
     };
+    // A tracker asks for a WebSocket. A plain request with a query is a host that downloads the
+    // installer.
     match (upgrade, &cx.raw_query) {
         (Ok(upgrade), _) => {
             cx.state.relay.open(broker, upgrade, slot, cx.state.closing.clone()).await
@@ -52,15 +56,19 @@ pub(super) async fn relay(
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     Operation::new(
-        "With `--relay`: a WebSocket whose binary frames carry a tracker's TLS to the broker.",
+        "With `--relay`: a WebSocket that tunnels a tracker's TLS connection to the broker.",
     )
-    .details("Without an upgrade, the query is passed to a waiting `resources host add --via`.")
+    .details(
+        "Binary frames carry the connection. A request without a WebSocket upgrade \
+         downloads the installer: its query is forwarded to a running `resources host \
+         add --via`.",
+    )
     .status(101, "The connection is now a WebSocket.")
     .status(200, "The response of `resources host add`.")
     .content::<String>(200, "application/octet-stream")
     .status(400, "The request has neither an upgrade nor a query.")
     .status(403, "The request comes from a web page.")
-    .status(404, "The relay is off, or no `resources host add --via` waits.")
+    .status(404, "The relay is off, or no `resources host add --via` is running.")
     .status(429, "This address has too many connections.")
     .status(502, "The broker cannot be reached.")
     .status(503, "The relay is full.")

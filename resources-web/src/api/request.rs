@@ -2,7 +2,7 @@
 //! in the path.
 //!
 //! The query and the body are parsed only when the handler asks for them. So each handler decides
-//! the order of its checks, and with it which error a request with several faults gets.
+//! the order of its checks, and with it which error a request with several problems gets.
 
 use std::marker::PhantomData;
 use std::sync::Arc;

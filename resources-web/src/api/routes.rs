@@ -172,8 +172,8 @@ pub(super) fn all() -> Vec<Route> {
             socket::socket_problem, socket::describe_problem;
         GET "/", ANYBODY, dashboard, describe_dashboard;
         GET "/ws", Requirement::Socket, socket::socket, socket::describe;
-        // The broker checks the tracker's credentials, and `resources host add` checks its own
-        // secret.
+        // The relay needs no sign-in: the broker checks a tracker's credentials, and
+        // `resources host add` checks the secret in a request for the installer.
         GET RELAY_PATH, ANYBODY, relay::relay, relay::describe;
         // The job's token authenticates these requests. `ping_router` serves them.
         POST "/ping/{token}", ANYBODY, jobs::ping, jobs::describe_ping;

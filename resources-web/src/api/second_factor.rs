@@ -1,7 +1,7 @@
 //! Lets users turn their own two-factor authentication on and off (`/api/v1/second-factor`).
 //!
-//! A new key is stored only when it comes back with a correct code, so an abandoned setup locks
-//! nobody out.
+//! A new key is stored only when the user sends it back with a correct code, so an abandoned setup
+//! locks nobody out.
 
 use axum::Json;
 use axum::http::StatusCode;
@@ -19,7 +19,7 @@ use crate::error::{ApiError, ApiResult};
 use crate::operation::Operation;
 use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 
-/// A second factor that is to be turned on.
+/// A request to turn on two-factor authentication.
 // No `Debug`, because the password and the key must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -27,13 +27,13 @@ use crate::protocol::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub(super) struct NewSecondFactor {
     /// The password of the user.
     password: Box<str>,
-    /// From `POST /api/v1/second-factor/key`.
+    /// The key from `POST /api/v1/second-factor/key`.
     key: Box<str>,
-    /// The code that the app shows for this key now.
+    /// The code that the authenticator app shows for this key now.
     code: Box<str>,
 }
 
-/// The proof for turning the second factor off.
+/// A request to turn off two-factor authentication.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -63,8 +63,8 @@ pub(super) async fn show(cx: Context) -> ApiResult<Json<SecondFactorStatus>> {
 pub(super) async fn new_key(cx: Context) -> ApiResult<Json<NewTotpKey>> {
     let (name, _) = local_user(&cx).await?.ok_or_else(no_local_user)?;
     let key = TotpKey::random().map_err(no_random_bytes)?.reveal();
-    // Include the hub's host name, because an app replaces an entry of the same name from another
-    // hub.
+    // Include the hub's host name in the account's label. Otherwise the app would replace the entry
+    // that the same user name has on another hub.
     let host = cx.headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let account = format!("{name}@{host}").replace(':', " ");
     let account: String = form_urlencoded::byte_serialize(account.as_bytes()).collect();
@@ -73,7 +73,7 @@ pub(super) async fn new_key(cx: Context) -> ApiResult<Json<NewTotpKey>> {
     Ok(Json(NewTotpKey { key, uri }))
 }
 
-/// Turns the second factor on.
+/// Turns two-factor authentication on.
 pub(super) async fn add(
     cx: Context,
     body: Body<NewSecondFactor>,
@@ -104,7 +104,7 @@ pub(super) async fn add(
     Ok(Json(RecoveryCodes { recovery_codes }))
 }
 
-/// Turns the second factor off.
+/// Turns two-factor authentication off.
 pub(super) async fn remove(cx: Context, body: Body<SecondFactorRemoval>) -> ApiResult<StatusCode> {
     let (name, _) = local_user(&cx).await?.ok_or_else(no_local_user)?;
     let SecondFactorRemoval { password } = body.parse_secret("`password`")?;
@@ -144,7 +144,7 @@ fn no_local_user() -> ApiError {
 }
 
 #[cfg(test)]
-const NO_LOCAL_USER: &str = "The sender did not sign in with a password.";
+const NO_LOCAL_USER: &str = "The caller did not sign in with a password.";
 
 #[cfg(test)]
 fn with_password(operation: Operation) -> Operation {
@@ -155,29 +155,34 @@ fn with_password(operation: Operation) -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    Operation::new("Whether the sender uses two-factor authentication.")
-        .json::<SecondFactorStatus>(200, "Also for a sender who cannot have one.")
+    Operation::new("Whether the caller uses two-factor authentication.").json::<SecondFactorStatus>(
+        200,
+        "The state, even for a caller who cannot use two-factor authentication.",
+    )
 }
 
 #[cfg(test)]
 pub(super) fn describe_new_key() -> Operation {
-    Operation::new("Makes a key for an authenticator app.")
+    Operation::new("Generates a key for an authenticator app.")
         .json::<NewTotpKey>(200, "The key. Nothing is stored yet.")
         .status(403, NO_LOCAL_USER)
 }
 
 #[cfg(test)]
 pub(super) fn describe_add() -> Operation {
-    with_password(Operation::new("Turns the sender's two-factor authentication on."))
+    with_password(Operation::new("Turns the caller's two-factor authentication on."))
         .body::<NewSecondFactor>()
-        .json::<RecoveryCodes>(200, "It is on, and the user's other browsers are signed out.")
+        .json::<RecoveryCodes>(
+            200,
+            "Two-factor authentication is on, and the user's other browsers are signed out.",
+        )
         .status(400, "The code is wrong.")
         .status(409, "The user already has two-factor authentication.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_remove() -> Operation {
-    with_password(Operation::new("Turns the sender's two-factor authentication off."))
+    with_password(Operation::new("Turns the caller's two-factor authentication off."))
         .body::<SecondFactorRemoval>()
-        .status(204, "The password alone signs the user in.")
+        .status(204, "Two-factor authentication is off.")
 }

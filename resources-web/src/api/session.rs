@@ -29,7 +29,7 @@ use crate::state::AppState;
 
 const END_PARAMETERS: &[&str] = &["everywhere"];
 
-/// Either name and password of a user, or the secret of a link.
+/// Either a user's name and password, or the secret of an access link.
 // No `Debug`, because the password must not be logged.
 #[derive(Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
@@ -40,11 +40,12 @@ pub(super) enum SignIn {
         name: Box<str>,
         /// The password of that user.
         password: Box<str>,
-        /// For a user with a second factor: the code from the app, or a recovery code.
+        /// For a user with two-factor authentication: the code from the authenticator app, or a
+        /// recovery code.
         code: Option<Box<str>>,
     },
     Link {
-        /// The text behind `#/link/` in the address of the link.
+        /// The text after `#/link/` in the URL of the access link.
         link: Box<str>,
     },
 }
@@ -144,7 +145,7 @@ pub(super) async fn start(
         let now_ms = now_ms();
         let ends_ms = now_ms + u64::try_from(length.as_millis()).unwrap_or(u64::MAX);
         let principal = users.sessions().start(&proof, &session, now_ms, ends_ms)?;
-        // The new cookie replaces that of the previous session, so end that session.
+        // The new cookie overwrites the browser's previous cookie, so end the previous session.
         if principal.is_some()
             && let Credential::Session(before) = before
         {
@@ -226,7 +227,7 @@ pub(super) async fn check_password(
     Ok(SignInProof::Password(name, hashed))
 }
 
-/// Checks the 2FA code of a user whose password is correct, if the user has a second factor.
+/// Checks the 2FA code of a user whose password is correct, if the user has turned on 2FA.
 async fn check_code(
     state: &AppState,
     users: &Arc<UsersFile>,
@@ -270,6 +271,7 @@ async fn compare(
     password: Box<str>,
 ) -> ApiResult<(bool, HashedPassword)> {
     let hashed = users.with(move |users| users.password(&name)).await?;
+    // An unknown user is compared with a dummy hash, so that the response takes equally long.
     let hashed = hashed.unwrap_or_else(HashedPassword::dummy);
     run_hashing(move || (hashed.matches(&password), hashed)).await
 }
@@ -301,9 +303,12 @@ pub(super) fn set_cookie(
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    Operation::new("Who sends the request, and what they may do.")
+    Operation::new("Who the caller is, and what they may do.")
         .query(&[], [])
-        .json::<Login>(200, "Also for a sender who has to sign in.")
+        .json::<Login>(
+            200,
+            "The caller's state. The request also succeeds if the caller is not signed in.",
+        )
         .status(503, "The users file cannot be used.")
 }
 
@@ -311,17 +316,17 @@ pub(super) fn describe() -> Operation {
 pub(super) fn describe_begin() -> Operation {
     let days = SESSION_LENGTH.as_secs() / (24 * 3_600);
     Operation::new("Signs a browser in: the response sets its cookie.")
-        .details(format!("A login with a password lasts {days} days."))
+        .details(format!("After signing in with a password, the session lasts {days} days."))
         .body::<SignIn>()
         .json::<Login>(200, "The browser is signed in.")
         .status(401, "The name, the password or the code is wrong, or the link has expired.")
-        .status(403, "Others could read the password on its way.")
+        .status(403, "The request used plain HTTP from another host, which exposes the password.")
         .status(
             428,
             "The password is right, and the user uses two-factor authentication: also send `code`.",
         )
         .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
-        .status(503, "The users file cannot be used, or too many others sign in.")
+        .status(503, "The users file cannot be used, or too many sign-ins are in progress.")
 }
 
 #[cfg(test)]
@@ -336,9 +341,6 @@ pub(super) fn describe_end() -> Operation {
     .status(204, "The browser is signed out.")
     .status(400, "The request has no session.")
     .status(401, "The session has expired.")
-    .status(
-        403,
-        "`everywhere` comes from a browser that signed in with a link, which others may share.",
-    )
+    .status(403, "`everywhere` is not allowed with an access link, which other people may share.")
     .status(503, "The users file cannot be used.")
 }

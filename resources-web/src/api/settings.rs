@@ -33,13 +33,13 @@ use crate::protocol::{
 };
 use crate::state::AppState;
 
-/// How long a service may take to respond to a change, and to a test notification. The dashboard
-/// gives up after 15 s.
+/// How long a service may take to respond to a change, and to a test notification. Both are shorter
+/// than the 15 s after which the dashboard gives up.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 const TRIAL_TIMEOUT: Duration = Duration::from_secs(14);
 
 /// Limits the requests that wait for a service; further ones get 503. Each needs a file watch, and
-/// the system's limit of those is shared by all processes of a user.
+/// the system's limit on file watches is shared by all processes of a user.
 static WAITING: Semaphore = Semaphore::const_new(16);
 
 fn editing(state: &AppState) -> Editing {
@@ -78,6 +78,8 @@ pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing
         ))
     });
     let mut found: editing::State = read?.unwrap_or_default();
+    // Secrets are published as placeholders with a hint. An older service does not flag the hints
+    // that are masked, so add that flag here.
     editing::upgrade_hints(&mut found.operator);
     editing::upgrade_hints(&mut found.dashboard);
     Ok(found)
@@ -116,6 +118,8 @@ pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = parse_part(&part)?;
     let mut table =
         permissions::visible(cx.visitor.role, part, published(&cx.state, part).await?.dashboard);
+    // In the download, replace each secret's placeholder with its hint, such as a check's URL,
+    // unless the hint is masked.
     if part == Part::Checks {
         editing::fill_in_hints(&mut table);
     }
@@ -180,7 +184,8 @@ fn service_unavailable_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
     });
     match applied.and_then(|()| editing::text_of(&table)) {
         Err(error) => edit_error(error),
-        // Only the service knows a stored secret, so the text would be incomplete.
+        // Offer no text if the change refers to a stored secret. Only the service knows the secret,
+        // so the text would be incomplete.
         Ok(_) if editing::has_placeholder(&table) => service_unavailable(part),
         Ok(text) => service_unavailable(part).with_text(text),
     }
@@ -218,7 +223,7 @@ pub(super) async fn trial(
 ) -> ApiResult<Json<TrialResult>> {
     let part = parse_part(&part)?;
     let NewTrial { name, edits } = body.parse()?;
-    // With edits, a test can call any address, so it counts as editing.
+    // With edits, a test can make the hub connect to any address, so it counts as editing.
     if !edits.is_empty() {
         cx.require_editing()?;
     }

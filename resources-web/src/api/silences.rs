@@ -107,7 +107,8 @@ fn new_silence(cx: &Context, request: NewSilence) -> ApiResult<SilenceMessage> {
     plan::message(request, new_id(), by, now_ms()).map_err(ApiError::bad_request)
 }
 
-/// Checks that `silence` can cover an alert of one of `hosts`. A host need not have sent yet.
+/// Checks that `silence` can cover an alert of one of `hosts`. The hosts need not have sent any
+/// sample yet.
 fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiResult<()> {
     let Silence { host, resource, kind, .. } = silence;
     let checked = subject::check(host.as_str(), resource.as_deref(), *kind);
@@ -198,42 +199,58 @@ async fn publish(state: &AppState, silence: SilenceMessage) -> ApiResult<Json<pr
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    Operation::new("The current silences, and apart from them the planned ones.")
+    Operation::new("The current silences and the planned silences.")
         .query(&[], [])
-        .json::<Silences>(200, "The silence that ends first comes first.")
+        .json::<Silences>(
+            200,
+            "The silences. Current ones are sorted by their end, earliest first.",
+        )
 }
 
 #[cfg(test)]
 pub(super) fn describe_begin() -> Operation {
-    Operation::new("Begins or plans a silence: a time without notifications about a host.")
-        .details(format!("The host need not have sent yet, so a script can silence a host before it sets it up. {}", events::TAKES_EFFECT))
+    Operation::new("Begins or plans a silence: a period without notifications about a host.")
+        .details(format!(
+            "The host need not have sent any sample yet, so a script can silence a host \
+             before setting it up. {}",
+            events::TAKES_EFFECT
+        ))
         .body::<NewSilence>()
         .json::<protocol::Silence>(201, "The silence.")
-        .status(400, "No alert can have this `resource` and `kind`, a known host is written in another case, `from_ms` is in the past, or `repeat` is wrong.")
-        .status(503, "There are 10,000 silences, or the broker did not confirm within 5 s.")
+        .status(
+            400,
+            "No alert can have this `resource` and `kind`, `host` differs from a known host \
+             only in letter case, `from_ms` is in the past, or `repeat` is wrong.",
+        )
+        .status(503, "There are already 10,000 silences, or the broker did not confirm within 5 s.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_for_label() -> Operation {
     Operation::new("Begins a silence for each host that has a label.")
         .details(
-            "The label stands for the hosts that have it now. All silences have the same times.",
+            "Only the hosts that have the label now are silenced. All silences have the \
+             same times.",
         )
         .body::<NewLabelSilence>()
         .json::<Silences>(201, "The silences, by host.")
         .status(404, "No host has the label.")
         .status(
             503,
-            "There are too many silences, or the broker did not confirm; some hosts may have one.",
+            "There are too many silences, or the broker did not confirm. Some of the hosts \
+             may have been silenced.",
         )
 }
 
 #[cfg(test)]
 pub(super) fn describe_end() -> Operation {
-    let by = "Who ends it, 1–64 characters; by default the user who began it. The name of a sender who is \
-              signed in, or whom a reverse proxy names, counts instead.";
+    let by = "Who ends the silence, 1–64 characters; by default the user who created it. \
+              Ignored if the caller is signed in, or is named by a reverse proxy.";
     Operation::new("Ends a silence early.")
-        .details("It also cancels a planned silence, and ends a whole series. Past occurrences stay maintenance.")
+        .details(
+            "This also cancels a planned silence, and ends all occurrences of a recurring \
+             silence. Past occurrences of maintenance still count as maintenance.",
+        )
         .path("id", "The id of the silence.", "20c5f8e6b1a9")
         .query(END_PARAMETERS, [Parameter::text("by", by, "Ada")])
         .json::<protocol::Silence>(200, "The silence with its new end, and who ended it.")

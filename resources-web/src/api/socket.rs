@@ -28,8 +28,8 @@ const PARAMETERS: &[&str] = &["resume"];
 
 const PROBLEM_PARAMETERS: &[&str] = &["origin"];
 
-/// Messages are written without buffering. So each is in memory only once, and sending it waits for
-/// the browser.
+/// Messages are written without buffering. So no message is copied into a buffer for each browser,
+/// and sending waits until the browser's connection accepts it.
 const WRITE_BUFFER_BYTES: usize = 0;
 
 /// The read buffer is zeroed whenever a session polls its socket, so it is only as large as most
@@ -58,6 +58,8 @@ pub(super) async fn socket(
         .write_buffer_size(WRITE_BUFFER_BYTES);
     let resume = resume(&cx.query(PARAMETERS)?)?;
     let PublicContext { state, visitor, connection, .. } = cx;
+    // The visitor is not authenticated. Accept the WebSocket only to close it with the code that
+    // tells the dashboard to show its sign-in form.
     let Some(visitor) = visitor else {
         let permit = UNAUTHENTICATED_SOCKETS.try_acquire().map_err(|_| AuthError::SignIn)?;
         return Ok(upgrade.on_upgrade(async move |mut socket| {
@@ -69,7 +71,8 @@ pub(super) async fn socket(
         let message = "all WebSockets are taken (--max-connections); try again later";
         return Ok(([("retry-after", "10")], ApiError::unavailable(message)).into_response());
     };
-    // The token is held until the session ends, so that a shutdown waits for it.
+    // Hold this task tracker's token until the session ends, so that a shutdown waits for the
+    // session.
     let tracked = state.sockets.token();
     let live = Arc::clone(&state.live);
     let stop = state.closing.clone();
@@ -116,7 +119,7 @@ pub(super) async fn socket_problem(mut cx: PublicContext) -> ApiResult<Json<Sock
 pub(super) fn describe_problem() -> Operation {
     let origin =
         Parameter::text("origin", "The origin of the dashboard.", "https://monitor.example.com");
-    Operation::new("The likely cause when a page reaches the server but gets no WebSocket.")
+    Operation::new("Diagnoses why a dashboard reaches the server but cannot open its WebSocket.")
         .query(PROBLEM_PARAMETERS, [origin])
         .json::<SocketProblem>(200, "The cause, which the server also logs.")
 }
@@ -124,9 +127,9 @@ pub(super) fn describe_problem() -> Operation {
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
     let resume = "The session and the number of the last message received, separated by a dot.";
-    let details = "Its frames are JSON. In openapi.json, the schema `Message` has those of the \
-                   server and `PageMessage` those of a page. Without a login, the WebSocket closes \
-                   at once with code 4401.";
+    let details = "The frames are JSON. In openapi.json, the schema `Message` describes the \
+                   server's frames, and `PageMessage` describes the dashboard's frames. If the \
+                   caller has to sign in, the WebSocket closes at once with code 4401.";
     Operation::new("The dashboard's WebSocket: a snapshot of the fleet, then its changes.")
         .details(details)
         .query(PARAMETERS, [Parameter::text("resume", resume, "5d0c4b1e00c0ffee.17")])

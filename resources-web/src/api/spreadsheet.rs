@@ -19,8 +19,8 @@ use crate::protocol::MetricValue;
 
 pub(super) const CSV_CONTENT_TYPE: &str = "text/csv; charset=utf-8; header=present";
 
-/// The maximum number of columns whose names come from hosts, such as labels. Further names share
-/// the column `more`.
+/// The maximum number of columns whose names come from hosts, such as labels. The values of any
+/// further names are put together into one column, `more`.
 const MAX_NAMED_COLUMNS: usize = 100;
 
 /// The parameter `format` of a list.
@@ -173,6 +173,9 @@ pub(super) fn as_text(name: &str) -> Cow<'_, str> {
     let letters: String = name.chars().filter(char::is_ascii_alphabetic).collect();
     let letters = letters.to_ascii_lowercase();
     let is_digit = |c: char| c.is_ascii_digit();
+    // Decide by the letters in the name. Without letters it looks like a number or a date, unless
+    // it is an IPv4 address. A lone `e` makes a number such as `1e5`, and a month with a digit
+    // makes a date.
     let is_converted = match letters.as_str() {
         "" => name.parse::<Ipv4Addr>().is_err(),
         "e" => name.starts_with(is_digit),

@@ -23,21 +23,21 @@ use crate::state::AppState;
 /// The maximum number of groups that are logged for a person without a role.
 const MAX_LOGGED_GROUPS: usize = 20;
 
-/// A sign-in at the provider that is to begin.
+/// A request to begin signing in at the OpenID Connect provider.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct NewSso {
-    /// The view to open afterwards: what follows the `#` in its address.
+    /// The dashboard view to open after signing in, given as the part of its URL after the `#`.
     #[serde(default)]
     view: String,
 }
 
-/// A sign-in at the provider that has begun.
+/// Where the browser continues signing in.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 struct BegunSso {
-    /// The address at the provider that the browser opens next.
+    /// The URL at the provider that the browser opens next.
     address: String,
 }
 
@@ -47,7 +47,8 @@ pub(super) async fn begin(cx: PublicContext, body: Body<NewSso>) -> ApiResult {
     let provider = provider(&cx.state)?;
     let NewSso { view } = body.parse_secret("at most `view`")?;
     let page_url = &provider.settings.page_url;
-    // From any other origin, the browser would return to a host that does not get its cookie.
+    // The provider redirects back to `page_url`. A browser that began at any other origin would not
+    // send its cookie there, so reject it now.
     let dashboard_origin = page_url.origin().ascii_serialization();
     if cx.headers.get(ORIGIN).is_some_and(|origin| origin.as_bytes() != dashboard_origin.as_bytes())
     {
@@ -200,7 +201,7 @@ pub(super) fn describe_begin() -> Operation {
         ))
         .body::<NewSso>()
         .json::<BegunSso>(200, "Where the browser signs in.")
-        .status(403, "Others could read the sign-in on its way.")
+        .status(403, "The request used plain HTTP from another host.")
         .status(404, "The server has no provider.")
         .status(409, "The dashboard was not opened at `--oidc-page-url`.")
         .status(503, "The provider does not respond, or its response cannot be used.")
@@ -209,15 +210,17 @@ pub(super) fn describe_begin() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_callback() -> Operation {
     let hours = SSO_SESSION_LENGTH.as_secs() / 3_600;
-    Operation::new("The redirect URI: where the provider sends the browser back to.")
+    Operation::new("The redirect URI, to which the provider sends the browser back.")
         .details(format!(
-            "The provider adds `state`, and `code` or `error`. Such a login lasts {hours} hours."
+            "The provider adds the parameter `state`, and either `code` or `error`. The \
+             resulting session lasts {hours} hours."
         ))
         .status(
             303,
-            "To the dashboard, with the cookie of a session. After a failure the address has `sso` with \
-             `no_role`, `denied`, `expired`, `unreachable` or `failed` instead.",
+            "Redirects to the dashboard, and sets the session cookie. After a failure no \
+             cookie is set, and the URL has the parameter `sso` with the value `no_role`, \
+             `denied`, `expired`, `unreachable` or `failed`.",
         )
-        .status(403, "Others could read the session on its way.")
+        .status(403, "The request used plain HTTP from another host.")
         .status(404, "The server has no provider.")
 }

@@ -47,8 +47,9 @@ pub(super) async fn json(State(state): App, headers: HeaderMap) -> ApiResult {
 }
 
 pub(super) async fn feed(State(state): App, headers: HeaderMap) -> ApiResult {
-    // The first rendering has no incidents yet, so their notes would appear as announcements, and a
-    // feed reader would keep those. Wait for the complete rendering.
+    // Wait for the first complete rendering. The provisional one at startup has no incidents yet,
+    // so notes about incidents would appear as separate announcements, which feed readers would
+    // keep.
     let starting = |_| ApiError::unavailable("the status page is starting; try again");
     timeout(FEED_WAIT, state.status_page.settled()).await.map_err(starting)?;
     respond(&*rendered(&state)?, &Document::Feed, &headers)
@@ -106,12 +107,16 @@ fn period(query: &RawQuery) -> ApiResult<Period> {
 
 #[cfg(test)]
 fn cached(summary: &'static str) -> Operation {
-    Operation::new(summary).status(304, "It is unchanged.").status(404, "The status page is off.")
+    Operation::new(summary)
+        .status(304, "The content is unchanged.")
+        .status(404, "The status page is off.")
 }
 
 #[cfg(test)]
 fn text(summary: &'static str, media_type: &'static str) -> Operation {
-    cached(summary).status(200, "As it was last rendered.").content::<String>(200, media_type)
+    cached(summary)
+        .status(200, "The most recently rendered content.")
+        .content::<String>(200, media_type)
 }
 
 #[cfg(test)]
@@ -128,26 +133,33 @@ fn describe_period(meaning: &str) -> Parameter {
 
 #[cfg(test)]
 pub(super) fn describe_redirect() -> Operation {
-    Operation::new("Leads to the public status page.")
+    Operation::new("Redirects to the public status page.")
         .status(307, "To `/status/`.")
         .status(404, "The status page is off.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_page() -> Operation {
-    let reload = Parameter::word("reload", "Keeps the page from reloading.", &["off"], "off");
-    let details = "It shows what the file of `--status-page` names. `--status-listen` serves the \
-                   routes below `/status` at its root too, under any `Host`. They ignore unknown \
-                   parameters, and any site may read them.";
-    text("The public status page.", "text/html")
-        .details(details)
-        .query(&["period", "reload"], [describe_period("The period of the bars."), reload])
+    let reload = Parameter::word(
+        "reload",
+        "`off` stops the page from reloading itself every minute.",
+        &["off"],
+        "off",
+    );
+    let details = "The page shows the checks and hosts that are listed in the `--status-page` \
+                   file or in the dashboard's settings. `--status-listen` also serves the routes \
+                   below `/status` at its root, and accepts any `Host` header. These routes \
+                   ignore unknown parameters, and allow requests from any origin.";
+    text("The public status page.", "text/html").details(details).query(
+        &["period", "reload"],
+        [describe_period("The period that the uptime bars cover."), reload],
+    )
 }
 
 #[cfg(test)]
 pub(super) fn describe_json() -> Operation {
-    cached("The status page for programs.")
-        .json::<resources_status::StatusPage>(200, "As it was last rendered.")
+    cached("The content of the status page as JSON.")
+        .json::<resources_status::StatusPage>(200, "The most recently rendered content.")
 }
 
 #[cfg(test)]

@@ -113,11 +113,12 @@ pub(super) fn describe() -> Operation {
     let text = Parameter::text;
     Operation::new("How often a threshold would have raised an alert in the last week.")
         .details(format!(
-            "Runs the last {REPLAYED_DAYS} days through the observer's logic, with the flapping rule \
-             and the quiet hours of each host. Where only averages are read, the response has \
-             `is_coarse`. A request reads at most {MAX_REPLAYED_HOSTS} hosts, \
-             spread evenly over their names, and {MAX_REPLAYED_SERIES} series. Without a threshold the \
-             response still has the lowest and the highest value."
+            "Runs the last {REPLAYED_DAYS} days of history through the observer's logic, \
+             including each host's flapping rule and quiet hours. If the result depends on \
+             averages instead of single samples, `is_coarse` is true. A request reads at \
+             most {MAX_REPLAYED_SERIES} series and {MAX_REPLAYED_HOSTS} hosts, which are \
+             picked evenly from the sorted host names. Even without a threshold, the \
+             response contains the lowest and the highest value."
         ))
         .query(
             PARAMETERS,
@@ -128,14 +129,27 @@ pub(super) fn describe() -> Operation {
                 Parameter::names("except", "hosts to leave out", "db-1"),
                 super::thresholds::describe_scope(),
                 text("rule", "Any keys of a rule, as a JSON object.", r#"{"hold":"5m"}"#),
-                text("raise", "Raised from this value on: a number, or one with a unit.", "90"),
-                text("clear", "Cleared below this value; by default as in the rules.", "80"),
-                text("raise_below", "Raised below this value.", "1"),
-                text("clear_above", "Cleared from this value on; by default `raise_below`.", "2"),
+                text(
+                    "raise",
+                    "Raises the alert at or above this number, which may have a unit.",
+                    "90",
+                ),
+                text(
+                    "clear",
+                    "Clears the alert below this value; by default as in the rules.",
+                    "80",
+                ),
+                text("raise_below", "Raises the alert below this value.", "1"),
+                text(
+                    "clear_above",
+                    "Clears the alert at or above this value; by default `raise_below`.",
+                    "2",
+                ),
                 text("hold", "How long the threshold must be exceeded.", "5m").default(HOLD),
-                text("clear_hold", "How long that must be over.", "1m").default(HOLD),
+                text("clear_hold", "How long the metric must be back to normal.", "1m")
+                    .default(HOLD),
             ],
         )
-        .json::<ThresholdReplay>(200, "The count, and how much history it rests on.")
+        .json::<ThresholdReplay>(200, "The number of alerts, and how much history it is based on.")
         .reads_history()
 }

@@ -21,11 +21,11 @@ use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["metric", "scope"];
 
-/// The thresholds of a part.
+/// The thresholds in one part of the settings, `rules` or `levels`.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct ThresholdList {
-    /// One for each target that has an entry or a default.
+    /// One threshold for each target (a metric and a set of hosts) that has a setting or a default.
     thresholds: Vec<EffectiveThreshold>,
 }
 
@@ -34,22 +34,22 @@ pub(super) struct ThresholdList {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct ThresholdChange {
-    /// The `revision` of the part that was read.
+    /// The `revision` of the settings that the caller has read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     seen: Option<u64>,
-    /// Which threshold.
+    /// The metric and the hosts whose threshold is changed.
     target: ThresholdTarget,
-    /// The keys to change; `null` removes a key. `null` in place of all removes the dashboard's
-    /// entry.
+    /// The keys to change; `null` removes a key. If `values` itself is `null`, the dashboard's
+    /// whole entry for this threshold is removed.
     #[serde(deserialize_with = "Option::deserialize")]
     values: Option<Values>,
 }
 
-/// The result of such a change.
+/// The result of changing a threshold.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct ThresholdChanged {
-    /// Absent when there was nothing to change.
+    /// The entry in the change log; absent when there was nothing to change.
     #[serde(skip_serializing_if = "Option::is_none")]
     change: Option<Change>,
 }
@@ -120,7 +120,8 @@ fn for_part(summary: &'static str) -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_list() -> Operation {
-    for_part("The thresholds that apply").json::<ThresholdList>(200, "Each with its origin.")
+    for_part("The effective thresholds")
+        .json::<ThresholdList>(200, "The thresholds, each with where it is set.")
 }
 
 #[cfg(test)]
@@ -129,7 +130,7 @@ pub(super) fn describe_show() -> Operation {
         Parameter::text("metric", "The name of a metric, or a pattern.", "cpu").default("cpu");
     for_part("The threshold of a metric on some hosts")
         .query(PARAMETERS, [metric, describe_scope()])
-        .json::<ThresholdDetail>(200, "What applies, and what overrides it.")
+        .json::<ThresholdDetail>(200, "The effective threshold, and the settings that override it.")
 }
 
 #[cfg(test)]
@@ -144,7 +145,10 @@ pub(super) fn describe_scope() -> Parameter {
 #[cfg(test)]
 pub(super) fn describe_change() -> Operation {
     super::settings::describe::calls_service("Change a threshold")
-        .details("For `rules` and `levels`. Keys that are not named keep their effect.")
+        .details(
+            "Only for the parts `rules` and `levels`. Keys that are not in `values` keep \
+             their effective values.",
+        )
         .body::<ThresholdChange>()
         .json::<ThresholdChanged>(200, "The change is stored and active.")
         .status(409, "Somebody changed the same threshold after the revision `seen`.")

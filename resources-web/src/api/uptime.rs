@@ -1,5 +1,5 @@
-//! Serves the uptime of one check or host, and the tables of uptime and outages for many
-//! (`/api/v1/uptime` and `/api/v1/outages`).
+//! Serves the uptime of one check or host, and the tables of uptime and outages that cover many
+//! checks and hosts (`/api/v1/uptime` and `/api/v1/outages`).
 
 mod table;
 
@@ -54,7 +54,8 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
     let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
     let (format, now_ms) = (Format::from_query(&query)?, now_ms());
-    // The checks and hosts that the request names. Those that remain at the end are unknown.
+    // The checks and hosts that the request names. Each is removed from this list when its data is
+    // found, so any that remain after the loop are unknown.
     let mut named: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
     for host in query.names("host")? {
         named.push(Subject::Host(host_name(&host)?));
@@ -93,7 +94,8 @@ fn describe_report(operation: Operation, unknown: &str) -> Operation {
         .query(&[], [])
         .json::<Uptime>(
             200,
-            "Each period with its bars, and the newest outages of the last 365 days.",
+            "The uptime in the last 24 hours, 7, 30 and 365 days, each also divided into \
+             bars for a chart, and the newest outages of the last 365 days.",
         )
         .status(404, unknown)
         .reads_history()
@@ -103,43 +105,45 @@ fn describe_report(operation: Operation, unknown: &str) -> Operation {
 pub(super) fn describe_check_uptime() -> Operation {
     let operation = Operation::new("The uptime and outages of one check.");
     let operation = operation.path("check", "The name of the check.", "shop");
-    describe_report(operation, "No location lists the check, and history does not have it.")
+    describe_report(operation, "No location reports this check, and it has no history.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_host_uptime() -> Operation {
     let operation = Operation::new("The uptime and outages of one host.").host();
-    describe_report(operation, "History does not have the host.")
+    describe_report(operation, "The host has no history.")
 }
 
 #[cfg(test)]
 fn describe_table<R: schemars::JsonSchema>(summary: &'static str) -> Operation {
     let parameters = [
-        describe_period("The time that ends now.").default(DEFAULT_PERIOD.name()),
+        describe_period("The length of the period, which ends at the time of the request.")
+            .default(DEFAULT_PERIOD.name()),
         Parameter::names("check", "checks", "shop"),
         Parameter::names("host", "hosts", "web-1"),
         Format::describe(),
     ];
     Operation::new(summary)
         .details(format!(
-            "Without `check` and `host`, of all checks and hosts. A response of more than \
-             {MAX_UPTIME_ROWS} rows is refused. [Uptime](../internals/uptime.md) has the columns of the CSV."
+            "Without the parameters `check` and `host`, the table covers all checks and \
+             hosts. A request whose result would exceed {MAX_UPTIME_ROWS} rows fails. \
+             [Uptime](../internals/uptime.md) lists the columns of the CSV."
         ))
         .query(PARAMETERS, parameters)
-        .json::<Table<R>>(200, "The rows; those of checks come first.")
+        .json::<Table<R>>(200, "The rows. Checks come before hosts.")
         .content::<String>(200, "text/csv")
-        .status(404, "History does not have one of the checks or hosts.")
+        .status(404, "One of the checks or hosts has no history.")
         .reads_history()
 }
 
 #[cfg(test)]
 pub(super) fn describe_uptime() -> Operation {
-    describe_table::<UptimeRow>("The uptime in one period, a row for each check and host.")
+    describe_table::<UptimeRow>("The uptime in one period, with one row for each check and host.")
 }
 
 #[cfg(test)]
 pub(super) fn describe_outages() -> Operation {
     describe_table::<OutageRow>(
-        "The outages in one period; of each check and host the newest first.",
+        "The outages in one period, grouped by check or host, newest first in each group.",
     )
 }

@@ -32,7 +32,8 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {
     let Some(file) = &cx.state.access.users else {
         return Ok(Json(People { accounts: Vec::new() }));
     };
-    // Read in one transaction, so that no revision is newer than the account beside it.
+    // Read in one transaction, so that each account is returned with the revision that belongs to
+    // it.
     let read = file.with(|users| users.consistently(list_accounts));
     Ok(Json(People { accounts: read.await? }))
 }
@@ -130,9 +131,9 @@ async fn new_password(password: Box<str>) -> ApiResult<HashedPassword> {
 
 #[cfg(test)]
 pub(super) fn describe() -> Operation {
-    Operation::new("Every user, link and token.")
+    Operation::new("Every user, access link and API token.")
         .query(&[], [])
-        .json::<People>(200, "Without passwords and secrets.")
+        .json::<People>(200, "The accounts, without passwords and secrets.")
         .status(503, "The users file cannot be used.")
 }
 
@@ -140,7 +141,7 @@ pub(super) fn describe() -> Operation {
 pub(super) fn describe_changes() -> Operation {
     let max = resources_accounts::defaults::MAX_ACCOUNT_CHANGES;
     Operation::new("Who changed which user, link or token, and when.")
-        .details(format!("The last {max} changes, also those of `resources user`."))
+        .details(format!("The last {max} changes, including changes made with `resources user`."))
         .query(&[], [])
         .json::<AccountChanges>(200, "Newest first.")
         .status(503, "The users file cannot be used.")
@@ -149,7 +150,7 @@ pub(super) fn describe_changes() -> Operation {
 #[cfg(test)]
 pub(super) fn describe_undo() -> Operation {
     let days = resources_accounts::defaults::UNDO_ACCOUNT_CHANGE_MS / 86_400_000;
-    describe_edit("Undoes a new role, a new account or the removal of a user.")
+    describe_edit("Undoes a change of role, the creation of an account, or the removal of a user.")
         .details(format!("Only the last change to an account can be undone, for {days} days."))
         .path("id", "The `id` of the change.", "7")
 }
@@ -158,7 +159,7 @@ pub(super) fn describe_undo() -> Operation {
 #[cfg(test)]
 fn describe_edit(summary: &'static str) -> Operation {
     Operation::new(summary)
-        .json::<AccountEdited>(200, "The change holds, and is logged.")
+        .json::<AccountEdited>(200, "The change is saved and logged.")
         .status(423, "Editing is locked (`--editing off`).")
         .status(409, "A rule forbids the change, or somebody else changed the account meanwhile.")
         .status(503, "The users file cannot be used.")

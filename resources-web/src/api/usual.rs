@@ -17,11 +17,11 @@ const PARAMETERS: &[&str] = &["from", "to", "resource", "metric"];
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(super) struct HostUsual {
-    /// Its name.
+    /// The name of the host.
     host: HostName,
     /// The name of the metric.
     resource: Box<str>,
-    /// Oldest first.
+    /// The usual range in each hour, oldest first.
     hours: Vec<Band>,
 }
 
@@ -45,7 +45,7 @@ pub(super) fn describe() -> Operation {
         "The start of the range, at most {MAX_USUAL_DAYS} days before its end; by default a day before it."
     );
     let resource = Parameter::text("resource", "The name of one metric.", "cpu").default("cpu");
-    Operation::new("The range in which a metric of one host usually is, hour by hour.")
+    Operation::new("The usual range of one metric of a host, hour by hour.")
         .host()
         .query(
             PARAMETERS,
@@ -53,7 +53,8 @@ pub(super) fn describe() -> Operation {
         )
         .json::<HostUsual>(
             200,
-            "The hours before which history has at least two days of the metric.",
+            "The usual ranges. An hour is included only if history has at least two days of \
+             the metric before it.",
         )
         .reads_history()
 }

@@ -1,7 +1,8 @@
-//! Keeps the latest results of each check, for its strip in the dashboard. It does no I/O.
+//! Keeps the latest results of each check, for the strip of recent results that the dashboard
+//! shows. It does no I/O.
 //!
-//! History cannot provide them: it has a value for each list and location but no verdicts, so it
-//! cannot tell attempts apart.
+//! History cannot provide these results. It stores a value for each report of each location, but no
+//! verdicts, and it cannot tell a new attempt from a repeated report of the previous one.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,11 +14,12 @@ use super::is_failure;
 use crate::defaults::{MAX_CHECK_RESULTS, MAX_CHECKS_WITH_RESULTS};
 use crate::protocol::{Check, CheckResult};
 
-/// A shorter time without results, such as a restart of the hub or a checker, leaves no entry.
+/// A gap in the results that is shorter than this, such as a restart of the hub or a checker,
+/// leaves no "unknown" entry in the strip.
 const MIN_GAP_MS: u64 = 15_000;
 
-/// An attempt that is older than the last one by less than this is a duplicate. If it is older by
-/// more, it comes from a different clock.
+/// An attempt that is older than the last one by less than this is a duplicate. If it is even
+/// older, it counts as new, because its time must come from a different clock.
 const REPEATS_WITHIN_MS: u64 = 120_000;
 
 #[derive(Debug, Default, Serialize, Deserialize)]

@@ -121,8 +121,8 @@ impl HistoryArgs {
         })
     }
 
-    /// Returns the retention of each tier. The tiers need no particular order, because a chart
-    /// reads whichever tier still covers its time.
+    /// Returns the retention of each tier. A finer tier may be kept longer than a coarser one,
+    /// because a chart reads whichever tier still covers its time.
     pub(super) fn retention(&self) -> Result<Retention, Failure> {
         let given = [
             self.history_keep_raw,

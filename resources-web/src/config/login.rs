@@ -1,7 +1,8 @@
 //! Defines the settings of signing in and of HTTPS, and finds the users file.
 //!
 //! A wrong path to that file must not open the server to everybody. So this module also detects
-//! typos in the path, and locates the records that `access/gate` keeps.
+//! typos in the path, and locates the *records*: the files in which `access/gate` notes that the
+//! server had users.
 
 use std::path::{Path, PathBuf};
 
@@ -75,9 +76,11 @@ pub(crate) struct TlsPaths {
 /// The evidence that a server had users.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LoginRecords {
-    /// The files in which the server records where its users were. They survive a wrong `--users`.
+    /// The files in which the server records where its users were. Their paths do not depend on
+    /// `--users`, so they are found even when that is wrong.
     pub(crate) files: Vec<PathBuf>,
-    /// Whether the server needs a record for its port, but has no directory for it.
+    /// Whether the server needs a record that is named after its port, but has no state directory
+    /// to put it in.
     pub(crate) lacks_dir: bool,
     /// Where the users file would be if a shell had expanded the `~` in `--history`.
     pub(crate) meant_users: Option<PathBuf>,
@@ -153,7 +156,8 @@ impl StatePaths {
             return LoginRecords { files: vec![dir.join(RECORD)], ..LoginRecords::default() };
         }
         let history_record = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
-        // With a typo in --history, or without any file, only its port identifies the server.
+        // Add a record that is named after the port. If `--history` has a typo or names no file,
+        // the port is all that identifies the server.
         let port = port.filter(|port| *port != 0);
         let port_record = self.state.as_ref().zip(port);
         let port_record = port_record.map(|(dir, port)| dir.join(format!("port-{port}.{RECORD}")));
@@ -167,8 +171,8 @@ impl StatePaths {
     }
 }
 
-/// Whether the users file at `path` has or had users. It is also opened, because earlier versions
-/// wrote no marker.
+/// Whether the users file at `path` has or had users. A marker file next to it normally says so.
+/// Earlier versions wrote no marker, so the users file itself is checked too.
 fn has_or_had_users(path: &Path) -> bool {
     let has_user = || Users::open_or_copy(path).is_ok_and(|users| users.has_user().unwrap_or(true));
     LoginMarker::of(path) == Some(LoginMarker::Required) || (path.exists() && has_user())
@@ -208,15 +212,17 @@ pub fn check_users_path(path: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The default users file of `resources user`: that of the service on this host, or else that of a
-/// server which the same person runs with default settings.
+/// The default users file of `resources user`. It is the system service's file if the service is
+/// installed on this host. Otherwise it is the file that a server would use if the current user ran
+/// it with default settings.
 ///
 /// # Errors
 /// If there is no state directory.
 pub fn default_users() -> Result<PathBuf, Failure> {
     let dir = Path::new(SERVICE_STATE_DIR);
-    // Under systemd the directory is a symbolic link that only root can follow. Other users must
-    // get an error, and not a file of their own that the service would never read.
+    // Under systemd the directory is a symbolic link that only root can follow. Check the link
+    // itself, so that other users get an error instead of a file of their own that the service
+    // would never read.
     if dir.symlink_metadata().is_ok() {
         return Ok(dir.join(FILE_NAME));
     }

@@ -1,5 +1,5 @@
-//! Reads older analyses alongside the live subscription: those of the minutes before startup, or of
-//! an outage of the link.
+//! Reads older analyses alongside the live subscription: the analyses from the minutes before
+//! startup, or from a time when the link (the connection to the broker) was down.
 //!
 //! With a single subscription the newest analyses would arrive last, seconds later in a large
 //! fleet. So the live subscription begins a moment ago, and the replay reads up to that point. It
@@ -20,8 +20,8 @@ const LIVE_FIRST: Duration = Duration::from_secs(2);
 /// An analysis up to this age counts as current.
 const CURRENT_MS: u64 = 1_000;
 
-/// After this many current analyses in a row, the live subscription has caught up. Single ones may
-/// come earlier, from hosts whose clocks are ahead.
+/// After this many current analyses in a row, the live subscription has caught up. One is not
+/// enough, because an old analysis looks current if its host's clock is ahead.
 const CAUGHT_UP: u32 = 20;
 
 /// The subscription that reads older analyses.
@@ -108,8 +108,8 @@ impl Replay {
         std::future::pending().await
     }
 
-    /// Whether `delivery` arrived during an outage of the link, so that it has not been rejected
-    /// yet if it is invalid.
+    /// Whether `delivery` arrived during an outage of the link, which means that this server has
+    /// never seen it, and must reject it if it is invalid.
     pub(super) fn was_missed(&self, delivery: &Delivery) -> bool {
         self.missed_after.is_some() && delivery.offset > self.missed_after
     }

@@ -1,5 +1,6 @@
-//! Restores hosts from history that have sent nothing since before startup. The live subscription
-//! and its replay cover all other hosts, whose values this module never changes.
+//! Adds hosts that have been offline since before startup to the fleet (the live state of all
+//! hosts), with their last values from history. The live subscription and its replay cover all
+//! other hosts, whose values this module never changes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +19,7 @@ use crate::protocol::LatestCustomMetric;
 /// How many hosts are read at a time.
 const HOSTS_READ: usize = 200;
 
-/// For how many hosts lists are read at a time.
+/// How many hosts' lists (of containers, services and so on) are read at a time.
 const LISTED_HOSTS_READ: usize = 16;
 
 /// The minimum time between two searches for hosts that have an alert but are not in the fleet.
@@ -147,7 +148,8 @@ async fn restore(
 fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
     let now_ms = now_ms();
     let key = format!("{host}.{}", Kind::Analysis.as_str());
-    // Apply the facts first: the last analysis seldom has labels, and keeps those that are known.
+    // First apply `facts`, the last analysis that had the host's labels and system facts. The very
+    // last analysis seldom has them, and applying it keeps the ones that are already known.
     for body in facts.into_iter().chain([body]) {
         if let Ok(AnalysisMessage { newest, .. }) = AnalysisMessage::decode(&key, &body) {
             // A timestamp in the future must not make the host look alive.

@@ -1,4 +1,5 @@
-//! Describes the arrival of a sample at the fleet: when it was received, and what became of it.
+//! Describes the arrival of a sample at the fleet (the live state of all hosts): when it was
+//! received, and what became of it.
 
 /// The result of applying an analysis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -7,7 +8,8 @@ pub(crate) enum Applied {
     Newest,
     /// The fleet has a newer analysis of this host.
     Late {
-        /// Whether browsers need an update now. Otherwise the host's next change includes it.
+        /// Whether browsers need an update now. Otherwise its effect is sent with the host's next
+        /// change.
         has_changes: bool,
     },
     /// The fleet already has this analysis.
@@ -30,7 +32,7 @@ impl Applied {
 /// When an analysis was received, in milliseconds since the epoch by the server's clock.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ReceiveTime {
-    /// When it was received, by this process or by one before it.
+    /// When it was received, by this process or by an earlier run of the server.
     pub(crate) received_ms: u64,
     /// When this process read it; `None` if it is replayed, long after it was published.
     pub(crate) read_ms: Option<u64>,
@@ -54,7 +56,7 @@ pub(super) enum Insertion {
     Inserted,
     /// The list already has a sample with that time.
     Duplicate,
-    /// The sample is older than the list reaches, or too close to other samples.
+    /// The sample is older than the list's time span, or too close to other samples.
     NotKept,
     /// The sample has a later time than the newest one: the host's clock was set back.
     Ahead,

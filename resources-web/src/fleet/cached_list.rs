@@ -1,4 +1,5 @@
-//! Holds one list of one host, and decides whether its items are known or unknown now.
+//! Holds one list of one host, such as its containers or its services, and decides whether its
+//! items are known or unknown now.
 
 use std::sync::Arc;
 
@@ -10,7 +11,8 @@ use crate::protocol::{HostList, MetricValue, Metrics, UnknownReason};
 /// The newest list of one kind. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub(crate) struct CachedList {
-    /// The list as it arrived, plus the earlier items that it says nothing about.
+    /// The list as it arrived, plus the items of the previous list that it omits because it is
+    /// incomplete.
     pub(crate) list: Arc<List>,
     /// When the list's sample was taken, by the host's clock.
     pub(crate) timestamp_ms: u64,
@@ -56,7 +58,8 @@ impl CachedList {
         if self.unknown().is_some() {
             Arc::make_mut(&mut list).items.iter_mut().for_each(|item| *item = unknown(item));
         } else if list.items.iter().any(|item| item.cause_code().is_some()) {
-            // The dashboard displays every fact that it gets.
+            // Remove the cause code. It is a fact that is meant for programs, and the dashboard
+            // would display it like any other fact.
             for item in &mut Arc::make_mut(&mut list).items {
                 item.facts.remove(Item::CAUSE_CODE);
             }
@@ -73,7 +76,7 @@ impl CachedList {
     }
 }
 
-/// Adds a metric. Of two with the same name the first wins, as in history.
+/// Adds a metric. If two metrics have the same name, the first one is kept, as in history.
 pub(super) fn insert(metrics: &mut Metrics, Metric { name, value, unit, .. }: Metric<'_>) {
     metrics
         .entry(name.to_string().into())

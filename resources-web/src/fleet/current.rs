@@ -2,7 +2,7 @@
 //! fleet's lock.
 //!
 //! It combines the newest sample with the data that only some samples carry, such as processes,
-//! lists and custom metrics.
+//! lists (of containers, services and so on) and custom metrics.
 
 use std::sync::Arc;
 
@@ -36,7 +36,7 @@ pub(crate) struct HostSnapshot {
     pub(super) custom_metrics: Vec<LatestCustomMetric>,
 }
 
-/// The parsed metrics of a host, other than those in lists.
+/// The parsed metrics of a host, except the metrics in its lists.
 #[derive(Debug)]
 pub(crate) struct ParsedSample {
     analysis: Analysis,
@@ -46,7 +46,8 @@ pub(crate) struct ParsedSample {
 impl ParsedSample {
     fn new(mut analysis: Analysis, cores: Option<u16>) -> Self {
         if !analysis.cpu_percentage.is_nan() {
-            // Drop the CPU's entry in `resources`, where the analyzer has rounded it.
+            // Drop the CPU's entry in `resources`. The analyzer has rounded that value, and
+            // `cpu_percentage` has the exact one.
             analysis.resources.retain(|resource| &*resource.name != "cpu");
         }
         Self { analysis, cores }

@@ -122,6 +122,8 @@ impl Entry {
             is_offline: lists.is_offline(host.as_str()),
             lists: lists.of(host.as_str()).cloned().collect(),
             body: self.body.clone(),
+            // In a container the load may be the underlying host's, so the number of cores that it
+            // refers to is unknown, which is written as 0.
             cores: if shared_load { Some(0) } else { cores },
             processes: self.facts.processes.clone(),
             custom_metrics: self.custom_metrics.shown(timestamp_ms).unwrap_or_default(),
@@ -144,6 +146,8 @@ impl Entry {
         revision: u64,
     ) -> Applied {
         let analysis = &sample.analysis;
+        // A script's sample never replaces a tracker's sample: it only updates the custom metrics.
+        // A tracker's sample always replaces a script's.
         let age = match (self.has_only_custom_metrics, analysis.has_only_custom_metrics()) {
             (false, true) => {
                 self.custom_metrics.update(analysis);
@@ -153,8 +157,8 @@ impl Entry {
             (true, false) => Age::Newer,
             _ => self.latest.age_of(analysis, time.received_ms),
         };
-        // Update these whatever the sample's age, as several scripts may send in the same
-        // millisecond.
+        // Update the custom metrics whatever the sample's age, as several scripts may send in the
+        // same millisecond.
         self.custom_metrics.update(analysis);
         match age {
             Age::Same => Applied::Duplicate,
@@ -222,13 +226,15 @@ impl Entry {
         if either_is(Insertion::Duplicate) || either_is(Insertion::Ahead) {
             return Applied::Duplicate;
         }
-        // After startup, the newest analysis may arrive before any that has the labels and system
-        // facts.
+        // Only some samples carry the labels and system facts. After startup, a late sample may be
+        // the first that does, so take them from it.
         if self.facts.are_older_than(analysis) {
             self.is_info_due |= self.facts.update(analysis);
             self.revision = revision;
         }
-        // A replayed sample that is too old for both lists may be a duplicate, and already counted.
+        // Add the tracker's count of dropped samples, unless this is a replayed sample that neither
+        // `points` nor `recent` kept. Such a sample may be a duplicate whose count was already
+        // added.
         if either_is(Insertion::Inserted) || !time.is_replay() {
             self.count_dropped(analysis);
         }

@@ -27,7 +27,7 @@ impl Facts {
         analysis.system.is_some() && analysis.timestamp_ms > self.at_ms
     }
 
-    /// Takes the processes of `analysis`, which is the host's latest, if it has any.
+    /// Stores the processes of `analysis`, which is the host's latest, if it has any.
     pub(super) fn update_processes(&mut self, analysis: &Analysis) {
         if !analysis.processes.is_empty() {
             self.processes = Some(analysis.processes.as_slice().into());
@@ -37,7 +37,7 @@ impl Facts {
         }
     }
 
-    /// Takes the facts of `analysis`, if it has any. Returns whether the labels or the tracker's
+    /// Stores the facts of `analysis`, if it has any. Returns whether the labels or the tracker's
     /// version changed.
     pub(super) fn update(&mut self, analysis: &Analysis) -> bool {
         // The facts are sent together, so in a sample with `system`, missing labels mean that there

@@ -1,10 +1,10 @@
 //! Holds the latest analysis of one host, in the form in which `/api/v1/hosts` returns it, and
 //! decides which analysis is the latest.
 //!
-//! Within a run the highest sequence number wins, and otherwise the highest timestamp. A late
-//! sample only joins the charts, and a script's sample never replaces a tracker's. Of two hosts
-//! that share a name, the one with the higher level is shown. When a host's clock is set back, its
-//! later points are dropped.
+//! Within one run of a tracker (from its start to its stop), the highest sequence number wins, and
+//! otherwise the highest timestamp. A late sample is only added to the charts, and a script's
+//! sample never replaces a tracker's. If two hosts share a name, the one with the higher level is
+//! shown. When a host's clock is set back, the chart points that are now in its future are dropped.
 
 use std::sync::Arc;
 
@@ -41,14 +41,14 @@ pub(crate) struct Hosts<'a> {
 pub(crate) struct HostWithStatus<'a> {
     #[serde(flatten)]
     pub(crate) host: &'a Host,
-    /// What people call it.
+    /// The host's display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) display_name: Option<&'a str>,
-    /// `true` while it has an alert of kind `silent` or `stopped`. The other fields are then the
-    /// last known ones.
+    /// `true` while the host is offline, which means that it has an alert of kind `silent` or
+    /// `stopped`. The other fields are then the last known ones.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) silent: bool,
-    /// Its tracker; absent while its version is unknown.
+    /// Whether the host's tracker is up to date; absent while the tracker's version is unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) tracker: Option<Tracker>,
 }
@@ -57,9 +57,9 @@ pub(crate) struct HostWithStatus<'a> {
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(crate) struct Host {
-    /// Its name.
+    /// The name of the host.
     pub(super) host: HostName,
-    /// The highest level of its resources; absent when it sends none.
+    /// The highest level of the host's resources; absent when it reports no resources.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) level: Option<Level>,
     /// The level of the CPU alone; absent when that is unknown.
@@ -69,10 +69,10 @@ pub(crate) struct Host {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 0, max = 100)))]
     cpu_percentage: Option<f64>,
-    /// Its main memory, of which the total is above 0.
+    /// The host's main memory; absent if it is unknown or its total is 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) memory: Option<Memory>,
-    /// Over 1, 5 and 15 minutes.
+    /// The load average over 1, 5 and 15 minutes.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(inner(range(min = 0))))]
     load_average: Option<[f64; 3]>,
@@ -83,31 +83,33 @@ pub(crate) struct Host {
     pub(super) uptime_seconds: Option<u64>,
     /// When the host took the sample, by its own clock.
     pub(super) timestamp_ms: u64,
-    /// When the server received it; for an analysis that it read late, `timestamp_ms` if that is
-    /// earlier.
+    /// When the server received the sample. For a sample that the server read late, such as after a
+    /// restart, this is estimated from `timestamp_ms`.
     pub(super) received_ms: u64,
-    /// Longest time between two messages that the tracker promises.
+    /// The maximum time between two messages, as stated by the tracker.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub(super) interval_ms: Option<u64>,
-    /// Time between samples; absent unless that is less than `interval_ms`.
+    /// The time between two samples. Present only if it is less than `interval_ms`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub(super) sample_interval_ms: Option<u64>,
     /// Whether its tracker was asked to stop after this sample.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     stopping: bool,
-    /// Identifies the run of the tracker.
+    /// Identifies the run of the tracker, and changes when the tracker restarts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) run: Option<Box<str>>,
     /// The number of the sample in that run.
     #[serde(skip_serializing_if = "Option::is_none")]
     sequence: Option<u64>,
-    /// The sources that its tracker cannot read; absent when there is none.
+    /// The data sources, such as disks or sensors, that the tracker cannot read; absent if there
+    /// are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = 16)))]
     pub(super) unreadable: Option<Arc<[UnreadableSource]>>,
-    /// `true` when the load may be that of the host on which its container runs.
+    /// `true` when the host is a container, and its load average may be the load of the underlying
+    /// host.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) shared_load: bool,
     #[serde(flatten, skip_serializing_if = "LateSamples::is_none")]
@@ -142,7 +144,7 @@ impl Host {
             cpu_result: cpu_level(analysis),
             host: analysis.host.clone(),
             cpu_percentage: Some(analysis.cpu_percentage).filter(|cpu| !cpu.is_nan()),
-            // No percentage can be computed of 0 bytes.
+            // Ignore a total of 0 bytes, from which no percentage can be computed.
             memory: analysis.memory.filter(|memory| memory.total_bytes > 0),
             load_average: analysis.load_average,
             resources: analysis.resources.clone(),

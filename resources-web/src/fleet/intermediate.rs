@@ -1,7 +1,7 @@
 //! Keeps the intermediate samples of a host that sends several samples in one message.
 //!
-//! A `detail` message has the newest sample, but the host's charts need the others too. They are
-//! kept only while a dashboard shows the host.
+//! The `detail` message to a dashboard contains the newest sample, but the host's charts need the
+//! other samples too. They are kept only while a dashboard shows the host.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -6,8 +6,9 @@ use serde::Serialize;
 /// that share the work overtake each other now and then.
 const OVERTAKEN_MS: u64 = 2_000;
 
-/// How often dashboards are sent the progress of a backlog. Each time they get the host's whole
-/// `Info`, which costs more than its rows.
+/// How often the growing count is sent to dashboards while a host delivers its backlog. The count
+/// is part of the host's `Info`, which is sent as a whole and is much larger than an update of its
+/// metrics.
 const SEND_EVERY_MS: u64 = 10_000;
 
 /// How many late samples there were since the server first saw the host, and when the last one

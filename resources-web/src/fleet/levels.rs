@@ -1,5 +1,5 @@
-//! Decides which levels of an analysis are really known. The message requires both levels, so a
-//! sender writes LOW where it has measured nothing.
+//! Decides which levels of an analysis are really known. The message format requires both
+//! `cpu_result` and `level`, so a sender writes LOW even if it has measured nothing.
 
 use resources_core::contract::{Analysis, Level};
 

@@ -15,11 +15,12 @@ use crate::defaults::{
 };
 use crate::protocol::ItemCounts;
 
-/// The kind under which `failed_services` are shown.
+/// The kind of the list that is derived from a sample's `failed_services`, for hosts that send no
+/// list of services.
 const SERVICE: &str = "service";
 
-/// The period of the list that is derived from `failed_services`. Every sample has that field, but
-/// dashboards need not get it so often.
+/// How often the list that is derived from `failed_services` is refreshed. Every sample has that
+/// field, but dashboards need not get the list so often.
 const DERIVED_EVERY_MS: u64 = 10_000;
 
 /// Lists expire at whole seconds, so that all hosts are searched at most once a second.
@@ -28,8 +29,8 @@ const EXPIRY_STEP_MS: u64 = 1_000;
 /// The lists of all hosts.
 #[derive(Debug, Default)]
 pub(super) struct Lists {
-    /// Each host's lists, sorted by kind. An ended list stays, so that a late sample does not bring
-    /// its kind back.
+    /// Each host's lists, sorted by kind. A list that is marked as `ended`, because its collector
+    /// was removed, stays here hidden, so that a late sample does not bring its kind back.
     by_host: BTreeMap<HostName, Vec<CachedList>>,
     /// The hosts that the observer reports as offline.
     offline: BTreeSet<HostName>,
@@ -56,7 +57,8 @@ pub(super) struct Arrival {
     pub(super) timestamp_ms: u64,
     /// When the sample was taken, by the server's clock.
     pub(super) taken_ms: u64,
-    /// The host's time between samples, by which a list that is due may be delayed.
+    /// The host's time between samples. A list is sent with a sample, so it may be delayed by this
+    /// much.
     pub(super) interval_ms: u64,
     /// When the sample was read, if it is the newest live sample of its host. Its lists then
     /// replace others whatever their timestamps, as the host's clock may have been set back.
@@ -252,7 +254,8 @@ impl Lists {
         old
     }
 
-    /// Gives `lists` to `successor`, except where it has newer ones.
+    /// Gives the `lists` of a renamed host to its new name, `successor`, unless that name already
+    /// has a newer list of the same kind.
     pub(super) fn inherit(&mut self, successor: &HostName, lists: Vec<CachedList>, revision: u64) {
         for cached in lists.into_iter().filter(|cached| !cached.is_derived) {
             let patience_ms = cached.list.stale_after_ms().saturating_add(LIST_DELAY_MS);
@@ -366,7 +369,8 @@ fn has_failures_of(list: &List, derived: &List) -> bool {
     derived.items.iter().all(|unit| failed.contains(&*unit.name))
 }
 
-/// Adds the items of `before` that `list` says nothing about, as unknown ones.
+/// If `list` is incomplete, because it has an error or was shortened, adds the items that only the
+/// previous list `before` has, in the state unknown.
 fn keep_unlisted(list: &mut List, before: &List) {
     if list.is_whole() {
         return;

@@ -6,8 +6,8 @@ use super::arrival::Insertion;
 use super::short_time::ShortTime;
 use crate::protocol::{CLOSEST_MS, POINTS_KEPT};
 
-/// By how much the capacity grows. Three such steps hold all points and a new one. With doubling,
-/// over a third would stay empty.
+/// The buffer grows by this many points at a time, so three steps hold all points plus a new one.
+/// The default growth by doubling would leave over a third of the buffer unused.
 const GROWTH: usize = (POINTS_KEPT + 1).div_ceil(3);
 
 /// At most [`POINTS_KEPT`] points with unique, ascending times. The last is the host's latest
@@ -52,8 +52,8 @@ impl Point {
 }
 
 impl Points {
-    /// Adds the point of the newest sample. Points with a later time are from before the host's
-    /// clock was set back, and would keep the chart from moving on.
+    /// Adds the point of the newest sample. Points with a later time are dropped: they are from
+    /// before the host's clock was set back, and would keep the chart from moving on.
     pub(super) fn push_newest(&mut self, timestamp_ms: u64, cpu_percentage: f64) {
         while self.0.back().is_some_and(|last| last.timestamp_ms() >= timestamp_ms) {
             self.0.pop_back();

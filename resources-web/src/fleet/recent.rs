@@ -15,8 +15,8 @@ pub(crate) const RECENT_MS: u64 = 300_000;
 /// faster tracker.
 const SAMPLES_KEPT: usize = 600;
 
-/// By how much the capacity grows. Eight such steps hold five minutes at one sample a second. With
-/// doubling, half would stay empty.
+/// The buffer grows by this many samples at a time, so eight steps hold five minutes at one sample
+/// a second. The default growth by doubling would leave almost half of the buffer unused.
 const GROWTH: usize = 38;
 
 /// A percentage in hundredths, as history stores it; may be absent.
@@ -107,8 +107,8 @@ pub(super) struct Recent {
 }
 
 impl Recent {
-    /// Adds the newest sample. Samples with a later time are from before the host's clock was set
-    /// back.
+    /// Adds the newest sample. Samples with a later time are dropped, because they are from before
+    /// the host's clock was set back.
     pub(super) fn push_newest(&mut self, sample: Sample) {
         while self.samples.back().is_some_and(|last| last.timestamp_ms() >= sample.timestamp_ms()) {
             self.samples.pop_back();
@@ -141,8 +141,8 @@ impl Recent {
         }
     }
 
-    /// Prepares for one more sample, and drops the oldest if the list is full. Returns whether it
-    /// did.
+    /// Prepares for one more sample, and drops the oldest if the list is full. Returns whether a
+    /// sample was dropped.
     fn prepare_insert(&mut self) -> bool {
         let is_full = self.samples.len() >= SAMPLES_KEPT;
         if is_full {

@@ -11,7 +11,7 @@ use crate::protocol::{Field, HostMetrics};
 /// The largest integer that JavaScript represents exactly.
 const MAX_SAFE_INTEGER: f64 = 9_007_199_254_740_991.0;
 
-/// A fine field counts in millionths of its metric's unit.
+/// A *fine* field repeats a small value with more precision, in millionths of the metric's unit.
 const MILLION: f64 = 1e6;
 
 /// The metric families in a row, other than the CPU.
@@ -40,7 +40,7 @@ pub(super) fn row_metrics(analysis: &Analysis, received_ms: u64) -> HostMetrics 
             name if name.starts_with("disk:") => Field::DiskLevel,
             _ => continue,
         };
-        // Of several disks the highest level counts.
+        // If there are several disks, the highest level counts.
         metrics.set(level, metrics.get(level).max(Some(resource.level as i64)));
     }
     let sample = Sample::from(analysis);
@@ -50,13 +50,15 @@ pub(super) fn row_metrics(analysis: &Analysis, received_ms: u64) -> HostMetrics 
         sample.each_of(family, |metric| highest = highest.max(metric.value));
         highest
     };
-    // A row has a usage only together with its level.
+    // Leave out the usage of a resource that has no level.
     let usage = |family, level| metrics.get(level).map_or(f64::NAN, |_| highest(family));
     let (memory, swap) = (usage(memory, Field::MemoryLevel), usage(swap, Field::SwapLevel));
     let disk = usage(disk, Field::DiskLevel);
     let total = |family| {
         let mut total = None;
         sample.each_of(family, |metric| {
+            // Skip an interface whose traffic another one counts too, such as a bridge and its
+            // ports.
             *total.get_or_insert(0.0) += if metric.is_duplicate { 0.0 } else { metric.value };
         });
         total.unwrap_or(f64::NAN)

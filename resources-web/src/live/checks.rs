@@ -1,5 +1,5 @@
-//! The task that notifies all browsers when a vote on a check has changed, and records the latest
-//! results.
+//! The task that notifies all browsers when a vote (one location's result for a check) has changed,
+//! and records the latest results.
 
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::mem::discriminant;
@@ -21,8 +21,9 @@ const PUSH_EVERY: Duration = Duration::from_secs(1);
 
 /// Sends the counts of verdicts whenever a vote has changed. Never returns.
 pub(super) async fn watch(live: &Live) {
-    // Whatever changes a vote also sends browsers a message, except for a location that becomes
-    // late, which has a timer below.
+    // Every event that changes a vote also causes a message to the browsers, so those messages
+    // serve as the wake-up signal. The exception is a location that becomes late, for which there
+    // is a timer below.
     let mut messages = live.end.subscribe();
     let (mut known, mut sent) = (Locations::default(), fingerprint(&[]));
     loop {
@@ -57,8 +58,8 @@ fn push_counts(live: &Live, checks: &[Check]) {
     });
 }
 
-/// Loads the results that the last run stored. The file is deleted, because it would be outdated
-/// after a crash.
+/// Loads the results that the last run stored. The file is then deleted, so that a start after a
+/// crash does not load outdated results.
 pub(super) fn restore_results(results: &mut LatestResults, file: &Path) {
     let Ok(json) = std::fs::read(file) else { return };
     *results = serde_json::from_slice(&json).unwrap_or_default();

@@ -1,7 +1,8 @@
 //! Sends one dashboard the metrics that it shows for all hosts, such as extra columns of its table.
 //!
-//! Rows have only the metrics that every dashboard needs. Other metrics are parsed from the cached
-//! analyses, by one task for each dashboard that asks for them.
+//! The rows that are broadcast to all dashboards contain only the metrics that every dashboard
+//! needs. Other metrics are parsed from the cached analyses, by one task for each dashboard that
+//! asks for them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -90,8 +91,8 @@ async fn send_changes(
     }
 }
 
-/// One dashboard's turn to compute its columns. The rest also follows a turn that is cancelled
-/// halfway.
+/// One dashboard's turn to compute its columns. Dropping it schedules the rest period, so that even
+/// a turn that is cancelled halfway is followed by one.
 struct Turn<'a> {
     next: MutexGuard<'a, Instant>,
     begun: Instant,
@@ -111,9 +112,9 @@ impl Drop for Turn<'_> {
     }
 }
 
-/// Compiles `name` as a pattern, unless it is too complex. Any viewer can choose it: deeply nested
-/// braces would overflow the stack, and many wildcards are slow to match against every metric of
-/// every host.
+/// Compiles `name` as a pattern, unless it is too complex. Any viewer can choose the name, and
+/// deeply nested braces would overflow the stack, and many wildcards are slow to match against
+/// every metric of every host.
 fn pattern(name: &str) -> Option<MetricPattern> {
     let wildcards = name.matches(['*', '?', '[', '{']).count();
     let is_simple = name.len() <= MAX_PATTERN_BYTES && wildcards <= MAX_WILDCARDS;

@@ -1,5 +1,7 @@
-//! Keeps the last messages to all browsers, numbered in order. When the journal is full, the oldest
-//! are dropped.
+//! Keeps the most recent messages that are broadcast to all browsers, numbered in order.
+//!
+//! Each browser's session reads this journal at its own pace. Its *cursor* is the number of the
+//! last message that it has read. When the journal is full, the oldest messages are dropped.
 
 use std::collections::VecDeque;
 
@@ -7,11 +9,14 @@ use tokio::time::Instant;
 
 use super::message::SharedMessage;
 
-/// The maximum number of messages. At a dozen batches per second they reach back further than any
-/// browser may be behind, so this limit matters only when every change is a batch of its own.
+/// The maximum number of messages. With the default `--push-interval` there are about a dozen
+/// messages a second, so this many cover far more time than a browser is allowed to fall behind.
+/// The limit matters only with an interval near 0, when every change is sent as a message of its
+/// own.
 const MAX_MESSAGES: usize = 1024;
 
-/// The maximum size of the journal, which all browsers share: about 15 s of ten thousand hosts.
+/// The maximum size of the journal, which all browsers share: enough for about 15 s of messages
+/// with ten thousand hosts.
 const MAX_BYTES: usize = 8 << 20;
 
 /// The last messages in order.
@@ -60,7 +65,8 @@ impl Journal {
         self.bytes += message.bytes();
         self.messages.push_back(Sent { message, pushed_at: Instant::now() });
         self.end += 1;
-        // The newest message stays whatever its size, so that readers that keep up miss nothing.
+        // Always keep the newest message, even if it alone exceeds `MAX_BYTES`. Otherwise even a
+        // reader that is up to date would miss it.
         while self.messages.len() > 1
             && (self.messages.len() > self.max_messages || self.bytes > MAX_BYTES)
         {
@@ -85,7 +91,8 @@ impl Journal {
         if cursor >= self.end {
             return Next::NotYet;
         }
-        // Counted from the end, as the last messages are kept.
+        // Find the message by its distance from the end, because the oldest messages may have been
+        // dropped from the front.
         let from_end = usize::try_from(self.end - cursor).unwrap_or(usize::MAX);
         match self.messages.len().checked_sub(from_end).and_then(|i| self.messages.get(i)) {
             Some(sent) if since.is_none_or(|since| sent.pushed_at >= since) => {

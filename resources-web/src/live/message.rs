@@ -17,7 +17,8 @@ pub(crate) enum Audience {
     Admin,
     /// Does not see why a notification or a settings file failed, as that names addresses.
     User,
-    /// Does not see that either, nor what is wrong with the hub's disk and files.
+    /// A visitor with an access link. Sees the same as `User`, except for what is wrong with the
+    /// hub's disk and files.
     AccessLink,
 }
 
@@ -33,7 +34,8 @@ impl Audience {
 
 /// A message to all browsers, serialised once. Cloning is cheap.
 ///
-/// The only way to its text is [`text_for`](Self::text_for), so no sender can forget the audience.
+/// Its text is available only through [`text_for`](Self::text_for), so no sender can forget the
+/// audience.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct SharedMessage {
     /// The text for admins.
@@ -63,7 +65,7 @@ impl SharedMessage {
         Self { text, alerts }
     }
 
-    /// A message without secrets that has any text, for tests of the journal.
+    /// A message with arbitrary text and no secrets, for tests of the journal.
     #[cfg(test)]
     pub(super) fn plain(text: &str) -> Self {
         Self { text: text.into(), alerts: None }

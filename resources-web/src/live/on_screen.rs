@@ -1,5 +1,8 @@
 //! Tracks which hosts one dashboard shows, and makes the messages that only this dashboard gets:
 //! the sparkline points of its visible rows, and the details of its open hosts.
+//!
+//! The dashboard says which hosts it shows in a `look` message. Messages to all dashboards come
+//! from the shared journal instead, in which each dashboard has a cursor.
 
 use std::collections::{BTreeSet, HashSet};
 use std::time::Duration;
@@ -12,11 +15,13 @@ use super::Live;
 use super::message::{ServerMessage, text};
 use crate::protocol::{Detail, Look};
 
-/// The minimum time between applying two `look` messages; of those received in between, the last
-/// one counts. New rows have up to 41,216 points, which are copied under the fleet's lock.
+/// The minimum time between applying two `look` messages. If several arrive in between, only the
+/// last one is applied. Applying one is expensive: it may copy up to 41,216 sparkline points (256
+/// rows of 161) under the fleet's lock.
 const APPLY_EVERY: Duration = Duration::from_millis(200);
 
-/// How often these messages are sent to a dashboard that never reaches the end of the journal.
+/// Points and details are normally sent when the dashboard has read the whole journal. A dashboard
+/// that never gets that far is sent them at this interval.
 const SEND_EVERY: Duration = Duration::from_secs(1);
 
 /// The hosts that one dashboard shows.
@@ -68,8 +73,9 @@ impl OnScreen {
 
     /// Takes a `look` from the dashboard, to be applied when it is due.
     pub(super) fn receive(&mut self, look: Look) {
-        // The dashboard has dropped the lists of all other hosts, even if the next `look` replaces
-        // this one before it is applied.
+        // Forget the hosts that this `look` omits now, not when it is applied. The dashboard has
+        // already discarded their details, so if the next `look` names such a host again, it needs
+        // everything anew.
         self.details.retain(|shown| look.detail.contains(&shown.name));
         self.pending = Some(look);
     }
@@ -113,8 +119,9 @@ impl OnScreen {
         self.sent_at_cursor = None;
     }
 
-    /// The messages that are due for a dashboard at `cursor` of the journal. They may be newer than
-    /// the journal's next messages, but never mention a row that only those introduce.
+    /// The messages that are due for a dashboard at `cursor` of the journal. They may contain newer
+    /// data than the journal's unread messages, but never the points of a host that the dashboard
+    /// has not been told about yet.
     pub(super) fn messages(&mut self, live: &Live, cursor: u64, is_at_end: bool) -> Vec<Utf8Bytes> {
         let mut messages = Vec::new();
         let has_hosts = !self.new_rows.is_empty() || !self.details.is_empty();

@@ -110,7 +110,8 @@ where
             return;
         }
         if !matches!(end, End::Broken | End::TooSlow) {
-            // Reading on responds to the browser's close frame, or waits for its response to ours.
+            // Keep reading to complete the closing handshake. This sends the reply to the browser's
+            // close frame, or waits for the browser's reply to ours.
             while let Some(Ok(_)) = socket.next().await {}
         }
     })
@@ -201,7 +202,8 @@ where
         }
     }
 
-    /// Sends the whole state, and continues in the journal after it.
+    /// Sends the whole state, and then continues with the broadcast messages (the journal) that
+    /// follow it.
     async fn send_snapshot(&mut self) -> Result<(), End> {
         let began_at = Instant::now();
         let snapshot = self.live.snapshot();

@@ -1,6 +1,7 @@
 //! Handles a browser that reads more slowly than changes arrive.
 //!
-//! Such a browser delays no other, as each session reads the journal at its own pace.
+//! Such a browser delays no other, as each session reads the journal (the recent messages to all
+//! browsers) at its own pace.
 //!
 //! - When it is more than [`MAX_BEHIND`] behind, or the journal has dropped its next message, it
 //!   skips to a new snapshot, at most once in [`SNAPSHOT_EVERY`].
@@ -17,7 +18,8 @@ use super::journal::Next;
 use super::message::SharedMessage;
 use super::{Live, Opening};
 
-/// A browser this far behind would show the past as the present.
+/// A browser that is further behind than this skips to a snapshot, because it would show old values
+/// as if they were current.
 const MAX_BEHIND: Duration = Duration::from_secs(2);
 
 /// The minimum time between two snapshots to one browser.
@@ -65,9 +67,9 @@ impl JournalReader {
         self.patient_until = Instant::now() + RESUME_PATIENCE;
     }
 
-    /// Continues after a snapshot whose sending took from `began_at` until now. The browser gets as
-    /// long again to read the changes since then, because otherwise a slow connection would get
-    /// nothing but snapshots.
+    /// Continues after a snapshot whose sending took from `began_at` until now. The browser gets
+    /// the same amount of time to catch up on the changes since the snapshot, however old they are,
+    /// because otherwise a slow connection would get nothing but snapshots.
     pub(super) fn skip_to(&mut self, snapshot: &Opening, began_at: Instant) {
         self.cursor = snapshot.cursor;
         self.snapshot_at = Instant::now();

@@ -1,5 +1,6 @@
 //! The part of the live state that one lock protects, so that hosts, alerts and the journal of
-//! messages always agree.
+//! messages always agree. The hosts are in the *fleet*, and the active alerts and silences are on
+//! the *board*.
 
 use std::time::Duration;
 
@@ -48,8 +49,9 @@ impl State {
         state
     }
 
-    /// Tells the fleet which hosts are offline, and gives it the dismissed items and display names
-    /// of the observer's last reports.
+    /// Tells the fleet which hosts are offline, and passes on two settings from the observer's last
+    /// reports: the hosts' display names, and the missing items (such as containers) that users
+    /// have dismissed.
     pub(super) fn update_fleet_from_board(&mut self) {
         let Self { fleet, alerts, .. } = self;
         alerts.changed_hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));

@@ -45,10 +45,11 @@ impl<'a> PingRequest<'a> {
         let has_failed = value("status").is_some_and(|status| !is_success(&status, kuma.is_some()))
             || value("success").is_some_and(|success| !is_one_of(&success, &["true", "1", "yes"]));
         let signal = match segment.map(signal).transpose()? {
-            // A client may append its own status to any URL that it was given.
+            // A failure in the query overrides a success in the path, because a client may append
+            // its own status to any URL that it was given.
             None | Some(Signal::Success) if has_failed => Signal::Failure(None),
             Some(signal) => signal,
-            // borgmatic sends this before its backup.
+            // The backup tool borgmatic announces the start of a backup with `msg=start`.
             None if message == "start" && (kuma.is_some() || value("status").is_some()) => {
                 Signal::Start
             }
@@ -147,7 +148,8 @@ fn signal(segment: &str) -> Result<Signal, ApiError> {
     }
 }
 
-/// The last bytes of a body. It keeps enough extra to mask a token that the cut would split.
+/// The last bytes of a body. It keeps one token's length more than the output limit, so that a
+/// token that straddles the limit can still be found and masked.
 #[derive(Default)]
 pub(crate) struct BodyEnd(VecDeque<u8>);
 

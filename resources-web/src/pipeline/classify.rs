@@ -1,4 +1,5 @@
-//! Derives from the queue of measures why no analysis arrives. It does no I/O.
+//! Works out why no analysed sample arrives, from the broker's queue of measures (the samples that
+//! wait for an analyzer). It does no I/O.
 
 use resources_core::bus::inspect::Backlog;
 

@@ -1,4 +1,5 @@
-//! Watches whether analyses arrive, and inspects the queue of measures while none does.
+//! Watches whether analysed samples arrive. While none does, it inspects the broker's queue of
+//! measures, which holds the samples that wait for an analyzer.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,8 +24,8 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 /// For how many of a host's intervals its next sample may still be on its way.
 const INTERVALS: u32 = 3;
 
-/// The longest interval that counts, so that a host that states one sample a year cannot hide an
-/// outage.
+/// A host's interval is capped at this length, so that a host that claims to send once a year
+/// cannot hide an outage.
 const MAX_INTERVAL: Duration = Duration::from_secs(3600);
 
 /// The last analysis that arrived, which the feed records; `None` before the first one.

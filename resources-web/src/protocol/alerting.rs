@@ -3,17 +3,18 @@
 use resources_core::contract::{ChannelStatus, ConfigError};
 use serde::{Deserialize, Serialize};
 
-/// `GET /api/v1/alerting`: the state of the observer, by its heartbeats.
+/// `GET /api/v1/alerting`: the state of the observer, according to its heartbeats.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Alerting {
-    /// Whether heartbeats arrive.
+    /// Whether the observer's heartbeats arrive.
     pub state: AlertingState,
-    /// While it is `off`: when the last heartbeat arrived, if this server received any.
+    /// When the last heartbeat arrived. Present only while `state` is `off`, and only if this
+    /// server has received a heartbeat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_sign_ms: Option<u64>,
-    /// The notification targets in the last heartbeat, with times by the observer's clock.
-    /// Only admins get `last_failure`.
+    /// The state of the notification channels in the last heartbeat, with times by the observer's
+    /// clock. Only admins get `last_failure`.
     pub targets: Vec<ChannelStatus>,
     /// The errors in settings files that the last heartbeat reported, if any. Only admins get their
     /// `cause`.
@@ -21,18 +22,18 @@ pub struct Alerting {
     pub mistakes: Option<Vec<ConfigError>>,
 }
 
-/// Whether heartbeats arrive.
+/// Whether the observer's heartbeats arrive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AlertingState {
-    /// The link to the broker is not up; or the server has started or reconnected, and waits up to
-    /// 45 s for a heartbeat.
+    /// The server is not connected to the broker; or it has just started or reconnected, and waits
+    /// up to 45 s for a heartbeat.
     #[default]
     Unknown,
-    /// They arrive.
+    /// Heartbeats arrive.
     On,
-    /// None arrived for 45 s, so no alert is raised or cleared.
+    /// No heartbeat has arrived for 45 s, so no alert is raised or cleared.
     Off,
 }
 

@@ -14,20 +14,20 @@ pub const MAX_ACTIVE: usize = 1_000;
 /// `{"type":"alerts"}`: how many alerts are active, and the newest of them.
 ///
 /// After a snapshot this message has no number, and `active` replaces all alerts that the dashboard
-/// had. Otherwise it has a number, and the changes since the previous one. The dashboard keeps the
-/// newest [`MAX_ACTIVE`], by `since_ms` and then by `id`, and for every host the number of its
-/// active alerts.
+/// had. Otherwise the message has a number, and contains the changes since the previous `alerts`
+/// message. The dashboard keeps the newest [`MAX_ACTIVE`] alerts, ordered by `since_ms` and then by
+/// `id`. It also keeps the number of active alerts of every host.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "AlertsMessage"))]
 pub struct Alerts {
-    /// One more than that of the message before; absent after a snapshot.
+    /// The message number, which is the previous number plus one; absent after a snapshot.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(range(min = 1)))]
     pub number: Option<u64>,
-    /// When it was sent.
+    /// When the message was sent.
     pub server_time_ms: u64,
-    /// Whether the alerts are complete.
+    /// Whether the server knows all alerts, and can store them.
     pub status: AlertsStatus,
     /// Whether new alerts would be raised.
     #[serde(default)]
@@ -36,28 +36,28 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<StorageProblem>>", optional))]
     pub storage: Vec<StorageProblem>,
-    /// Active alerts that are neither acknowledged nor silenced.
+    /// The number of active alerts that are neither acknowledged nor silenced.
     pub count: u64,
-    /// All active alerts, including acknowledged and silenced ones.
+    /// The number of all active alerts, including acknowledged and silenced ones.
     pub total: u64,
-    /// The newest active ones, newest first; replaces those that the dashboard had.
+    /// The newest active alerts, newest first. They replace all alerts that the dashboard had.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, schemars(length(max = MAX_ACTIVE)))]
     pub active: Option<Vec<AlertEntry>>,
-    /// Active ones that changed, or that are new among the newest.
+    /// The active alerts that changed, or that were not among the newest before.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<AlertEntry>>", optional))]
     pub changed: Vec<AlertEntry>,
-    /// The `id`s of those that cleared.
+    /// The `id`s of the alerts that cleared.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
     pub cleared: Vec<Box<str>>,
-    /// Why each of `cleared` ended.
+    /// Why each alert in `cleared` ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(Box<str>, EndReason)>>", optional))]
     pub reasons: Vec<(Box<str>, EndReason)>,
-    /// The number of active alerts of each host. After a snapshot it lists every host with any;
-    /// otherwise the hosts whose number may have changed, also to 0.
+    /// The number of active alerts of each host. After a snapshot, this lists every host that has
+    /// alerts. Otherwise it lists the hosts whose number may have changed, including changes to 0.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, u32)>>", optional))]
     pub hosts: Vec<(HostName, u32)>,
@@ -65,24 +65,27 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<HostName>>", optional))]
     pub silent: Vec<HostName>,
-    /// All paused hosts, about which no alert is raised. After a snapshot it is present if there
-    /// are any; otherwise when they changed.
+    /// All paused hosts, about which no alert is raised. After a snapshot, this field is present if
+    /// any host is paused. Otherwise it is present if the paused hosts have changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paused: Option<Vec<HostName>>,
-    /// The current silences of each host. After a snapshot it lists every host with any; otherwise
-    /// the hosts whose silences may have changed, also to none.
+    /// The current silences of each host. After a snapshot, this lists every host that has
+    /// silences. Otherwise it lists the hosts whose silences may have changed, including hosts that
+    /// now have none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
     pub silences: Vec<(HostName, Vec<Silence>)>,
-    /// The silences that wait for an occurrence. After a snapshot it lists every host with any;
-    /// otherwise the hosts in `silences` that have any.
+    /// The planned silences, whose next occurrence has not begun. After a snapshot, this lists
+    /// every host that has planned silences. Otherwise it lists only hosts that are also in
+    /// `silences`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<(HostName, Vec<Silence>)>>", optional))]
     pub planned: Vec<(HostName, Vec<Silence>)>,
 }
 
 impl Alerts {
-    /// Removes why notifications failed, and for an access link also what is wrong with the disk.
+    /// Removes the causes of failed notifications. For a visitor with an access link (`is_link`),
+    /// it also removes the details of storage problems.
     pub(crate) fn hide_causes(&mut self, is_link: bool) {
         self.alerting.hide_causes();
         self.storage.iter_mut().filter(|_| is_link).for_each(StorageProblem::hide_cause);
@@ -94,28 +97,28 @@ impl Alerts {
     }
 }
 
-/// Whether the alerts are complete.
+/// Whether the server knows all alerts, and can store them.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "state", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum AlertsStatus {
-    /// They are complete.
+    /// The server knows and stores all alerts.
     #[default]
     On,
-    /// The server still reads alerts from before its start, for at most 30 s, and sends none until
-    /// then. Without a file of history this happens at each start.
+    /// The server is still reading the alerts from before its start, which takes at most 30 s. It
+    /// sends no alerts until it has finished. Without a history file, this happens at each start.
     Reading,
-    /// They cannot be stored now. The dashboard still gets them, and the stream keeps them.
+    /// Alerts cannot be stored now. The dashboard still gets them, and the broker keeps them.
     Lagging {
-        /// Why, for people.
+        /// Why alerts cannot be stored, as a human-readable text.
         reason: Box<str>,
     },
-    /// 10,000 could not be stored, so the server reads no more: later alerts are missing until it
-    /// can store them.
+    /// 10,000 alerts are waiting to be stored, so the server has stopped reading alerts from the
+    /// broker. Later alerts are missing until it can store alerts again.
     Halted {
-        /// Why, for people.
+        /// Why alerts cannot be stored, as a human-readable text.
         reason: Box<str>,
-        /// When the last alert that the server has read was published.
+        /// The publication time of the last alert that the server has read.
         after_ms: u64,
     },
 }
@@ -124,16 +127,16 @@ pub enum AlertsStatus {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct AlertList {
-    /// Whether the alerts are complete.
+    /// Whether the server knows all alerts, and can store them.
     pub status: AlertsStatus,
     /// Whether new alerts would be raised.
     #[serde(default)]
     pub alerting: Alerting,
-    /// Active ones first, by when they began; then cleared ones, by when they cleared. Both newest
-    /// first.
+    /// First the active alerts, sorted by when they began, and then the cleared alerts, sorted by
+    /// when they cleared. Both groups have the newest first.
     #[cfg_attr(test, schemars(length(max = 1000)))]
     pub alerts: Vec<AlertEntry>,
-    /// The parameter `before` of the next request; absent when there are no more.
+    /// Pass this as the parameter `before` to get the next page; absent on the last page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<Box<str>>,
 }
@@ -143,7 +146,8 @@ pub struct AlertList {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct NewAcknowledgement {
-    /// The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
+    /// The name of the user, 1–64 characters. Ignored if the user is signed in, or is named by a
+    /// reverse proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<Box<str>>,
     /// A note, at most 500 characters.
@@ -158,29 +162,34 @@ pub struct NewAcknowledgement {
 pub struct NewSilence {
     /// The host.
     pub host: HostName,
-    /// The resource; when absent, every resource and the host itself.
+    /// The silenced resource, such as `cpu`. If absent, the silence covers every resource and the
+    /// host itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
-    /// The kind of condition; every one when absent.
+    /// The kind of alert that is silenced. If absent, all kinds are silenced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
-    /// Its length, at most 30 days.
+    /// The duration of the silence, at most 30 days.
     #[cfg_attr(test, schemars(range(min = 1, max = contract::Silence::MAX_LENGTH_MS)))]
     pub for_ms: u64,
-    /// The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
+    /// The name of the user, 1–64 characters. Ignored if the user is signed in, or is named by a
+    /// reverse proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<Box<str>>,
-    /// Why, at most 500 characters.
+    /// The reason for the silence, at most 500 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
-    /// When it begins: not in the past, and at most two years ahead; by default now.
+    /// When the silence begins; by default now. It must not be in the past, or more than two years
+    /// ahead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_ms: Option<u64>,
-    /// The days on which it occurs, from `from_ms` on and at its local time.
+    /// The days on which the silence recurs, starting at `from_ms`. Each occurrence begins at the
+    /// same local time of day.
     #[serde(default, deserialize_with = "strict_repeat", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(as = "Option<Repeat>", optional))]
     pub repeat: Option<Repeat>,
-    /// Whether its time is left out of uptime. Only for a whole host, or for checks.
+    /// Whether the silence is maintenance, which does not count against uptime. Allowed only for a
+    /// whole host, or for checks.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<bool>", optional))]
     pub maintenance: bool,
@@ -196,29 +205,34 @@ pub struct NewSilence {
 pub struct NewLabelSilence {
     /// The label, such as `role=db`, or a tag, such as `prod`.
     pub label: Box<str>,
-    /// The resource; when absent, every resource and the hosts themselves.
+    /// The silenced resource, such as `cpu`. If absent, the silences cover every resource and the
+    /// hosts themselves.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
-    /// The kind of condition; every one when absent.
+    /// The kind of alert that is silenced. If absent, all kinds are silenced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
-    /// Its length, at most 30 days.
+    /// The duration of the silence, at most 30 days.
     #[cfg_attr(test, schemars(range(min = 1, max = contract::Silence::MAX_LENGTH_MS)))]
     pub for_ms: u64,
-    /// The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
+    /// The name of the user, 1–64 characters. Ignored if the user is signed in, or is named by a
+    /// reverse proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<Box<str>>,
-    /// Why, at most 500 characters.
+    /// The reason for the silence, at most 500 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
-    /// When it begins: not in the past, and at most two years ahead; by default now.
+    /// When the silence begins; by default now. It must not be in the past, or more than two years
+    /// ahead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_ms: Option<u64>,
-    /// The days on which it occurs, from `from_ms` on and at its local time.
+    /// The days on which the silence recurs, starting at `from_ms`. Each occurrence begins at the
+    /// same local time of day.
     #[serde(default, deserialize_with = "strict_repeat", skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(as = "Option<Repeat>", optional))]
     pub repeat: Option<Repeat>,
-    /// Whether its time is left out of uptime. Only for a whole host, or for checks.
+    /// Whether the silence is maintenance, which does not count against uptime. Allowed only for a
+    /// whole host, or for checks.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<bool>", optional))]
     pub maintenance: bool,
@@ -231,15 +245,15 @@ pub struct NewLabelSilence {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Silences {
-    /// The current ones; the one that ends first comes first.
+    /// The current silences, sorted by their end, earliest first.
     pub silences: Vec<Silence>,
-    /// Those that wait for an occurrence; the one that begins first comes first.
+    /// The silences whose next occurrence has not begun, sorted by its start, earliest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Silence>>", optional))]
     pub planned: Vec<Silence>,
 }
 
-/// A time without notifications about a host, or a part of it.
+/// A period without notifications about a host, or about one of its resources.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Silence {
@@ -247,25 +261,27 @@ pub struct Silence {
     pub id: Box<str>,
     /// The host.
     pub host: HostName,
-    /// The resource; when absent, every resource and the host itself.
+    /// The silenced resource, such as `cpu`. If absent, the silence covers every resource and the
+    /// host itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
-    /// The kind of condition; every one when absent.
+    /// The kind of alert that is silenced. If absent, all kinds are silenced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<AlertKind>,
-    /// When it began or begins. For a series: the running occurrence, or else the first.
+    /// When the silence began or begins. For a recurring silence, this is the start of the running
+    /// occurrence, or of the first occurrence if none is running.
     pub from_ms: u64,
     /// When that occurrence ends.
     pub until_ms: u64,
     /// The name of the user.
     pub by: Box<str>,
-    /// Why.
+    /// The reason for the silence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Box<str>>,
-    /// The days on which it occurs.
+    /// The days on which the silence recurs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<Repeat>,
-    /// Whether its time is left out of uptime.
+    /// Whether the silence is maintenance, which does not count against uptime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<bool>", optional))]
     pub maintenance: bool,
@@ -309,8 +325,8 @@ impl Silence {
     }
 }
 
-/// Rejects unknown fields, which messages may have but requests may not: a misspelt `until_ms`
-/// would make a series endless.
+/// Deserializes a `Repeat`, but rejects unknown fields. Messages on the bus may have them. In a
+/// request they are dangerous, because a misspelt `until_ms` would make the silence recur forever.
 fn strict_repeat<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Option<Repeat>, D::Error> {
     use serde::de::Error as _;
     const FIELDS: &[&str] = &["days", "day_of_month", "zone", "time_of_day_ms", "until_ms"];

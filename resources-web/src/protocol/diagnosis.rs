@@ -11,12 +11,14 @@ use serde::{Deserialize, Serialize};
 pub struct AlertReport {
     /// The alert.
     pub alert: AlertEntry,
-    /// The last output of what failed, oldest first. Absent for viewers, as it may hold secrets.
+    /// The last log lines of whatever failed, such as a service, oldest first. Absent for viewers,
+    /// because the lines may contain secrets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_lines: Option<Vec<Box<str>>>,
-    /// The last 100 ended episodes of its problem, also under earlier alerts; the latest first.
+    /// The last 100 finished episodes of the same problem, including episodes of earlier alerts;
+    /// the latest first.
     pub episodes: Vec<AlertEpisode>,
-    /// Its last 100 deliveries, the latest first.
+    /// The last 100 deliveries of notifications about this alert, the latest first.
     pub deliveries: Vec<AlertDelivery>,
 }
 
@@ -24,9 +26,9 @@ pub struct AlertReport {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct HostChanges {
-    /// The host's metrics that moved most.
+    /// The host's metrics that changed most.
     #[serde(flatten)]
     pub moved: MovedMetrics,
-    /// The first 100 alerts of any host or check that began in the range, or returned in it.
+    /// The first 100 alerts of any host or check that began or recurred in the range.
     pub alerts: Vec<AlertEntry>,
 }

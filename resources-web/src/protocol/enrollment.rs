@@ -1,4 +1,7 @@
 //! The requests and responses for adding, renaming and removing hosts.
+//!
+//! The API calls an install command, together with its progress, an "offer". The credentials of a
+//! host at the broker are its "login".
 
 use std::fmt;
 
@@ -10,22 +13,23 @@ use serde::{Deserialize, Serialize};
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "Machines"))]
 pub struct EnrolledHosts {
-    /// Changes with each step of an offer, and with each removal.
+    /// Changes whenever an install command makes progress, and whenever a host is removed.
     pub revision: u64,
-    /// Whether `resources hub serve` takes the requests of this server. Without it there are no
-    /// offers, and the logins are unknown.
+    /// Whether `resources hub serve` accepts this server's requests. If not, no install command can
+    /// be created, and `logins` is empty because the hosts with credentials are unknown.
     pub is_served: bool,
     /// Whether hosts can send through the relay of this server.
     pub has_relay: bool,
-    /// What the hub calls itself; absent with Docker Compose.
+    /// The hub's own host name; absent with Docker Compose.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hub: Option<String>,
-    /// The hosts that were added to the hub, by name.
+    /// The hosts that were added to the hub, sorted by name.
     pub logins: Vec<EnrolledHost>,
-    /// The newest offer, also after its end.
+    /// The newest install command, even if it no longer works.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offer: Option<InstallCommand>,
-    /// Why settings of a renamed or removed host still have its former name. The server retries.
+    /// Why some settings still refer to the former name of a renamed or removed host. The server
+    /// retries.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings_problem: Option<String>,
 }
@@ -35,9 +39,10 @@ pub struct EnrolledHosts {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "MachineLogin"))]
 pub struct EnrolledHost {
-    /// Its name.
+    /// The name of the host.
     pub host: String,
-    /// Whether it is a cluster, whose nodes `HOST.NODE` share the login.
+    /// Whether the name belongs to a cluster, whose nodes are called `HOST.NODE` and share these
+    /// credentials.
     pub is_cluster: bool,
 }
 
@@ -47,62 +52,67 @@ pub struct EnrolledHost {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "NewOffer"))]
 pub struct NewInstallCommand {
-    /// The name of the host; by default what it calls itself.
+    /// The name of the host; by default the host's own hostname.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<HostName>,
-    /// Renames the host that has this name now to `host`.
+    /// For a rename: the host's current name. `host` is then its new name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub former_host: Option<HostName>,
-    /// The name or address by which the host reaches the hub, without a port. By default the one
-    /// that the hub knows, else the one in this request, else that of the last added host.
+    /// The name or address by which the host reaches the hub, without a port. The default is the
+    /// hub's configured address. Without one it is the address to which this request was sent, or
+    /// else the address that the last added host used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
-    /// Whether the host sends through the relay. By default it does if the relay is on and this
-    /// request came over HTTPS, by another name than `localhost`.
+    /// Whether the host sends through the relay. By default it does if the relay is on, and this
+    /// request was sent over HTTPS to a name other than `localhost`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub relay: Option<bool>,
     /// Also installs the checker.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub checker: Option<bool>,
-    /// Declines the inspector, which runs as root.
+    /// Does not install the inspector, which runs as root.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_inspector: Option<bool>,
-    /// Has the host send the last log lines of failed units and containers. That needs the
+    /// Makes the host send the last log lines of failed units and containers. That needs the
     /// inspector.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure_logs: Option<bool>,
-    /// Takes a name that is in use: this is the host that sends under it, or replaces it.
+    /// Allows a name that is already in use. Set it if this host already sends under that name, or
+    /// replaces the host that does.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replace: Option<bool>,
-    /// Finishes a rename after which the host sends under its new name already. There is no install
-    /// command.
+    /// Completes a rename when the host already sends under its new name. No install command is
+    /// created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub merge: Option<bool>,
-    /// Asks for the command that upgrades trackers. It works on any number of hosts, so the offer
-    /// stays `ready` until it ends. Only `address` and `relay` can be given with it.
+    /// Asks for the command that upgrades trackers. It works on any number of hosts, so its stage
+    /// stays `ready` until it expires or is cancelled. Only `address` and `relay` can be given with
+    /// it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub upgrade: Option<bool>,
 }
 
-/// The install command for one host, and how far that host has come.
+/// The install command for one host, and the progress of the installation.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "Offer"))]
 pub struct InstallCommand {
-    /// Names it in `DELETE /api/v1/machines/offers/{id}`.
+    /// The id for `DELETE /api/v1/machines/offers/{id}`.
     pub id: u64,
-    /// What was asked for.
+    /// The request that created this install command.
     pub asked: NewInstallCommand,
-    /// Who asked for it.
+    /// The user who made the request.
     pub by: String,
-    /// When its install command stops working.
+    /// When the install command expires.
     pub ends_ms: u64,
-    /// How far the host has come.
+    /// The progress of the installation.
     pub stage: InstallStage,
-    /// Secrets, while they work.
+    /// The commands to run on the host. They contain a secret, and are present only while they are
+    /// valid.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lines: Option<InstallCommandLines>,
-    /// The hub's address in the install commands. If it is unknown, they have `HUB` instead.
+    /// The hub's address in the install commands. If it is unknown, the commands contain the
+    /// placeholder `HUB` instead.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// The hub's TCP ports that the host must reach: the installer's and the broker's. Absent with
@@ -114,7 +124,8 @@ pub struct InstallCommand {
     /// The name of the host that ran an install command.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host: Option<HostName>,
-    /// Why it has failed; before its end, why the last host got no installer.
+    /// Why the installation failed. While it is still in progress: why the last host that ran the
+    /// command did not get the installer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<String>,
 }
@@ -126,11 +137,11 @@ pub struct InstallCommand {
 pub struct InstallCommandLines {
     /// For Linux, with systemd, OpenRC or neither.
     pub systemd: String,
-    /// For Linux with Docker. An upgrade has the same command as for `systemd`.
+    /// For Linux with Docker. For an upgrade, it is the same command as in `systemd`.
     pub docker: String,
     /// For macOS.
     pub launchd: String,
-    /// For Windows, in a PowerShell with administrator rights.
+    /// For Windows, in a PowerShell with administrator privileges.
     pub powershell: String,
 }
 
@@ -140,29 +151,29 @@ impl fmt::Debug for InstallCommandLines {
     }
 }
 
-/// How far the host of an offer has come.
+/// The progress of an installation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "OfferStage"))]
 pub enum InstallStage {
-    /// The hub checks the name and its broker.
+    /// The hub is checking the host's name and the broker.
     Preparing,
-    /// The install commands work.
+    /// The install commands can be run.
     Ready,
     /// A host has fetched the installer.
     Fetched,
-    /// The host has its credentials, and its first sample is awaited.
+    /// The host has its credentials, and the hub is waiting for its first sample.
     Starting,
-    /// The end: the host sends.
+    /// Finished: the host is sending samples.
     Live,
-    /// The end: the name is in use.
+    /// Failed: the name is already in use.
     NameRefused,
-    /// The end: `problem` says why.
+    /// Failed: `problem` says why.
     Failed,
-    /// The end: no host was live within an hour.
+    /// Expired: no host began to send within an hour.
     Expired,
-    /// The end: somebody cancelled it.
+    /// Somebody cancelled the install command.
     Cancelled,
 }
 
@@ -178,7 +189,7 @@ impl InstallStage {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct NewRemoval {
-    /// Its name.
+    /// The name of the host.
     pub host: HostName,
 }
 
@@ -187,10 +198,10 @@ pub struct NewRemoval {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "RemovedMachine"))]
 pub struct RemovedHost {
-    /// Whether it had a login, which has ended now. If not, it comes back unless its tracker is
-    /// stopped.
+    /// Whether the host had credentials, which are now revoked. If not, the host reappears unless
+    /// its tracker is stopped.
     pub has_lost_login: bool,
-    /// Why some of what the dashboard had set for it is still there.
+    /// Why some of the dashboard's settings for this host could not be removed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings_problem: Option<String>,
 }
@@ -209,19 +220,20 @@ pub struct EnrollmentChanges {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "MachineChange"))]
 pub struct EnrollmentChange {
-    /// Names it in `POST /api/v1/machines/changes/{id}/undo`.
+    /// The id for `POST /api/v1/machines/changes/{id}/undo`.
     pub id: u64,
-    /// When it was made.
+    /// When the change was made.
     pub at_ms: u64,
     /// Who made it.
     pub by: String,
-    /// What changed; for one that cannot be undone, also what to do instead.
+    /// What changed. If the change cannot be undone, the text also says what to do instead.
     pub summary: String,
-    /// Only a rename can be undone, until one of its names is changed again.
+    /// Whether the change can be undone. Only a rename can be, and only until its old or new name
+    /// is involved in another change.
     pub can_undo: bool,
     /// The host.
     pub host: HostName,
-    /// Its name before a rename.
+    /// The host's name before a rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former_host: Option<HostName>,
 }

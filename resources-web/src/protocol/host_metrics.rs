@@ -42,9 +42,9 @@ pub enum Field {
     SwapLevel,
     /// The highest level of all disks.
     DiskLevel,
-    /// A small [`Cpu`](Self::Cpu) with three significant digits, in millionths of a percent. Like
-    /// each fine field, it is absent for values of 10 and more, and where the ordinary field is
-    /// exact.
+    /// [`Cpu`](Self::Cpu) to three significant digits, in millionths of a percent. The `Fine…`
+    /// fields add precision to small values. Each is absent for values of 10 and more, and when the
+    /// ordinary field is already exact.
     FineCpu,
     /// A small [`Memory`](Self::Memory), in millionths of a percent.
     FineMemory,
@@ -125,7 +125,8 @@ impl HostMetrics {
         self.0[Field::Timestamp as usize].unsigned_abs()
     }
 
-    /// When the server received the sample. Readers of rows may see it up to 150 ms later.
+    /// When the server received the sample. A value that was decoded from a row may be up to 150 ms
+    /// too late, because rows omit shorter delays.
     pub fn received_ms(&self) -> u64 {
         self.0[Field::Received as usize].unsigned_abs()
     }

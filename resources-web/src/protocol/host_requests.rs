@@ -8,47 +8,49 @@ use serde::{Deserialize, Serialize};
 
 use super::enrollment::NewInstallCommand;
 
-/// A request. Its response is a `Result` of the type that the variant names, or a
-/// [`HostRequestError`].
+/// A request to `resources hub serve`, which is called "the hub" here. The response is a `Result`
+/// with either the type that the variant names or a [`HostRequestError`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum HostRequest {
-    /// Reads the state. The response is `Machines`.
+    /// Reads the hosts with credentials, and the newest install command. The response is
+    /// `EnrolledHosts`.
     Look {
-        /// Delays the response for as long as the revision is this one.
+        /// For long polling: the hub delays its response while its revision equals this value.
         after: Option<u64>,
     },
-    /// Creates an install command. The response is the `Offer`.
+    /// Creates an install command. The response is the `InstallCommand`.
     Offer {
-        /// Who asks.
+        /// The user who makes the request.
         by: String,
-        /// What was asked for.
+        /// The options of the install command.
         asked: NewInstallCommand,
         /// The name by which the browser reached the dashboard, unless that is a loopback name.
         page_host: Option<String>,
         /// The address of the dashboard, if the host is to use its relay.
         via: Option<String>,
     },
-    /// Cancels an install command. The response is the `Offer`.
+    /// Cancels an install command. The response is the `InstallCommand`.
     Cancel {
-        /// Who asks.
+        /// The user who makes the request.
         by: String,
         /// The id of the install command.
         id: u64,
     },
     /// Removes a host. The response says whether it had credentials.
     Remove {
-        /// Who asks.
+        /// The user who makes the request.
         by: String,
         /// The host.
         host: HostName,
     },
     /// Reads the log of changes. The response is `EnrollmentChanges`.
     Changes,
-    /// Reads the moves that are still open, as a list of `HostMove`, the oldest first. The hub
-    /// also publishes that list as its state.
+    /// Reads the renames and removals that are not yet applied to the dashboard's settings, as a
+    /// list of `HostMove`, oldest first. The hub also publishes that list in the request directory.
     Moves {
-        /// The moves that the web server has carried out.
+        /// The ids of the moves that the web server has applied, which the hub then drops from the
+        /// list.
         done: Vec<u64>,
     },
 }
@@ -72,8 +74,8 @@ impl HostRequest {
     /// The directory for these requests, within `--settings-dir`.
     pub const DIR: &str = "machines";
 
-    /// How long a response waits for the next step of an install command. It is less than browsers
-    /// and proxies wait.
+    /// How long the hub delays a response to wait for the next step of an install command. It is
+    /// shorter than the timeouts of browsers and reverse proxies.
     pub const HOLD_TIMEOUT: Duration = Duration::from_secs(10);
 
     /// How long a removal may take. RabbitMQ needs seconds for each step.
@@ -91,7 +93,7 @@ pub enum HostRequestError {
         /// Cause and remedy.
         sentence: String,
     },
-    /// Another install command is open.
+    /// Another install command is still in progress.
     Conflict(String),
     /// The install command does not exist.
     Missing(String),

@@ -1,4 +1,7 @@
-//! The messages about the lists of one host, and about the items of the whole fleet.
+//! The messages about the lists of one host, and about the items of all hosts.
+//!
+//! A *list* is the report of one collector, such as all containers of a host, and an *item* is one
+//! entry in it. The *facts* of an item are named texts, such as a container's image.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::metrics::Metrics;
 
-/// The newest list of one kind of a host.
+/// A host's newest list of one kind, such as its containers.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "HeldList"))]
@@ -16,13 +19,14 @@ pub struct HostList {
     /// The list in its current state. The items of an unknown list, and those that a shortened list
     /// left out, have no values and the state `unknown`.
     pub list: Arc<List>,
-    /// When its sample was taken, by the host's clock.
+    /// When the sample with this list was taken, by the host's clock.
     pub timestamp_ms: u64,
     /// Why its items are unknown; absent while they are known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<UnknownReason>,
-    /// `true` when the server made it of `failed_services`, as the host sends no list of services.
-    /// The history of its items is `failed:<unit>`.
+    /// `true` when the server derived this list from a sample's `failed_services`, because the host
+    /// sends no list of services. History stores the items of such a list as the metrics
+    /// `failed:<unit>`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub derived: Option<bool>,
     /// The metrics of its items.
@@ -34,16 +38,16 @@ pub struct HostList {
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum UnknownReason {
-    /// The observer reports its host as offline or stopped.
+    /// The observer reports the list's host as offline or stopped.
     Silent,
-    /// It is older than three of its periods.
+    /// The list has not been updated for three of its reporting periods.
     Stale,
-    /// It has an `error`.
+    /// The list has an `error`.
     Error,
 }
 
-/// The items and lists of one host that need attention. Its checks do not count, but their list
-/// does.
+/// How many items and lists of one host need attention. The checks that the host runs are not
+/// counted as items, but an unknown list of checks is counted.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct ItemCounts {
@@ -51,7 +55,7 @@ pub struct ItemCounts {
     pub failed: u32,
     /// Items with a warning.
     pub warning: u32,
-    /// Items whose state is unknown, also those of unknown lists.
+    /// Items whose state is unknown, including the items of unknown lists.
     pub unknown: u32,
     /// Unknown lists.
     pub unknown_lists: u32,
@@ -61,35 +65,37 @@ pub struct ItemCounts {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetItems {
-    /// When it was made.
+    /// When the response was created.
     pub server_time_ms: u64,
-    /// How many items match, whatever the limit.
+    /// How many items match, regardless of `limit`.
     pub total: usize,
-    /// The first of them by `sort`; then failed, warning, unknown, ok, without a state; then by
-    /// kind, host and name. With `group` in the request, group after group.
+    /// The matching items, up to `limit`, ordered by `sort`. Ties are ordered by state (failed,
+    /// warning, unknown, ok, none), and then by kind, host and name. If the request has `group`,
+    /// the items are listed group by group.
     pub items: Vec<FleetItem>,
-    /// With `group` in the request, the groups of `items`: that with the worst item first, then by
-    /// name.
+    /// The groups of `items`, if the request has `group`. They are ordered by the state of their
+    /// worst item, worst first, and then by name.
     #[serde(default)]
     pub groups: Vec<ItemGroup>,
-    /// Every host with a matching item, whatever the limit; sorted by name.
+    /// Every host with a matching item, regardless of `limit`; sorted by name.
     pub hosts: Vec<HostName>,
-    /// Counts for each kind, sorted by kind. Only `host` and `text` of the request narrow them.
+    /// Counts for each kind, sorted by kind. The parameters `kind` and `state` do not affect them.
     pub kinds: Vec<KindCounts>,
-    /// The unknown lists of the requested kinds and hosts, up to the limit.
+    /// The unknown lists of the requested kinds and hosts, up to `limit`.
     pub unknown_lists: Vec<UnknownList>,
 }
 
-/// The matching items that have the same text in one fact, whatever the limit.
+/// A group of matching items that have the same value of the fact in the parameter `group`. The
+/// counts disregard `limit`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct ItemGroup {
-    /// That text; absent for the items that lack the fact.
+    /// The value of the fact; absent for the group of items that lack the fact.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<Box<str>>,
-    /// How many items it has.
+    /// How many items the group has.
     pub total: usize,
-    /// On how many hosts they are.
+    /// How many hosts have items in the group.
     pub hosts: usize,
 }
 
@@ -97,27 +103,27 @@ pub struct ItemGroup {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct FleetItem {
-    /// Its host.
+    /// The name of the host.
     pub host: HostName,
-    /// The kind of its list.
+    /// The kind of the item's list, such as `container`.
     pub kind: Box<str>,
-    /// Its name.
+    /// The name of the item.
     pub name: Box<str>,
-    /// Its state as it holds now; absent for an item that only has numbers.
+    /// The item's current state; absent for an item that has only metrics.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<ItemState>,
     /// The state in words.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub text: Option<Box<str>>,
-    /// Since when it has its state, by the host's clock.
+    /// When the item entered its current state, by the host's clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
-    /// Why its list is unknown.
+    /// Why the item's list is unknown; absent while it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<UnknownReason>,
-    /// Its known values, by column.
+    /// The item's known metrics, by column name.
     pub values: Metrics,
-    /// Texts that describe it.
+    /// Named texts that describe the item, such as a container's image.
     pub facts: BTreeMap<Box<str>, Box<str>>,
 }
 
@@ -127,16 +133,16 @@ pub struct FleetItem {
 pub struct KindCounts {
     /// The kind.
     pub kind: Box<str>,
-    /// The title of the first list that has one.
+    /// The title of this kind, taken from the first list that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<Box<str>>,
-    /// What one item is called, of the first list that says so.
+    /// The term for a single item, taken from the first list that has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item_title: Option<Box<str>>,
-    /// The columns of the first list that has any.
+    /// The metrics that each item has, taken from the first list that has columns.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub columns: Option<Vec<Column>>,
-    /// The fact by which its items belong together, of the first list that names one.
+    /// The fact by which the items are grouped, taken from the first list that names one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_by: Option<Box<str>>,
     /// Failed items.
@@ -145,9 +151,9 @@ pub struct KindCounts {
     pub warning: u64,
     /// Items whose state is unknown.
     pub unknown: u64,
-    /// Items that work.
+    /// Items whose state is ok.
     pub ok: u64,
-    /// Items that only have numbers.
+    /// Items that have only metrics, and no state.
     pub none: u64,
     /// Items that were left out because their lists were too long.
     pub omitted: u64,
@@ -161,15 +167,15 @@ pub struct KindCounts {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct UnknownList {
-    /// Its host.
+    /// The name of the host.
     pub host: HostName,
-    /// Its kind.
+    /// The kind of the list.
     pub kind: Box<str>,
-    /// Why it is unknown.
+    /// Why the list is unknown.
     pub reason: UnknownReason,
-    /// Its error, in the words of its host.
+    /// The error message that the host reported for this list.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<Box<str>>,
-    /// When its sample was taken, by the host's clock.
+    /// When the sample with this list was taken, by the host's clock.
     pub timestamp_ms: u64,
 }

@@ -3,39 +3,40 @@
 use resources_accounts::Role;
 use serde::{Deserialize, Serialize};
 
-/// `GET /api/v1/session`: who looks at the dashboard, and what they may do.
+/// `GET /api/v1/session`: who is viewing the dashboard, and what they may do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Login {
-    /// Whether somebody has to sign in.
+    /// Whether the visitor has to sign in.
     pub state: LoginState,
     /// Whether this browser signed in, and can sign out.
     pub can_sign_out: bool,
-    /// Whether it can also sign out all other browsers of the user. With a link it cannot, as
-    /// others may have the same one.
+    /// Whether this browser can also sign out all other browsers of the user. With an access link
+    /// it cannot, because other people may use the same link.
     pub can_sign_out_everywhere: bool,
-    /// The name of the user, or of the link.
+    /// The name of the user, or of the access link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<Box<str>>,
-    /// What they may do; absent while they have to sign in.
+    /// The visitor's role; absent while the visitor has to sign in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
-    /// When they have to sign in again.
+    /// When the visitor's session or token expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
-    /// `true` when other hosts are served without a login, and no setting says that this is
+    /// `true` when visitors from other hosts need not sign in, and no setting says that this is
     /// intended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub open_to_others: Option<bool>,
-    /// The text of the button that leads to the OpenID Connect provider; only while they have to
-    /// sign in, at a server that has one.
+    /// The text of the button that leads to the OpenID Connect provider. Present only if the server
+    /// has a provider and the visitor has to sign in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_label: Option<String>,
-    /// How to get HTTPS; only while others could read a password on its way to this server.
+    /// How to enable HTTPS. Present only if the request used plain HTTP, so that others could read
+    /// a password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub https_remedy: Option<Remedy>,
-    /// What this server lacks, so that the dashboard offers nothing that cannot work; absent while
-    /// they have to sign in.
+    /// The features that this server runs without, so that the dashboard does not offer them;
+    /// absent while the visitor has to sign in.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Lack>>", optional))]
     pub lacks: Vec<Lack>,
@@ -47,7 +48,7 @@ pub struct Login {
 pub struct Remedy {
     /// The cause, and what to do.
     pub text: String,
-    /// The command that the text ends with.
+    /// The command to run, which is shown after the text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
 }
@@ -57,28 +58,28 @@ pub struct Remedy {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum Lack {
-    /// Other hosts cannot send to it.
+    /// The server has no broker, so other hosts cannot send to it.
     Broker,
-    /// Its settings are lost when it stops.
+    /// The dashboard's settings are lost when the server stops.
     LastingSettings,
-    /// It cannot have users.
+    /// The server has no users file, so it cannot have users.
     UsersFile,
 }
 
-/// Whether somebody has to sign in.
+/// Whether the visitor has to sign in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum LoginState {
-    /// There is no user, so nobody has to.
+    /// There is no user, so nobody has to sign in.
     Off,
-    /// This visitor is known.
+    /// This visitor is authenticated.
     On,
     /// This visitor has to sign in.
     Needed,
-    /// This visitor has to use HTTPS, and to sign in there.
+    /// This visitor has to switch to HTTPS, and then sign in.
     NeedsHttps,
-    /// There is no user, and there should be one, so nobody is served.
+    /// The server requires sign-in but has no user, so it serves nobody.
     NoUsers,
 }
 

@@ -1,4 +1,4 @@
-//! The message in which a dashboard tells the server which hosts it shows.
+//! Defines `look`, the message in which a dashboard tells the server which hosts it shows.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,14 +28,14 @@ pub enum DashboardMessage {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct Look {
-    /// Hosts shown in rows, by index; at most 256.
+    /// The indices of the hosts whose rows are visible in the host table; at most 256.
     #[cfg_attr(test, schemars(length(max = MAX_ROWS)))]
     pub rows: Vec<u32>,
-    /// Hosts shown in detail, by name; at most 8.
+    /// The names of the hosts that are shown in detail; at most 8.
     #[cfg_attr(test, schemars(length(max = MAX_DETAILS)))]
     pub detail: Vec<Box<str>>,
-    /// Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at
-    /// most 16.
+    /// The metrics that are shown for all hosts. Each is a name, or a pattern such as
+    /// `container:*:memory`; at most 16.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<Box<str>>>", optional))]
     pub metrics: Vec<Box<str>>,

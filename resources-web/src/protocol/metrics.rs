@@ -22,30 +22,31 @@ pub struct MetricValue {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct SampleValues {
-    /// When its host took it, by its own clock.
+    /// When the sample was taken, by the host's clock.
     pub timestamp_ms: u64,
-    /// Its number in the run of its tracker.
+    /// The sample's sequence number since its tracker started.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sequence: Option<u64>,
-    /// By the names of their metrics.
+    /// The values, by metric name.
     pub values: BTreeMap<Box<str>, f64>,
 }
 
-/// The metrics that a `look` names, of all hosts.
+/// Every host's values of the metrics that the dashboard requested in its `look` message.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct MetricColumns {
-    /// When it was sent.
+    /// When the message was sent.
     pub server_time_ms: u64,
-    /// The `metrics` of the look.
+    /// The names and patterns in the field `metrics` of the `look` message.
     pub names: Vec<Box<str>>,
-    /// The unit of each; `null` while no host has a value. Where hosts disagree it is that of the
-    /// first host, and the values of the others are `null`.
+    /// The unit for each entry of `names`; `null` while no host has a value. If hosts use different
+    /// units, this is the first host's unit, and values in other units are `null`.
     pub units: Vec<Option<Box<str>>>,
-    /// Whether it replaces all earlier values. Otherwise it has the hosts whose values changed.
+    /// Whether this message replaces all earlier values. Otherwise it contains only the hosts whose
+    /// values changed.
     pub replaces: bool,
-    /// Hosts with a value for each name; `null` when it is unknown. A pattern has its highest
-    /// match.
+    /// Each host with one value for each entry of `names`. An unknown value is `null`. The value of
+    /// a pattern is the highest value among the matching metrics.
     pub hosts: Vec<(HostName, Vec<Option<f64>>)>,
 }
 
@@ -53,7 +54,7 @@ pub struct MetricColumns {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetMetrics {
-    /// The metrics that most hosts have come first; then by name.
+    /// Sorted by the number of hosts that have the metric, highest first, and then by name.
     pub metrics: Vec<FleetMetric>,
     /// Whether further metrics match.
     pub truncated: bool,
@@ -63,12 +64,12 @@ pub struct FleetMetrics {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct FleetMetric {
-    /// Its name.
+    /// The name of the metric.
     pub name: Box<str>,
-    /// Empty for a plain number.
+    /// The unit; empty for a plain number.
     pub unit: Box<str>,
-    /// How many hosts have a value of it.
+    /// How many hosts have this metric.
     pub hosts: u32,
-    /// Whether history stores it. Otherwise only its live value can be compared.
+    /// Whether history stores this metric. Otherwise only its current value is available.
     pub has_history: bool,
 }

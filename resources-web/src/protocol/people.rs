@@ -3,54 +3,55 @@
 use resources_accounts::{AccountChange, AccountKind, Role};
 use serde::Serialize;
 
-/// `GET /api/v1/people`: every user, link and token.
+/// `GET /api/v1/people`: every user, access link and API token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub struct People {
-    /// By name.
+    /// Sorted by name.
     pub accounts: Vec<Person>,
 }
 
-/// A user, a link or a token.
+/// An account: a user, an access link or an API token.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Person {
-    /// Its name, which no other account has.
+    /// The account's unique name.
     pub name: Box<str>,
-    /// How its holder authenticates.
+    /// The kind of account, which decides how its holder authenticates.
     pub kind: AccountKind,
-    /// What it may do now. A token never has a higher role than its maker.
+    /// The account's current role. A token never has a higher role than its creator.
     pub role: Role,
-    /// When it was made.
+    /// When the account was created.
     pub created_ms: u64,
-    /// When a link or a token ends.
+    /// When a link or a token expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
-    /// The account that made this link or token, and with which it ends. Absent for those from
-    /// `resources user`.
+    /// The account that created this link or token. Removing the creator also revokes the link or
+    /// token. Absent if it was created with `resources user`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub made_by: Option<Box<str>>,
-    /// How many browsers are signed in as it.
+    /// How many browsers are signed in with this account.
     pub browsers: u64,
-    /// Whether the user also needs a code to sign in.
+    /// Whether the user has two-factor authentication.
     pub has_second_factor: bool,
-    /// Rises with each change. Send it as `seen`, and a change of somebody else is not overwritten.
+    /// Increases with each change. Send it as the parameter `seen` to avoid overwriting somebody
+    /// else's change.
     pub revision: u64,
 }
 
-/// A change to an account that was made.
+/// The result of changing an account.
 #[derive(Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct AccountEdited {
-    /// Its entry in the log.
+    /// The entry in the change log.
     pub change: AccountChange,
-    /// The secret of a new token or link. It is never shown again. The address of a link is that of
-    /// the dashboard with `#/link/SECRET`, or `#/link/SECRET/wall` for a wall display.
+    /// The secret of a new token or link. It is never shown again. The URL of a link is the
+    /// dashboard's URL followed by `#/link/SECRET`, or `#/link/SECRET/wall` for a wall display.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,
 }
 
-/// Without the secret.
+/// Omits the secret, so that it is never logged.
 impl std::fmt::Debug for AccountEdited {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("AccountEdited").field("change", &self.change).finish_non_exhaustive()
@@ -84,10 +85,11 @@ pub enum FirstAdminState {
     NeedsHttps,
     /// No: there is a user.
     HasUser,
-    /// No: the server has no file for users (`--users`).
+    /// No: the server has no users file (`--users`).
     NoFile,
     /// No: editing in the dashboard is locked (`--editing off`).
     Locked,
-    /// No: the server had users, and stays closed until somebody acts on its host.
+    /// No: the server had users, but lost them. It serves nobody until the users file is restored,
+    /// or a user is added on the command line.
     UsersLost,
 }

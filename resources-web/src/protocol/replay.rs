@@ -2,20 +2,20 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The alerts that a threshold would have raised, and how much history that count rests on.
+/// The alerts that a threshold would have raised, and how much history that count is based on.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "LimitReplay"))]
 pub struct ThresholdReplay {
-    /// The start of the replayed time.
+    /// The start of the replayed period.
     pub from_ms: u64,
-    /// Its end.
+    /// The end of the replayed period.
     pub to_ms: u64,
     /// The resolution. The start and the end of each problem may be wrong by this much.
     pub step_ms: u64,
     /// How many alerts would have been raised.
     pub alerts: u64,
-    /// For how long they would have been raised, all together.
+    /// The total time for which these alerts would have been active.
     pub raised_ms: u64,
     /// How often the threshold was exceeded for too short a time to raise an alert.
     pub brief_peaks: u64,
@@ -23,18 +23,20 @@ pub struct ThresholdReplay {
     pub most: Vec<ReplayedMetric>,
     /// How many hosts the request selects.
     pub hosts: u64,
-    /// How many of them were looked at. The counts are of these alone.
+    /// How many of the selected hosts were read. All counts cover only these hosts.
     pub hosts_read: u64,
-    /// How many of those have values of the metric.
+    /// How many of the hosts that were read have values of the metric.
     pub hosts_with_data: u64,
-    /// For how much of the time such a host has values, on average.
+    /// The length of time for which history has values, averaged over the hosts with data.
     pub covered_ms: u64,
-    /// Whether the last host that was looked at has more matching metrics than were read.
+    /// Whether some matching metrics of the last host were not read, because a request reads only a
+    /// limited number of series.
     pub truncated: bool,
-    /// Whether the count is an estimate, as it rests partly on averages in place of single samples.
+    /// Whether the count is an estimate, because it is partly based on averages instead of single
+    /// samples.
     pub is_coarse: bool,
-    /// Whether values were worked out from a percentage or a load, with the size or the cores that
-    /// the host has now.
+    /// Whether values were derived from a stored percentage or load average, using the host's
+    /// current disk size, memory size or number of cores.
     pub is_estimated: bool,
     /// Whether a matching metric was skipped because history does not store it.
     pub lacks_history: bool,
@@ -61,6 +63,6 @@ pub struct ReplayedMetric {
     pub metric: Box<str>,
     /// How many alerts.
     pub alerts: u64,
-    /// When the last one would have been raised.
+    /// When the last alert would have been raised.
     pub last_ms: u64,
 }

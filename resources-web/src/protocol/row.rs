@@ -1,6 +1,8 @@
 //! Encodes a row: the metrics of one host that changed since its last row.
 //!
-//! Released readers expect tenths, so a row adds millionths only where tenths would lose a digit.
+//! Readers from earlier releases expect percentages in tenths. So a row keeps those fields, and
+//! adds a second, more precise field in millionths only where rounding would lose a significant
+//! digit.
 
 use std::fmt;
 
@@ -17,12 +19,13 @@ const MAX_IMPLIED_AGE_MS: u64 = 150;
 /// The time between samples that is assumed for a tracker that states none.
 pub const DEFAULT_INTERVAL_MS: u64 = 1_000;
 
-/// Metrics of one host: its index, a mask with a bit for each metric that follows, and their
-/// values, lowest bit first; `null` for a metric that is now absent.
+/// The metrics of one host, as an array: the host's index, a mask with one bit for each metric that
+/// is included, and then the values of these metrics, lowest bit first. `null` means that a metric
+/// is now absent.
 ///
-/// The first row of a host has the whole timestamp. Each further row has the milliseconds since the
-/// previous row, unless that is the host's interval. The time of receipt is in milliseconds before
-/// the message, and is present only if it is more than 150.
+/// In a host's first row, the timestamp is absolute. In later rows it is the milliseconds since the
+/// previous row's timestamp, and is omitted if that equals the host's interval. The time of receipt
+/// is given as milliseconds before the message was sent, and is omitted unless it is more than 150.
 #[derive(Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(with = "Vec<Option<i64>>"))]
@@ -48,7 +51,8 @@ impl Row {
         row
     }
 
-    /// A further row, which has the metrics that differ from those last `sent`.
+    /// A later row of a host, with only the metrics that differ from `sent`, the metrics that were
+    /// sent last.
     pub fn since(
         metrics: &HostMetrics,
         sent: &HostMetrics,

@@ -2,11 +2,12 @@
 
 use serde::Serialize;
 
-/// `GET /api/v1/second-factor`: two-factor authentication of the sender.
+/// `GET /api/v1/second-factor`: the state of the caller's two-factor authentication.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub(crate) struct SecondFactorStatus {
-    /// Whether the sender signed in with a password, and so can have one.
+    /// Whether the caller can use two-factor authentication, which requires signing in with a
+    /// password.
     pub(crate) is_available: bool,
     /// Whether signing in needs a code.
     pub(crate) is_on: bool,
@@ -21,7 +22,7 @@ pub(crate) struct SecondFactorStatus {
 pub(crate) struct NewTotpKey {
     /// The key in base 32, to type into the app.
     pub(crate) key: String,
-    /// The same as the text of a QR code.
+    /// The key as an `otpauth://` URI, to show as a QR code.
     pub(crate) uri: String,
 }
 
@@ -29,6 +30,7 @@ pub(crate) struct NewTotpKey {
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub(crate) struct RecoveryCodes {
-    /// Each replaces a code of the app once. They are not shown again.
+    /// Each of these can be used once instead of a code from the authenticator app. They are not
+    /// shown again.
     pub(crate) recovery_codes: Vec<String>,
 }

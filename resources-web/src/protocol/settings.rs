@@ -1,4 +1,8 @@
 //! The requests and responses for settings that are made in the dashboard.
+//!
+//! The settings are divided into *parts*, such as `rules` and `checks`, each of which one service
+//! applies. A part combines two TOML files: the operator's file, and the file that the dashboard
+//! edits.
 
 use resources_core::editing::{Change, Edit, Part};
 use serde::{Deserialize, Serialize};
@@ -9,9 +13,9 @@ use serde_json::Value;
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Editing {
-    /// It may.
+    /// The dashboard may change settings.
     On,
-    /// `--editing off` forbids it.
+    /// `--editing off` forbids changes.
     Locked,
     /// The web server has no `--settings-dir`.
     Off,
@@ -23,31 +27,32 @@ pub enum Editing {
 pub struct SettingsOverview {
     /// Whether the dashboard may change settings.
     pub editing: Editing,
-    /// The parts whose service takes changes now.
+    /// The parts of the settings whose service is currently accepting changes.
     pub present: Vec<Part>,
 }
 
-/// `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
-/// `is_masked` the hint has a mark in place of a part of the secret. With `is_missing` the secret
-/// must be entered again.
+/// `GET /api/v1/settings/{part}`. Each secret is replaced by the placeholder `{"hidden": true}`,
+/// which may also have a `hint` to display. `is_masked` in a placeholder means that part of the
+/// hint is masked. `is_missing` means that the secret must be entered again.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct PartSettings {
     /// Whether the dashboard may change settings.
     pub editing: Editing,
-    /// The program that applies them.
+    /// The service that applies this part of the settings.
     pub service: String,
-    /// Whether it takes changes now. If not, the tables are those that it last had here, if any.
+    /// Whether the service is currently accepting changes. If not, `own` and `page` are the
+    /// settings that it last published, if any.
     pub is_present: bool,
-    /// The id of the last change; send it as `seen`.
+    /// The id of the last change; send it as `seen` with the next change.
     pub revision: u64,
-    /// The table of the operator's file.
+    /// The settings in the operator's file.
     #[cfg_attr(test, ts(type = "Record<string, unknown>"))]
     pub own: Value,
     /// The path of that file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_file: Option<String>,
-    /// The table of the dashboard's file.
+    /// The settings in the dashboard's file.
     #[cfg_attr(test, ts(type = "Record<string, unknown>"))]
     pub page: Value,
     /// The path of that file.
@@ -67,10 +72,11 @@ pub struct PartSettings {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[serde(deny_unknown_fields)]
 pub struct NewChange {
-    /// The `revision` that was read. Without it, newer changes of the same keys are overwritten.
+    /// The `revision` of the settings that the caller has read. Without it, newer changes of the
+    /// same keys are overwritten.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seen: Option<u64>,
-    /// All are made, or none.
+    /// The edits, which are applied either all together or not at all.
     pub edits: Vec<Edit>,
 }
 
@@ -79,19 +85,19 @@ pub struct NewChange {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewTrial {
-    /// The notification to test.
+    /// The name of the notification channel to test.
     pub name: String,
-    /// Made for the test only.
+    /// Edits that apply only to this test, and are not saved.
     #[serde(default)]
     pub edits: Vec<Edit>,
 }
 
-/// The result of a trial.
+/// The result of a test notification.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "Tried"))]
 pub struct TrialResult {
-    /// Whether it succeeded.
+    /// Whether the test notification was delivered.
     pub ok: bool,
     /// A status and a short reason.
     pub text: String,
@@ -115,10 +121,10 @@ pub struct CheckImport {
     pub entries: Vec<ImportedEntry>,
     /// How many entries of the file could not be converted. `notes` names them.
     pub left_out: usize,
-    /// What was left out, and what applies to several entries.
+    /// Notes about what was left out, and notes that apply to several entries.
     pub notes: Vec<String>,
-    /// The environment variables that the file uses. Replace them by their values, and send it
-    /// again.
+    /// The environment variables that the file uses. Replace them with their values, and upload the
+    /// file again.
     pub variables: Vec<String>,
 }
 
@@ -129,15 +135,15 @@ pub struct ImportedEntry {
     /// `check`, which is saved in the part `checks`, or `job`, which is saved in the part `rules`.
     #[cfg_attr(test, ts(type = "'check' | 'job'"))]
     pub kind: String,
-    /// The key of its table. The hub may have it already.
+    /// The name under which the entry is saved. The hub may already have an entry with this name.
     pub name: String,
-    /// Its name in the other tool.
+    /// The entry's name in the other tool.
     pub title: String,
-    /// Its settings, with the file's secrets. Absent if they name a file or an environment
-    /// variable.
+    /// The entry's settings, including secrets from the uploaded file. Absent if the settings refer
+    /// to a file or an environment variable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(type = "Record<string, unknown>", optional))]
     pub table: Option<Value>,
-    /// The settings that it lost.
+    /// Notes about the entry's settings that could not be converted.
     pub notes: Vec<String>,
 }

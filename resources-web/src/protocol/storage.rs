@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 pub struct StorageProblem {
     /// What is wrong.
     pub kind: StorageProblemKind,
-    /// The file or directory with the details, and after `; ` the remedy. Empty for an access link.
+    /// The path of the file or directory and the details of the problem, followed by `; ` and the
+    /// remedy. Empty for visitors with an access link.
     pub text: Box<str>,
 }
 
@@ -21,12 +22,12 @@ pub enum StorageProblemKind {
     DiskLow,
     /// The disk is full.
     DiskFull,
-    /// The file of history is damaged.
+    /// The history file is damaged.
     Damaged,
 }
 
 impl StorageProblem {
-    /// Removes the text, which names files, for an access link.
+    /// Removes the text, because it names files that visitors with an access link must not see.
     pub(crate) fn hide_cause(&mut self) {
         self.text = Box::default();
     }

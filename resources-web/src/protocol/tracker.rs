@@ -4,7 +4,7 @@
 use semver::Version;
 use serde::{Deserialize, Serialize};
 
-/// The version of this server, which stands for that of the hub.
+/// The version of this server, which counts as the version of the whole hub.
 pub(crate) const SERVER_VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// The version is limited in length, because a host chooses this text and every browser gets it.
@@ -16,17 +16,17 @@ const MAX_VERSION_BYTES: usize = 64;
 #[serde(tag = "state", rename_all = "lowercase")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum Tracker {
-    /// It is older, by Semantic Versioning.
+    /// The tracker is older than the server, by Semantic Versioning.
     Outdated {
-        /// Its version.
+        /// The tracker's version.
         version: Box<str>,
     },
-    /// It is the same, or newer.
+    /// The tracker has the same version as the server, or a newer one.
     Current {
-        /// Its version.
+        /// The tracker's version.
         version: Box<str>,
     },
-    /// Only scripts report the host.
+    /// The host has no tracker; only scripts send its metrics.
     Absent,
 }
 

@@ -24,22 +24,34 @@ fn constants() -> String {
     for (name, value, comment) in [
         ("PROTOCOL", u64::from(PROTOCOL), "Version of the protocol."),
         ("MAX_TIME_MS", MAX_TIME_MS, "The latest time in a message or a request."),
-        ("MAX_HOST_BYTES", MAX_HOST_BYTES as u64, "Most characters of the name of a host."),
+        ("MAX_HOST_BYTES", MAX_HOST_BYTES as u64, "The maximum length of a host name."),
         ("MAX_ACTIVE", MAX_ACTIVE as u64, "The maximum number of active alerts sent."),
-        ("MAX_LOOK_ROWS", look::MAX_ROWS as u64, "Most rows in one `look`."),
-        ("MAX_LOOK_DETAILS", look::MAX_DETAILS as u64, "Most hosts in detail in one `look`."),
-        ("MAX_LOOK_METRICS", look::MAX_METRICS as u64, "Most metrics in one `look`."),
-        ("POINTS_KEPT", POINTS_KEPT as u64, "Points kept for each host."),
+        ("MAX_LOOK_ROWS", look::MAX_ROWS as u64, "The maximum number of rows in one `look`."),
+        (
+            "MAX_LOOK_DETAILS",
+            look::MAX_DETAILS as u64,
+            "The maximum number of detailed hosts in one `look`.",
+        ),
+        (
+            "MAX_LOOK_METRICS",
+            look::MAX_METRICS as u64,
+            "The maximum number of metrics in one `look`.",
+        ),
+        ("POINTS_KEPT", POINTS_KEPT as u64, "The number of sparkline points kept for each host."),
         (
             "CLOSEST_POINTS_MS",
             CLOSEST_MS,
             "A point is dropped when its neighbours are less than this apart.",
         ),
-        ("MAX_HISTORY_NAMES", MAX_NAMES as u64, "Most resources in one request for history."),
+        (
+            "MAX_HISTORY_NAMES",
+            MAX_NAMES as u64,
+            "The maximum number of metrics in a history request.",
+        ),
         (
             "MAX_HISTORY_VALUES",
             MAX_HISTORY_VALUES as u64,
-            "Most points times resources in one request for history.",
+            "The maximum of points multiplied by metrics in a history request.",
         ),
         ("MAX_DISPLAY_NAME", DisplayName::MAX_CHARACTERS as u64, "Longest display name or group."),
         ("MAX_CHECK_RESULTS", MAX_CHECK_RESULTS as u64, "Latest results kept for each check."),
@@ -58,7 +70,8 @@ fn constants() -> String {
         (
             "ALERT_MINUTES_MS",
             resources_history::defaults::ALERT_MINUTES_MS,
-            "An alert keeps every sample from this long before its start until this long after it.",
+            "History keeps every sample from this long before an alert begins until this \
+             long after it begins.",
         ),
     ] {
         text += &format!("\n/** {comment} */\nexport const {name} = {value};\n");
@@ -73,7 +86,7 @@ fn constants() -> String {
     text
 }
 
-/// The metrics in the fields of a sample.
+/// Generates the table of metric families, which describe the metrics in the fields of a sample.
 fn families() -> String {
     let mut text = String::new();
     text += "
@@ -100,7 +113,8 @@ export const FAMILIES: readonly Family[] = [
     text + "];\n"
 }
 
-/// Every file by its name, without its first line.
+/// Generates the content of every file, by file name. The first line that `ts_rs` writes, its own
+/// notice, is removed.
 fn files() -> BTreeMap<String, String> {
     let written = tempfile::tempdir().unwrap();
     let config = Config::new().with_large_int("number").with_out_dir(written.path());

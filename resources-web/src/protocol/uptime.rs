@@ -1,5 +1,7 @@
-//! The responses about checks, with the verdict of their locations, and about the uptime of checks
-//! and hosts.
+//! The responses about checks, and about the uptime of checks and hosts.
+//!
+//! Each location that runs a check has a *vote*, which is its own result. The check's *verdict* is
+//! the state that these votes agree on.
 
 use resources_core::checks::{CauseCode, Verdict, Vote};
 use resources_core::contract::HostName;
@@ -18,7 +20,8 @@ pub struct Checks {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct CheckCounts {
-    /// Changes with each vote, so that the dashboard knows when to request the checks again.
+    /// Changes whenever a location's vote on a check changes, so that the dashboard knows when to
+    /// request the checks again.
     pub revision: u64,
     /// Checks that are up.
     pub up: u32,
@@ -26,52 +29,54 @@ pub struct CheckCounts {
     pub down: u32,
     /// Checks that are unknown.
     pub unknown: u32,
-    /// Changes with the display names of checks; absent when no check has one.
+    /// A hash of the checks' display names, which changes when one of them does; absent when no
+    /// check has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub names: Option<u32>,
 }
 
-/// One check, joined across its locations.
+/// One check, with the combined results of all its locations.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Check {
-    /// Its name in the files of its locations.
+    /// The check's name, as written in the checks file of each location.
     pub name: Box<str>,
-    /// What people call it.
+    /// The check's display name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<Box<str>>,
-    /// The heading under which it is listed.
+    /// The heading under which the check is listed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<Box<str>>,
-    /// What its locations agree on now.
+    /// The state that the check's locations currently agree on.
     pub verdict: Verdict,
-    /// Since when, if that is known.
+    /// When the current verdict began; absent if that is unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
-    /// Why it is not up, such as `status 503`.
+    /// Why the check is not up, such as `status 503`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Box<str>>,
-    /// Whether it is in maintenance now.
+    /// Whether the check is in maintenance now.
     pub in_maintenance: bool,
-    /// How many locations must agree that it is down; absent when a majority of the reporting
-    /// locations decides.
+    /// How many locations must agree that the check is down; absent when a majority of the
+    /// reporting locations decides.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub places_needed: Option<u16>,
-    /// Sorted by host.
+    /// The last result at each location, sorted by host name.
     pub places: Vec<CheckLocation>,
-    /// Its uptime in the period that was asked for; absent without `period` or history.
+    /// The uptime in the requested period; absent without the parameter `period`, and when history
+    /// is off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uptime: Option<PeriodUptime>,
-    /// Its latest results, the oldest first; absent without the parameter `results`.
+    /// The latest results, oldest first; absent without the parameter `results`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub results: Option<Vec<CheckResult>>,
-    /// Present if it is a job. Its name then begins with `job:`, and it has no locations.
+    /// Present if this check is a job. Then `name` begins with `job:`, and `places` is empty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub job: Option<super::CheckJob>,
 }
 
-/// One attempt of a check, or a change of its verdict. With several locations, one round of
-/// attempts.
+/// One attempt of a check, or a change of its verdict. If several locations run the check, one
+/// result covers one attempt at each of them.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct CheckResult {
@@ -89,9 +94,10 @@ pub struct CheckResult {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 #[cfg_attr(test, schemars(rename = "CheckPlace"))]
 pub struct CheckLocation {
-    /// The location. Its metrics `check:<name>:<column>` have the history of the numbers.
+    /// The name of the location. History stores the response time and the other numbers as this
+    /// host's metrics `check:<name>:<column>`.
     pub host: HostName,
-    /// What it says.
+    /// The check's result at this location.
     pub vote: Vote,
     /// The cause of a failure or a warning, or why the location has no vote.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -99,10 +105,10 @@ pub struct CheckLocation {
     /// The cause in `text` as a code for programs; absent for a cause that has no code.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause_code: Option<CauseCode>,
-    /// The scheme, host and port that it calls.
+    /// The scheme, host and port that the check connects to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<Box<str>>,
-    /// Since when the check has its state there.
+    /// When the check entered its current state at this location.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
     /// When the last attempt began, by the clock of its location.
@@ -117,10 +123,10 @@ pub struct CheckLocation {
     /// The percentage of its lifetime that the certificate has left.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_left: Option<f64>,
-    /// Whether that is too little, by the rule `certificate` of the check.
+    /// Whether the certificate expires too soon, according to the check's `certificate` rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needs_renewal: Option<bool>,
-    /// The days until the certificate expires; negative afterwards.
+    /// The days until the certificate expires; negative once it has expired.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_days: Option<f64>,
 }
@@ -129,28 +135,28 @@ pub struct CheckLocation {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Uptime {
-    /// Its first result within the longest period; absent without any.
+    /// The time of the first result within the last 365 days; absent if there is no result.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_ms: Option<u64>,
-    /// One for each period, the shortest first.
+    /// The uptime in the last 24 hours, 7 days, 30 days and 365 days, in this order.
     pub periods: Vec<PeriodUptime>,
-    /// The outages of the longest period, the newest first.
+    /// The outages of the last 365 days, newest first.
     pub outages: Vec<Outage>,
-    /// How many older outages of that period are left out.
+    /// How many older outages of the last 365 days are left out of `outages`.
     pub omitted_outages: u32,
 }
 
-/// A time in which a check or host was down, outside maintenance.
+/// A period in which a check or host was down, and not in maintenance.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct Outage {
-    /// When it began.
+    /// When the outage began.
     pub from_ms: u64,
-    /// When it ended or became unknown; absent while it lasts.
+    /// When the outage ended, or the state became unknown; absent while the outage lasts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<u64>,
-    /// Its first cause, such as `timed out` or `restarted`.
+    /// The cause at the start of the outage, such as `timed out` or `restarted`.
     pub cause: Box<str>,
-    /// The locations at which the check failed; none for a host.
+    /// The locations at which the check failed; empty for the outage of a host.
     pub places: Vec<HostName>,
 }

@@ -67,13 +67,14 @@ async fn inward<E>(
             Ok(Some(Ok(Message::Close(_)) | Err(_)) | None) => return End::ClientLeft,
             Err(_) => return End::ClientSilent,
         };
-        // Pass only TLS, because NATS also accepts plain text on the same port. Both brokers decide
-        // by the first byte.
+        // Pass only TLS, because NATS also accepts plain text on the same port. Checking the first
+        // byte is enough, because both RabbitMQ and NATS recognise TLS by that byte.
         if tls_due.take().is_some() && bytes[0] != TLS_HANDSHAKE {
             return End::NoTls;
         }
         if broker.write_all(&bytes).await.is_err() {
-            // Let `outward` deliver what the broker sent last, and end the connection.
+            // Do not end the connection here. `outward` first delivers what the broker sent last,
+            // and then ends it.
             return std::future::pending().await;
         }
         METRICS.bytes_to_broker.inc_by(bytes.len() as u64);

@@ -25,8 +25,8 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(100);
 
 const MAX_HEAD_BYTES: u64 = 1024;
 
-/// Limits concurrent downloads, so that they leave connections for the dashboard. Further ones get
-/// 503.
+/// Limits concurrent downloads, so that they cannot use up the connections that the dashboard
+/// needs. Further downloads get 503.
 static PERMITS: Semaphore = Semaphore::const_new(16);
 
 pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiResult {
@@ -48,8 +48,8 @@ pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiR
         body.consume(chunk.len());
         Ok::<_, std::io::Error>((!chunk.is_empty()).then_some((chunk, (body, slot, permit))))
     });
-    // Never serve the body as HTML, because any user of the hub could listen on the installer's
-    // port.
+    // Never serve the body as HTML. Any local user on the hub could listen on the installer's port,
+    // and would then run scripts in the dashboard's origin.
     Ok(([(CONTENT_TYPE, "application/octet-stream")], Body::from_stream(chunks)).into_response())
 }
 

@@ -11,7 +11,8 @@ use resources_rules::replay::Draft;
 
 use crate::fleet::HostSnapshot;
 
-/// How to compute one metric: `offset + factor ×` the largest of its `parts`.
+/// How to compute one metric from the stored series in `parts`: take the largest of their values,
+/// multiply it by `factor`, and add `offset`.
 #[derive(Debug, PartialEq)]
 pub(super) struct Source {
     pub(super) name: Box<str>,
@@ -84,6 +85,8 @@ pub(super) fn sources(
         fields.sample().each_metric(|metric| now.push(metric));
         (found.interval_ms, cores) = (fields.interval_ms(), fields.cores());
     }
+    // A pattern skips a metric that counts the same thing as another, such as a bridge and its
+    // ports.
     let is_skipped = |metric: &Metric<'_>| metric.is_duplicate && draft.name().is_none();
     for metric in now.iter().filter(|it| !it.has_history() && draft.matches(it.name)) {
         match Source::derived(metric.name, &now, cores) {
@@ -99,7 +102,8 @@ pub(super) fn sources(
         }
         return Ok(found);
     }
-    // History also has the items that are gone by now.
+    // Match the pattern against the stored series, which include containers and other items that no
+    // longer exist.
     let stored = read::series_of_host(view, host.clone())?.into_iter().flat_map(|it| it.series);
     for series in stored {
         let name = MetricName::of_resource(&series.resource);

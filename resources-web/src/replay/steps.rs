@@ -12,14 +12,17 @@ const HOUR_MS: u64 = Tier::Hour.width_ms();
 /// The step in which single samples are read.
 pub(super) const FINEST_MS: u64 = 1_000;
 
-/// The columns of `grid` in which `source` has values.
+/// Computes the metric `source` from its stored series, `parts`. Returns one step for each column
+/// (time slot) of `grid` that has samples.
 pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<ReplayStep> {
     let step = |(column, start_ms): (usize, u64)| {
         let cells = parts.iter().map(|part| &part.cells[column]).filter(|cell| cell.samples > 0);
         let samples = cells.clone().map(|cell| cell.samples).max()?;
         let values = cells.map(|it| [it.minimum.to_f64(), it.average(), it.maximum.to_f64()]);
         let largest = values.reduce(|one, other| [0, 1, 2].map(|at| one[at].max(other[at])))?;
+        // A negative factor swaps the minimum and the maximum.
         let [one, average, other] = largest.map(|value| source.offset + source.factor * value);
+        // Estimate the time from the column's first sample to its last.
         let width_ms = grid.step_ms - grid.step_ms / samples;
         Some(ReplayStep {
             start_ms,
@@ -32,8 +35,9 @@ pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<ReplaySte
     grid.starts_ms().enumerate().filter_map(step).collect()
 }
 
-/// Replaces `minutes` by finer steps in each hour that matters to `replay`, beginning with the
-/// newest hour. Each series and hour that is read takes one from `budget`.
+/// Replaces `minutes` with finer steps in each hour in which a sample could raise an alert or keep
+/// one raised, beginning with the newest hour. Reading one hour of one series reduces `budget` by
+/// one.
 pub(super) fn refined(
     view: View<'_>,
     source: &Source,

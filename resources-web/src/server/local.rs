@@ -42,7 +42,8 @@ pub(super) async fn run(path: &Path, router: Router, stop: CancellationToken) {
             () = stop.cancelled() => break,
             Some(_) = connections.join_next() => {}
             accepted = listener.accept(), if connections.len() < MAX_CONNECTIONS => match accepted {
-                // The server's own user can read all its files anyway.
+                // Accept only root and the server's own user, who can read all the server's files
+                // anyway.
                 Ok((stream, _)) if stream.peer_cred().is_ok_and(|it| [0, own_user].contains(&it.uid())) => {
                     connections.spawn(serve(stream, peer, router.clone(), stop.clone()));
                 }

@@ -1,5 +1,5 @@
-//! The checks that every request and WebSocket passes before its handler, in this order: the
-//! server's name, HTTPS, the origin, authentication and the role.
+//! The checks that every request and WebSocket passes before its handler, in this order: the `Host`
+//! header, the redirect to HTTPS, the `Origin` header, authentication, and the visitor's role.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
@@ -66,14 +66,18 @@ pub(super) async fn check_access(
         Err(error) => error.into_response(),
     };
     if response.status() == StatusCode::UNAUTHORIZED {
-        // Browsers show no password dialog for the `Bearer` scheme.
+        // HTTP requires this header with a 401. The scheme is `Bearer`, for which browsers show no
+        // password dialog of their own.
         response.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
     }
     response
 }
 
+/// Checks the origin, the credentials and the role of a request, as far as `requirement` demands.
 async fn admit(state: &AppState, requirement: Requirement, request: &mut Request) -> ApiResult<()> {
     let connection = connection_info(state, request);
+    // Check the origin of WebSockets and of requests that change something. A plain read needs no
+    // check, because browsers do not let a foreign page see the response.
     if requirement == Requirement::Socket || !is_read(request.method()) {
         let is_https = connection.transport == Transport::Https;
         let checked = state.settings.guard.check_origin(request.headers(), is_https);
@@ -91,6 +95,9 @@ async fn admit(state: &AppState, requirement: Requirement, request: &mut Request
     };
     let visitor = match authenticated {
         Ok(visitor) => visitor,
+        // Let an unauthenticated WebSocket request through, but without a `Visitor`. A browser does
+        // not tell a page why a handshake failed, so `api/socket` accepts the WebSocket and closes
+        // it at once, without any data, with a code that means "sign in".
         Err(AuthError::SignIn | AuthError::NeedsHttps(_) | AuthError::NoUsers)
             if requirement == Requirement::Socket =>
         {
@@ -124,7 +131,8 @@ pub(super) async fn redirect_to_https(
 ) -> Response {
     let path = request.uri().path();
     let is_health = path.ends_with("/healthz") || path.ends_with("/readyz");
-    // No browser sends a token, and programs may send theirs over plain HTTP.
+    // Do not redirect health probes and requests with an API token. They come from programs, which
+    // are allowed to use plain HTTP.
     let is_program = is_health || bearer_token(request.headers()).is_some();
     if !state.settings.has_tls() || is_program {
         return next.run(request).await;
@@ -133,7 +141,9 @@ pub(super) async fn redirect_to_https(
     if connection.transport != Transport::Plain {
         return next.run(request).await;
     }
-    // Behind an untrusted reverse proxy, the redirect would loop.
+    // If a reverse proxy says that the browser already uses HTTPS, the proxy is untrusted, or the
+    // request would have passed above. A redirect would then loop forever, so respond with an
+    // error.
     let would_loop = forwarded::is_https(request.headers());
     let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
     match authority(&request) {

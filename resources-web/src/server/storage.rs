@@ -27,7 +27,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 #[derive(Debug)]
 pub(super) enum Unopened {
     DiskFull,
-    /// The error message, which names the file and the remedy, and the file's modification time.
+    /// The file is damaged. The fields are the error message, which names the file and the remedy,
+    /// and the file's modification time, which shows when it has been repaired.
     Damaged(String, Option<SystemTime>),
 }
 
@@ -103,8 +104,9 @@ pub(super) fn open_history(settings: &Settings) -> Result<Opened, Failure> {
     Ok(Opened { unopened: Some(unopened), ..without })
 }
 
-/// Reports problems of the disk and the files, and retries the users file's pending writes. Returns
-/// only when history that was `unopened` can be opened.
+/// Reports problems of the disk and the files, and retries the writes to the users file that failed
+/// on a full disk. Returns only if history could not be opened at startup (`unopened`) and can be
+/// opened now.
 pub(super) async fn watch(state: &Arc<AppState>, unopened: Option<Unopened>) {
     let AppState { settings, history, live, access, bus, .. } = &**state;
     let files = history_file(settings).into_iter().chain(settings.users.as_deref());

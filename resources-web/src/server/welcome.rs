@@ -16,8 +16,9 @@ use crate::state::AppState;
 /// How long the first sample may take. `open-hub.sh` waits a little longer for these lines.
 const START_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The other services finish their startup logs within this time after the first sample. No event
-/// signals that across containers.
+/// The other services finish their startup logs within this time after the first sample. Waiting
+/// this long puts the welcome lines last; no event from the other containers says when they are
+/// done.
 const LAST_LOG_LINES: Duration = Duration::from_secs(3);
 
 /// Prints the welcome lines once a sample has passed through all services.

@@ -1,5 +1,9 @@
 //! Decides when a check was up and down, by joining the votes of all its locations over time with
 //! `agree`. It does no I/O.
+//!
+//! A location regularly sends a *list* with its result, or *vote*, for each of its checks. History
+//! stores consecutive lists with the same vote as one *span*. A location is *cut off* while none of
+//! its targets responds, which suggests that the location itself has lost its network.
 
 use std::num::NonZeroU16;
 use std::ops::Range;
@@ -27,12 +31,14 @@ pub(super) struct CutOffInterval {
     time: Range<u64>,
     /// The time of the first list that reported it.
     first_ms: u64,
-    /// Whether an earlier version stored it. In those versions, a sole location without responses
-    /// had no vote.
+    /// Whether an earlier version stored this interval. In those versions a location that was cut
+    /// off had no vote unless another location had one, so the interval still counts only in that
+    /// case.
     only_confirms: bool,
 }
 
-/// The times in which a location was cut off, in order, from the `spans` of the whole location.
+/// The times in which a location was cut off, in order, from the `spans` in which all its checks
+/// failed. Such a span has the vote `CutOff` if no target responded, and otherwise `Down`.
 pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<CutOffInterval> {
     spans.sort_unstable_by_key(|span| (span.since_ms, span.first_ms));
     let mut cuts: Vec<CutOffInterval> = Vec::new();
@@ -45,8 +51,9 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<CutOffInterval> {
             only_confirms,
         }));
     };
-    // During the same set of failures, the location may have had responses at one time and none at
-    // another.
+    // Spans with the same `since_ms` belong to one period in which all checks failed. If that
+    // period has both a `CutOff` and a `Down` span, the location was cut off only outside the
+    // `Down` span.
     for same in spans.chunk_by(|one, other| one.since_ms == other.since_ms) {
         let of = |vote| same.iter().find(|span| span.vote == vote);
         let Some(cut) = of(Vote::CutOff) else { continue };
@@ -65,7 +72,7 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<CutOffInterval> {
 }
 
 /// The votes of one location on one check, in order. Where `spans` overlap, the later list wins, so
-/// a confirmed failure also covers the time of its retries.
+/// once retries have confirmed a failure, it also covers the time of those retries.
 pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[CutOffInterval]) -> Vec<VoteInterval<'a>> {
     let mut newest_first: Vec<&CheckSpan> = spans.iter().collect();
     newest_first.sort_unstable_by_key(|span| std::cmp::Reverse((span.last_ms, span.since_ms)));
@@ -114,7 +121,7 @@ fn add_failure<'a>(
     let first = cuts.partition_point(|cut| cut.time.end < time.start.max(span.first_ms));
     for cut in cuts[first..].iter().take_while(|cut| cut.time.start < time.end) {
         // When a location is cut off, its checks fail one after the other. If no list reported this
-        // check as down before the cut, its whole failure belongs to the cut.
+        // check as down before the cut, the failure counts as cut off from its very start.
         let began_with_it = has_all_lists && cut.first_ms <= span.first_ms;
         let from_ms = if began_with_it { done_ms } else { cut.time.start.max(done_ms) };
         let ended_with_it = span.last_ms <= cut.time.end;
@@ -171,7 +178,7 @@ pub(super) fn segments(
     segments
 }
 
-/// The locations among `votes` that fail, and the cause at the one that failed first.
+/// The locations among `votes` that fail, and the cause reported by the location that failed first.
 fn failure<'a>(
     votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a VoteInterval<'a>>)>,
 ) -> Downtime {

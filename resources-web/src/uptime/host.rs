@@ -1,7 +1,8 @@
 //! Decides when a host was up and down. It does no I/O.
 //!
-//! A host is up where it has samples. A gap counts as down only on evidence, because an outage of
-//! the hub also leaves a gap.
+//! A host is up during its *spans*, the stored periods in which it sent samples. A gap between them
+//! counts as down only with evidence, because an outage of the hub also leaves a gap. The evidence
+//! is a reboot, or an *absence*, which is an alert that the host is offline or stopped.
 
 use std::ops::Range;
 
@@ -53,12 +54,13 @@ const fn is_boot_after(span: &HostSpan, booted_ms: u64) -> bool {
     booted_ms > span.until_ms.saturating_add(BOOT_ERROR_MS)
 }
 
-/// A host that is not late is up until now, also in the seconds that history has not written yet.
+/// Extends `spans` until now, for a host that is not late. This covers the last seconds, which
+/// history has not written yet.
 fn continue_until_now(spans: &mut Vec<HostSpan>, last_sample: LastSample, now_ms: u64) {
     let LastSample { timestamp_ms, interval_ms, uptime_seconds, .. } = last_sample;
     let sample = HostSpan::of_sample(timestamp_ms, interval_ms, uptime_seconds);
-    // Spans that begin later are from before the host's clock was set back, or were written a
-    // moment ago.
+    // Drop the spans that begin after this sample. They are from before the host's clock was set
+    // back, or were written a moment ago.
     spans.retain(|span| span.from_ms <= timestamp_ms);
     match spans.last_mut() {
         Some(last)
@@ -77,8 +79,8 @@ fn add_absences(segments: &mut Vec<Segment>, gap: Range<u64>, late_ms: u64, abse
     let mut done_ms = gap.start;
     for absence in absences.iter().take_while(|absence| absence.from_ms < gap.end) {
         let until_ms = absence.until_ms.unwrap_or(gap.end).min(gap.end);
-        // An alert clears a moment after the sample that ends its gap, and says nothing about the
-        // next gap.
+        // Skip an alert that belongs to an earlier gap. It clears a moment after the sample that
+        // ends that gap, so it may reach a little into this one.
         if until_ms <= done_ms || (absence.until_ms.is_some() && until_ms <= late_ms) {
             continue;
         }

@@ -1,4 +1,8 @@
 //! Builds timelines from their sources: stored spans, alerts, maintenance and the live view.
+//!
+//! A *timeline* says when a check or host (its *subject*) was up and down. A *span* is a stored
+//! period in which a host sent samples, or in which a check had the same result (*vote*) at one
+//! location.
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
@@ -38,11 +42,11 @@ pub(super) struct Sources {
     time: Range<u64>,
     planned: MaintenanceWindows,
     quorums: Arc<Quorums>,
-    /// For each check, the locations that list it now, with the current span of those that have a
-    /// vote.
+    /// For each check, the locations that list it now, each with its current span, or `None` if the
+    /// location has no vote now.
     live: HashMap<Box<str>, BTreeMap<HostName, Option<CheckSpan>>>,
-    /// The checks that are not down now and have an awaited location, each with the time of that
-    /// location's last list.
+    /// The checks that are not down now, and whose verdict still waits for a late location. The
+    /// value is the time of that location's last results.
     undecided: HashMap<Box<str>, u64>,
 }
 
@@ -151,7 +155,8 @@ impl Sources {
             .collect();
         let mut segments = check::segments(&votes, self.quorums.needed(name));
         if let Some(&listed_ms) = self.undecided.get(name) {
-            // These failures are a majority only because other locations have not reported.
+            // Drop the downtime that began after the late location's last results. The failing
+            // locations are a majority there only because the late location has not reported yet.
             while segments.pop_if(|it| it.failure.is_some() && it.time.start >= listed_ms).is_some()
             {
             }

@@ -33,7 +33,8 @@ impl Subject {
         })
     }
 
-    /// The host that the subject's silences name.
+    /// The host name under which the subject's silences are stored. All checks share one reserved
+    /// name.
     fn silenced_host(&self) -> &str {
         if let Self::Host(host) = self { host.as_str() } else { Alert::CHECKS }
     }

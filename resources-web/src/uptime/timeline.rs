@@ -120,8 +120,8 @@ impl Timeline {
             let time = from_ms..until_ms.unwrap_or(self.now_ms);
             let had_alert = (is_alerting && until_ms.is_none())
                 || self.alerted.iter().any(|it| it.start < time.end && time.start < it.end);
-            // An outage that turned unknown is left open, because visitors would read an end as a
-            // recovery.
+            // If the newest outage ended only because the state became unknown, leave it open.
+            // Visitors of the status page would read an end as a recovery.
             let until_ms = until_ms.filter(|_| at > 0 || !self.was_last_down());
             (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))
         };

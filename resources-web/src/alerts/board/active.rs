@@ -93,7 +93,7 @@ impl Active {
         self.alerts.take_of_host(host).into_iter().map(|taken| self.unlist(taken)).collect()
     }
 
-    /// Takes an alert that has left the set out of the order and the counts.
+    /// Updates the order and the counts after an alert was removed from the set.
     fn unlist(&mut self, ActiveEntry { entry, .. }: ActiveEntry) -> AlertEntry {
         self.order.remove(&order_key(&entry));
         self.unhandled -= u64::from(is_unhandled(&entry));
@@ -123,7 +123,8 @@ impl Active {
         self.alerts.hosts()
     }
 
-    /// Whether `host` has an alert that it is offline or stopped, and is not between two episodes.
+    /// Whether an alert says that `host` is offline or stopped now. An alert that only stays open
+    /// between two episodes does not count.
     pub(super) fn is_offline(&self, host: &HostName) -> bool {
         self.of_host(host)
             .any(|entry| entry.kind.slot() == AlertKind::Silent && !entry.is_dormant())

@@ -25,7 +25,8 @@ const MAX_REMOVALS: usize = 10_000;
 /// The removals and the lost stream for which messages may have to be published.
 #[derive(Debug, Default)]
 pub(super) struct Outgoing {
-    /// The successor of each removed host, and the time of its last removal.
+    /// For each removed or renamed host: its new name (its *successor*) if it was renamed, and the
+    /// time of its last removal or rename.
     removals: HashMap<HostName, (Option<HostName>, u64)>,
     /// The removed hosts whose silences have not been examined yet.
     unchecked: BTreeSet<HostName>,
@@ -53,13 +54,14 @@ impl Outgoing {
         }
     }
 
-    /// Has the silences of `host` examined again, if it was removed.
+    /// If `host` was removed or renamed, marks its silences to be examined again.
     pub(super) fn silences_changed(&mut self, host: &HostName) {
         if self.removals.contains_key(host) {
             self.unchecked.insert(host.clone());
         }
     }
 
+    /// Follows the renames of `host` in the order of time. Returns `None` if they end in a removal.
     pub(super) fn successor_of<'a>(&'a self, mut host: &'a HostName) -> Option<&'a HostName> {
         let mut since_ms = 0;
         while let Some((next, at_ms)) =
@@ -92,7 +94,8 @@ impl Outgoing {
         silences.chain(acknowledgements).flatten().collect()
     }
 
-    /// Ends each silence from before the removal of `host`, and copies it to the successor.
+    /// Returns the messages that end each silence from before the removal of `host`. After a rename
+    /// they also copy each silence to the new name.
     fn changes_after_removal(&self, host: &HostName, known: &Silences) -> Vec<SilenceMessage> {
         let Some((successor, until_ms)) = self.removals.get(host) else { return Vec::new() };
         let is_orphan = |silence: &&SilenceMessage| {

@@ -7,7 +7,8 @@ use resources_core::checks::Quorums;
 use resources_core::contract::{CheckRule, HostName};
 use resources_model::jobs::{JobStatus, JobUpdate};
 
-/// The maximum number of paused hosts that dashboards learn of. Further ones keep their levels.
+/// The maximum number of paused hosts that dashboards learn of. Any further paused hosts are shown
+/// as if they were not paused.
 const MAX_PAUSED: usize = 10_000;
 
 /// The status of each job, by name.

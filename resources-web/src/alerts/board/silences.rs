@@ -19,7 +19,8 @@ pub(super) struct Silences {
 }
 
 impl Silences {
-    /// Adds a silence, or ends a known one earlier. Returns the silence if anything changed.
+    /// Adds a silence, or moves the end of a known silence to an earlier time. Returns the silence
+    /// if anything changed.
     pub(super) fn add(&mut self, message: SilenceMessage, now_ms: u64) -> Option<SilenceMessage> {
         match self.known.merge(&message) {
             Merged::New => {
@@ -34,8 +35,8 @@ impl Silences {
         }
     }
 
-    /// Moves from one time to another, also backwards. Returns the hosts with an occurrence that
-    /// began or ended.
+    /// Updates the silences from the time `before_ms` to `now_ms`, which may be earlier. Returns
+    /// the hosts for which an occurrence of a silence began or ended.
     pub(super) fn advance(&mut self, before_ms: u64, now_ms: u64) -> BTreeSet<HostName> {
         let mut hosts = BTreeSet::new();
         for known in self.known.iter_mut() {
@@ -95,21 +96,22 @@ impl Silences {
         self.open().map(|known| known.message().host.clone()).collect()
     }
 
-    /// The silences that are running at `now_ms`, the one that ends first at the front.
+    /// The silences that are running at `now_ms`, sorted by their end.
     pub(super) fn running(&self, now_ms: u64) -> Vec<protocol::Silence> {
         let mut running = shown(self.open().filter(|known| is_running(known, now_ms)), now_ms);
         running.sort_by_key(|silence| silence.until_ms);
         running
     }
 
-    /// The silences that wait for an occurrence, the one that begins first at the front.
+    /// The silences whose next occurrence has not begun, sorted by its start.
     pub(super) fn planned(&self, now_ms: u64) -> Vec<protocol::Silence> {
         let mut planned = shown(self.open().filter(|known| !is_running(known, now_ms)), now_ms);
         planned.sort_by_key(|silence| silence.next_from_ms);
         planned
     }
 
-    /// The running silences of each of `hosts`, and the planned silences of those that have any.
+    /// The running silences of each of `hosts`, and their planned silences. The second list omits
+    /// hosts without planned silences.
     pub(super) fn by_host(&self, hosts: BTreeSet<HostName>, now_ms: u64) -> (ByHost, ByHost) {
         let select = |host: &HostName, are_running: bool| {
             let found = self.open_of(host).filter(|known| is_running(known, now_ms) == are_running);

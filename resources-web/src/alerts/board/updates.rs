@@ -12,12 +12,13 @@ use crate::protocol::{Alerts, MAX_ACTIVE};
 pub(super) struct SentAlerts {
     /// The revision of each alert, by id.
     revisions: HashMap<Box<str>, u64>,
-    /// Why some of these alerts have ended since.
+    /// The reason for each of these alerts that has ended since the last update.
     end_reasons: BTreeMap<Box<str>, EndReason>,
 }
 
 impl SentAlerts {
-    /// Keeps the reason why an alert ended for the next update, if dashboards have the alert.
+    /// Remembers why an alert ended, so that the next update can say so. An alert that dashboards
+    /// were never sent is skipped.
     pub(super) fn record_end(&mut self, id: &str, reason: EndReason) {
         if self.revisions.contains_key(id) {
             self.end_reasons.insert(id.into(), reason);

@@ -29,7 +29,7 @@ pub(super) struct Line<'a> {
     host: Cow<'a, str>,
     /// The name of the metric.
     resource: Cow<'a, str>,
-    /// The start of the bucket.
+    /// The start of the bucket, which is the span of time that this row summarizes.
     timestamp_ms: u64,
     /// The lowest value in the bucket.
     minimum: f64,
@@ -37,13 +37,14 @@ pub(super) struct Line<'a> {
     average: f64,
     /// The highest value.
     maximum: f64,
-    /// How many samples it has.
+    /// The number of samples in the bucket.
     #[cfg_attr(test, schemars(range(min = 1)))]
     samples: u64,
-    /// For people, in CSV only.
+    /// The start of the bucket in human-readable form. Only in CSV.
     #[serde(skip_serializing_if = "Option::is_none")]
     time_utc: Option<String>,
-    /// Empty for a plain number. An unknown one is absent, and in CSV empty.
+    /// The unit; empty for a plain number. If the unit is unknown, the field is absent in JSON and
+    /// empty in CSV.
     #[serde(skip_serializing_if = "Option::is_none")]
     unit: Option<Cow<'a, str>>,
 }

@@ -1,5 +1,5 @@
-//! Sends requests to `resources hub serve`, through the directory that it shares with the web
-//! server.
+//! Sends requests to `resources hub serve`, called "the hub" here, through the directory that it
+//! shares with the web server.
 
 use std::time::Duration;
 
@@ -12,7 +12,8 @@ use crate::error::{ApiError, ApiResult};
 use crate::protocol::{HostRequest, HostRequestError};
 use crate::state::AppState;
 
-/// Extra time for a response, on top of the time for which the hub may hold it back.
+/// Extra time for a response, on top of the time for which the hub may delay it on purpose, as in a
+/// long poll.
 const MARGIN: Duration = Duration::from_secs(4);
 
 /// Limits on concurrent requests, as each needs one of the system's file watches; further requests

@@ -2,8 +2,8 @@
 //! operator's files are never changed.
 //!
 //! The web server does this because `resources hub serve` must not see the secrets in the settings.
-//! The hub's log keeps a move open until the web server reports it as done, so a restart loses
-//! none.
+//! `resources hub serve` ("the hub") lists a move as open until the web server reports it as done,
+//! so no move is lost in a restart.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -30,8 +30,8 @@ const PARTS: [Part; 4] = [Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 const FIRST_RETRY_DELAY: Duration = Duration::from_secs(1);
 const MAX_RETRY_DELAY: Duration = Duration::from_secs(60);
 
-/// This long after a move, the former name has certainly left the fleet. A host with that name is
-/// then another host.
+/// This long after a move, the former name has certainly disappeared from the live state. If a host
+/// has that name later, it is a different host.
 const GONE_AFTER_MS: u64 = 600_000;
 
 /// Applies the moves that the hub publishes, until the server stops.
@@ -118,7 +118,8 @@ async fn move_in_part(
     done: &mut BTreeMap<u64, Vec<Part>>,
 ) -> Option<String> {
     let mut problem = None;
-    // The host names in moves that failed or wait. A later move of such a name must wait too.
+    // The host names in moves that have failed or are waiting. A later move of such a name must
+    // wait too.
     let mut blocked: Vec<&HostName> = Vec::new();
     for host_move @ HostMove { id, from, to, .. } in open {
         if done.get(id).is_some_and(|parts| parts.contains(&part)) {

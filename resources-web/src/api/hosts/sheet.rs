@@ -56,8 +56,8 @@ pub(super) async fn sheet(live: &Live, metrics: Vec<Box<str>>) -> Sheet {
     sheet
 }
 
-/// Builds a row for each metric of a host, except those of its lists. A custom metric has its own
-/// timestamp.
+/// Builds a row for each metric of a host, except the metrics of its containers, services and other
+/// items. A custom metric (`figure:NAME`) has its own timestamp.
 pub(super) fn metrics_sheet(detail: &Detail<RawAnalysis>) -> Sheet {
     let mut sheet = Sheet::new("metric,value,unit,time_utc");
     for (name, found) in detail.metrics.iter().flatten() {

@@ -13,7 +13,7 @@ use super::names::{HostMetric, Source, host_metrics};
 use crate::fleet::{HostSnapshot, ParsedSample};
 use crate::live::Live;
 
-/// A page ends with the host that brings it to this size.
+/// Once a page has reached this size, no further host is added to it.
 const PAGE_BYTES: usize = 50_000;
 
 /// One host in a scrape, with its parsed analysis unless the host is offline.
@@ -116,7 +116,8 @@ impl Lines<'_> {
         });
     }
 
-    /// Adds a line. `labels` are the values of the gauge's labels; further ones are ignored.
+    /// Adds a line. `labels` are the values for the gauge's labels, in order. Surplus values are
+    /// ignored.
     fn add<'a>(&mut self, labels: impl IntoIterator<Item = &'a str>, value: impl Display) {
         let write = || {
             write!(self.text, "{}{{host=\"{}\"", self.gauge.name, self.host.host)?;
@@ -125,7 +126,7 @@ impl Lines<'_> {
             }
             writeln!(self.text, "}} {value}")
         };
-        // Writing to a string does not fail.
+        // This cannot happen, because writing to a string never fails.
         if write().is_err() {
             tracing::debug!("a line of metrics was cut short");
         }

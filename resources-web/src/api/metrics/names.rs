@@ -1,4 +1,7 @@
 //! Derives the names, labels and help texts of the host gauges in `/metrics`.
+//!
+//! Most gauges come from a metric *family*: one metric of a host, or the same metric of each of its
+//! disks, interfaces or sensors.
 
 use resources_core::metric::Family;
 
@@ -13,10 +16,10 @@ const SPECIAL_NAMES: &[(&str, &str)] = &[
     ("temperature", "temperature_max_celsius"),
 ];
 
-/// The families `cpu_<mode>`, which share one name.
+/// The families `cpu_<mode>` share one gauge, which has the mode as a label.
 const CPU_MODES: &[&str] = &["user", "system", "iowait", "steal"];
 
-/// One gauge that `/metrics` has of each host.
+/// One gauge that `/metrics` exports for each host.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct HostMetric {

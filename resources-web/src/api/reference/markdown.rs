@@ -14,14 +14,15 @@ use crate::operation::{JSON, Parameter};
 pub(super) fn page(routes: &[Route], openapi: &Value) -> Page {
     let mut page = Page::new("Routes");
     page.text(
-        "The HTTP API of the web server. [openapi.json](openapi.json) has the same for programs.",
+        "The HTTP API of the web server. [openapi.json](openapi.json) describes the \
+         same API in machine-readable form.",
     );
     let overview = routes.iter().map(|route| {
         [link(&heading(route)), role(route.requirement), (route.describe)().summary.to_owned()]
     });
     page.table(["route", "role", "purpose"], overview);
     page.text(CONVENTIONS);
-    page.text("A route can have these errors besides those that it lists:");
+    page.text("In addition to the errors that it lists, a route can return these:");
     let errors = COMMON_ERRORS.iter().map(|one| [one.status.to_string(), one.meaning.to_owned()]);
     page.table(["status", "cause"], errors);
     page.text("## Requests");
@@ -86,7 +87,7 @@ fn request(page: &mut Page, route: &Route, described: &Value) {
     page.table(["status", "body", "meaning"], responses);
 }
 
-/// Adds the names of all schemas that `value` refers to, directly or not.
+/// Adds the names of all schemas that `value` refers to, directly or indirectly.
 fn collect_names<'a>(value: &'a Value, schemas: &'a Value, names: &mut BTreeSet<&'a str>) {
     if let Some(name) = referred(value)
         && names.insert(name)
@@ -113,7 +114,7 @@ fn definition(page: &mut Page, schema: &Value) {
                 || (!variants.is_empty() && variants.iter().all(|one| requires(one)));
             let shown = code(format!("{name}{}", if is_required { "" } else { "?" }));
             let row = if tag == Some(name) {
-                [shown, "string".to_owned(), "One of the words below.".to_owned()]
+                [shown, "string".to_owned(), "One of the values below.".to_owned()]
             } else {
                 let owners =
                     variants.iter().filter(|variant| variant["properties"][name].is_object());

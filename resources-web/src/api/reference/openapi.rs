@@ -12,8 +12,8 @@ use crate::error::ErrorBody;
 use crate::operation::{JSON, Operation, Parameter, Response, Type};
 use crate::protocol::{DashboardMessage, Message};
 
-/// An error that the middleware or many handlers return, with the test for the routes that can have
-/// it.
+/// An error that the middleware or many handlers return, with a predicate that says which routes
+/// can return it.
 pub(super) struct CommonError {
     pub(super) status: u16,
     pub(super) meaning: &'static str,
@@ -28,13 +28,13 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
     },
     CommonError {
         status: 401,
-        meaning: "The sender has to sign in, or to send a valid token.",
+        meaning: "The caller has to sign in, or to send a valid token.",
         applies: needs_role,
     },
     CommonError {
         status: 403,
-        meaning: "The role does not allow the request, or it came without a token over plain HTTP \
-                  from another host.",
+        meaning: "The caller's role does not allow the request, or the request used plain HTTP \
+                  from another host and has no token.",
         applies: needs_role,
     },
     CommonError {
@@ -47,12 +47,13 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
     },
     CommonError {
         status: 403,
-        meaning: "A change lacks the header of `--user-header`, and its sender is not signed in.",
+        meaning: "The request changes something, but has no `--user-header` header, and the \
+                  caller is not signed in.",
         applies: |route, one| route.method != Method::GET && needs_role(route, one),
     },
     CommonError {
         status: 413,
-        meaning: "The body has more than 16 KiB.",
+        meaning: "The body is larger than 16 KiB.",
         applies: |_, one| one.body.is_some(),
     },
     CommonError {
@@ -102,9 +103,9 @@ pub(super) fn document(routes: &[Route]) -> Value {
                     "type": "apiKey",
                     "in": "cookie",
                     "name": "resources_session_8888",
-                    "description": "For browsers, from POST /api/v1/session. The name ends with the \
-                        port in the address; without one it is resources_session. No login is needed \
-                        as long as there is no user.",
+                    "description": "For browsers, from POST /api/v1/session. The cookie's name \
+                        ends with the port in the URL. If the URL has no port, the name is \
+                        resources_session. Nobody has to sign in as long as there is no user.",
                 },
                 "token": {
                     "type": "http",

@@ -23,7 +23,8 @@ pub(super) fn collected(mut generator: SchemaGenerator) -> Map<String, Value> {
 
 fn tidy(schema: &mut Schema) {
     let Some(schema) = schema.as_object_mut() else { return };
-    // The width of a Rust number and serde's defaults for reading say nothing about a response.
+    // `format` is the width of a Rust integer, and `default` applies only to deserializing. Neither
+    // tells a client anything about a response.
     schema.remove("format");
     schema.remove("default");
     if let Some(Value::String(text)) = schema.get_mut("description") {

@@ -15,21 +15,30 @@ fn for_part(summary: &'static str) -> Operation {
 
 pub(in crate::api) fn calls_service(summary: &'static str) -> Operation {
     for_part(summary)
-        .status(400, "The service refuses a value. `field` has the path of its key.")
+        .status(400, "The service rejected a value. `field` is the path of the value's key.")
         .status(423, "Editing is locked.")
-        .status(503, "The service is not there, or cannot write. Nothing was changed.")
-        .status(504, "The service took the request, and did not respond in time.")
+        .status(
+            503,
+            "The service that applies this part is unavailable, or cannot write its file. \
+             Nothing was changed.",
+        )
+        .status(504, "The service accepted the request, but did not respond in time.")
 }
 
 pub(in crate::api) fn overview() -> Operation {
-    Operation::new("Whether settings can be changed")
-        .json::<SettingsOverview>(200, "The lock, and the parts whose service is there.")
+    Operation::new("Whether settings can be changed").json::<SettingsOverview>(
+        200,
+        "Whether editing is allowed, and which parts can be changed now.",
+    )
 }
 
 pub(in crate::api) fn show() -> Operation {
-    for_part("The settings of a part")
-        .details("Only admins get notifications, their routes and checks.")
-        .json::<PartSettings>(200, "The tables of the operator's file and of the dashboard's.")
+    for_part("One part of the settings")
+        .details("Notification channels, routes and checks are shown only to admins.")
+        .json::<PartSettings>(
+            200,
+            "The settings in the operator's file and in the dashboard's file.",
+        )
 }
 
 pub(in crate::api) fn text() -> Operation {
@@ -39,16 +48,19 @@ pub(in crate::api) fn text() -> Operation {
 }
 
 pub(in crate::api) fn changes() -> Operation {
-    for_part("The log of a part").json::<SettingsChanges>(200, "Who changed what, and when.")
+    for_part("The change log of one part of the settings")
+        .json::<SettingsChanges>(200, "Who changed what, and when.")
 }
 
 pub(in crate::api) fn change() -> Operation {
     calls_service("Change settings")
         .details(
-            "Sets a threshold, a level, labels or a note, pauses a host, adds a notification or a \
-             check, or chooses what the status page shows. Notifications, checks and the entries of \
-             the status page need an admin. While the service is elsewhere, the error has the `text` \
-             to copy into its file.",
+            "Sets a threshold, a level, labels or a note, pauses a host, adds a \
+             notification channel or a check, or chooses what the status page shows. Only \
+             admins can change notification channels, checks and the entries of the status \
+             page. If the service is unavailable, for example because it runs on another \
+             host, the error's field `text` contains the change as TOML, to copy into the \
+             service's file.",
         )
         .body::<NewChange>()
         .json::<Change>(200, "The change is stored and active.")
@@ -58,14 +70,16 @@ pub(in crate::api) fn change() -> Operation {
 pub(in crate::api) fn undo() -> Operation {
     calls_service("Undo a change")
         .path("id", "The id of the change.", "1")
-        .json::<Change>(200, "The change that takes it back.")
+        .json::<Change>(200, "The new change, which reverts the old one.")
         .status(404, "There is no such part or change.")
         .status(409, "The same key was changed again.")
 }
 
 pub(in crate::api) fn trial() -> Operation {
-    calls_service("Test a notification")
-        .details("Sends a test through a notification of the part `rules`, and stores nothing.")
+    calls_service("Test a notification channel")
+        .details(
+            "Sends a test notification through a channel of the part `rules`. Nothing is saved.",
+        )
         .body::<NewTrial>()
-        .json::<TrialResult>(200, "Whether it was delivered.")
+        .json::<TrialResult>(200, "Whether the test notification was delivered.")
 }

@@ -1,5 +1,5 @@
-//! Makes operations, which are changes that span several parts of the settings: the rename or
-//! removal of a host or check, and their undo.
+//! Carries out *operations*, which are changes that span several parts of the settings (such as
+//! `rules` and `checks`): renaming or removing a host or check, and undoing that.
 //!
 //! Each service stores its own part, so an operation is not a transaction. A step that fails is
 //! reported in a warning.
@@ -37,6 +37,8 @@ pub(super) async fn siblings(
     change: &Change,
 ) -> ApiResult<Vec<(Part, Change)>> {
     let (operation, mut found) = (operation_of(part, change), Vec::new());
+    // An ordinary change can start an operation only by removing a check or a job, and jobs are in
+    // the part `rules`.
     if change.part_of.is_none()
         && change.undoes.is_none()
         && !matches!(part, Part::Checks | Part::Rules)
@@ -62,7 +64,8 @@ pub(super) async fn change_with_dependents(
     request: Request,
     to_undo: Vec<(Part, Change)>,
 ) -> ApiResult<Change> {
-    // A separate task is not cancelled halfway when the browser disconnects.
+    // Run the steps in a separate task, so that they are not cancelled halfway when the browser
+    // disconnects.
     let task = tokio::spawn(async move { change_all_parts(&state, part, &request, to_undo).await });
     task.await.map_err(|_| ApiError::internal())?
 }
@@ -130,6 +133,7 @@ async fn gone_checks(
             _ => Vec::new(),
         });
     let gone = before.filter(|(name, table)| {
+        // The hub itself was one of the check's locations, unless the check was disabled there.
         let on_hub = usize::from(table["enabled"] != false);
         [&now.dashboard, &now.operator].iter().all(|file| file["check"][name].is_null())
             && locations.check(name).is_none_or(|check| check.places.len() <= on_hub)
@@ -147,6 +151,8 @@ pub(in crate::api) async fn update_references(
 ) -> ApiResult<()> {
     let found = published(state, part).await?;
     let file = state.settings.args.edit.dir.of(part.name()).map(|it| it.join(part.file_name()));
+    // If the file exists but the service has not loaded it, its references are unknown. Fail
+    // instead of reporting that there was nothing to update.
     let is_empty = found.dashboard.as_object().is_none_or(Map::is_empty);
     let is_unread = found.error.is_some() || found.dashboard.is_null();
     if is_empty && is_unread && file.is_some_and(|file| file.exists()) {

@@ -18,8 +18,9 @@ fn role_to_change(part: Part, key: &str) -> Role {
     }
 }
 
-/// Whether `role` may see `key`. Keys that only admins may change are hidden from others, as they
-/// hold the addresses that the hub calls. The status page has no such addresses.
+/// Whether `role` may see `key`. Keys that only admins may change are hidden from others, because
+/// they contain the addresses that the hub connects to, such as webhook URLs. The status page's
+/// settings contain no such addresses, so everybody may see them.
 pub(super) fn may_see(role: Role, part: Part, key: &str) -> bool {
     role >= Role::Admin || part == Part::Status || role_to_change(part, key) < Role::Admin
 }

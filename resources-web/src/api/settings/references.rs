@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 /// The rename or removal of a host or a check.
 #[derive(Debug, Clone, Copy)]
 pub(in crate::api) struct Moved<'a> {
-    /// `host` or `check`: the key under which the settings name it.
+    /// `host` or `check`, which is also the key under which the settings refer to it.
     pub(in crate::api) kind: &'static str,
     pub(in crate::api) from: &'a str,
     /// The new name; `None` after a removal.
@@ -51,7 +51,7 @@ impl Moved<'_> {
     }
 
     /// Updates host groups and the filters of routes. The routes of a removed host stay, because
-    /// they still deliver the notifications that its alerts have cleared.
+    /// they are still needed to notify people that the host's alerts have cleared.
     fn in_groups_and_routes(self, settings: &mut Value) {
         if let Some(Value::Array(groups)) = settings.get_mut("group") {
             groups.retain_mut(|group| {
@@ -67,7 +67,8 @@ impl Moved<'_> {
         }
     }
 
-    /// Updates `depends_on`, and removes the thresholds of a check, at any depth.
+    /// Updates every `depends_on` in `value`, at any depth. For a check, it also removes the
+    /// thresholds of the check's metrics (`check:NAME:…`).
     fn in_rules(self, value: &mut Value) {
         match value {
             Value::Array(list) => list.iter_mut().for_each(|one| self.in_rules(one)),
@@ -92,8 +93,8 @@ impl Moved<'_> {
     }
 }
 
-/// Applies the predicate to a single value, or filters a list with it. Returns `false` if nothing
-/// is left.
+/// Filters a setting that is either a single value or a list, by calling `rename_or_drop` with each
+/// value. Returns `false` if no value is left.
 fn retain(values: &mut Value, mut rename_or_drop: impl FnMut(&mut Value) -> bool) -> bool {
     match values {
         Value::Array(list) if !list.is_empty() => {
@@ -104,8 +105,8 @@ fn retain(values: &mut Value, mut rename_or_drop: impl FnMut(&mut Value) -> bool
     }
 }
 
-/// Removes the entries that are `gone` from the `about` of a status page note. Returns whether the
-/// note stays.
+/// Removes the status page entries that are `gone` from a note's `about`, which lists the entries
+/// that the note concerns. Returns whether the note stays.
 fn prune_note(note: &mut Value, gone: &[Value]) -> bool {
     let is_gone =
         |name: &Value| gone.iter().any(|one| one.as_str().map(slug) == name.as_str().map(slug));

@@ -62,7 +62,8 @@ pub(super) fn check(
 }
 
 /// Returns the kinds of alerts that `resource` can have. The error lists the valid forms of
-/// resources. `scope` is set for the pseudo-hosts of the hub and the checks.
+/// resources. `scope` is set for the reserved host names under which alerts about the hub and about
+/// checks are raised.
 fn kinds_of(resource: &str, scope: Option<ResourceScope>) -> Result<&'static [AlertKind], String> {
     let forms = AlertResource::ALL.iter();
     let forms = forms.filter(|form| match form.scope {

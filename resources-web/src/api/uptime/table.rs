@@ -10,15 +10,15 @@ use crate::error::ApiResult;
 use crate::protocol::{Outage, Period, Times};
 use crate::uptime::{Subject, Timeline};
 
-/// Rows about one period.
+/// A table of uptime or outages for one period.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "{R}s"))]
 pub(super) struct Table<R> {
-    /// Which period.
+    /// The requested period.
     pub(super) period: Period,
-    /// When it begins.
+    /// The start of the period.
     pub(super) from_ms: u64,
-    /// When it ends: the time of the request.
+    /// The end of the period, which is the time of the request.
     pub(super) until_ms: u64,
     /// The rows.
     pub(super) rows: Vec<R>,

@@ -25,35 +25,37 @@ const REMOVE_PARAMETERS: &[&str] = &["seen", "keep_tokens"];
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(in crate::api) struct NewUser {
-    /// 1 to 64 characters.
+    /// The name of the account, 1 to 64 characters.
     name: Box<str>,
     /// What the user may do.
     role: Role,
-    /// At least 8 characters.
+    /// The password, at least 8 characters.
     password: Box<str>,
 }
 
-/// A link to make.
+/// An access link to create.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(in crate::api) struct NewLink {
-    /// 1 to 64 characters.
+    /// The name of the account, 1 to 64 characters.
     name: Box<str>,
-    /// A date such as `2027-01-31` (UTC, that day included), a time, or a duration such as `30d`.
+    /// When the link expires: a date such as `2027-01-31` (UTC, that day included), a time, or a
+    /// duration such as `30d`.
     until: Box<str>,
 }
 
-/// A token to make.
+/// An API token to create.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(in crate::api) struct NewToken {
-    /// 1 to 64 characters.
+    /// The name of the account, 1 to 64 characters.
     name: Box<str>,
     /// What the program may do; by default `viewer`.
     role: Option<Role>,
-    /// When it ends, as for a link; by default when it is removed.
+    /// When the token expires: a date, a time or a duration, as for an access link. By default it
+    /// is valid until it is revoked.
     until: Option<Box<str>>,
 }
 
@@ -72,7 +74,7 @@ pub(in crate::api) struct NewRole {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(in crate::api) struct NewPassword {
-    /// At least 8 characters.
+    /// The password, at least 8 characters.
     password: Box<str>,
 }
 
@@ -184,7 +186,8 @@ fn parse_until(until: &str) -> ApiResult<u64> {
 }
 
 #[cfg(test)]
-const NOT_PLAIN: &str = "Refused over plain HTTP from another host, also with a token.";
+const NOT_PLAIN: &str =
+    "This request is rejected over plain HTTP from another host, even with an API token.";
 
 #[cfg(test)]
 pub(in crate::api) fn describe_user() -> Operation {
@@ -193,19 +196,18 @@ pub(in crate::api) fn describe_user() -> Operation {
 
 #[cfg(test)]
 pub(in crate::api) fn describe_link() -> Operation {
-    super::describe_edit(
-        "Makes a link that shows the dashboard until a date, and returns its secret.",
-    )
-    .details(format!("The link is also revoked when its maker is removed. {NOT_PLAIN}"))
-    .body::<NewLink>()
+    super::describe_edit("Creates an access link with an expiry date, and returns its secret.")
+        .details(format!("The link is also revoked when its creator is removed. {NOT_PLAIN}"))
+        .body::<NewLink>()
 }
 
 #[cfg(test)]
 pub(in crate::api) fn describe_token() -> Operation {
-    super::describe_edit("Makes a token, and returns its secret.")
+    super::describe_edit("Creates an API token, and returns its secret.")
         .details(format!(
-            "The token is revoked when its maker is removed, and never has a higher role than its maker. \
-             A token cannot create links or tokens that outlive it. {NOT_PLAIN}"
+            "The token is revoked when its creator is removed, and never has a higher role \
+             than its creator. A token cannot create links or tokens that outlive it. \
+             {NOT_PLAIN}"
         ))
         .body::<NewToken>()
 }
@@ -219,8 +221,8 @@ fn describe(summary: &'static str) -> Operation {
 
 #[cfg(test)]
 fn seen() -> Parameter {
-    let meaning = "The `revision` of the account that the sender saw. If it was changed since, \
-                   the request is refused.";
+    let meaning = "The account's `revision` that the caller has read. If the account has changed \
+                   since, the request fails.";
     let mut seen = Parameter::count("seen", meaning, u64::from(u32::MAX), 7);
     seen.schema["minimum"] = 0.into();
     seen
@@ -229,7 +231,7 @@ fn seen() -> Parameter {
 #[cfg(test)]
 pub(in crate::api) fn describe_role() -> Operation {
     describe("Gives a user another role.")
-        .details("The last admin with a password keeps that role.")
+        .details("The last admin with a password cannot be demoted.")
         .query(PARAMETERS, [seen()])
         .body::<NewRole>()
 }
@@ -257,10 +259,11 @@ pub(in crate::api) fn describe_second_factor() -> Operation {
 
 #[cfg(test)]
 pub(in crate::api) fn describe_remove() -> Operation {
-    let keep = "Whether the sender takes over the links and tokens that the account made.";
+    let keep = "Transfers the account's links and tokens to the caller instead of revoking them.";
     describe("Removes a user, or revokes a link or a token.")
         .details(
-            "The links and tokens that it created are revoked, too. The last admin with a password stays.",
+            "The links and tokens that the account created are revoked too. The last admin \
+             with a password cannot be removed.",
         )
         .query(REMOVE_PARAMETERS, [seen(), Parameter::switch("keep_tokens", keep)])
 }

@@ -27,9 +27,9 @@ const COUNTED_AS: &str = "\0first admin";
 pub(in crate::api) struct NewAdmin {
     /// The code that the server printed at its last start.
     code: Box<str>,
-    /// 1 to 64 characters.
+    /// The admin's name, 1 to 64 characters.
     name: Box<str>,
-    /// At least 8 characters.
+    /// The password, at least 8 characters.
     password: Box<str>,
 }
 
@@ -81,8 +81,8 @@ pub(in crate::api) async fn add(
     cx.state.access.attempts().refund(counted);
     let password = new_password(password).await?;
     let added = write(file, move |users| users.add_first_admin(&name, &password, now_ms())).await?;
-    // This call makes the gate record the user and discard the code now, even if no other request
-    // follows.
+    // This call is made for its side effect: `access/gate` notices the new user, records on disk
+    // that the server has users, and discards the code, even if no other request follows.
     cx.state.access.first_admin_code().await?;
     Ok(added)
 }
@@ -101,10 +101,13 @@ pub(in crate::api) fn describe_add() -> Operation {
         "Adds the first admin, with the code that a server without users prints to its log.",
     )
     .body::<NewAdmin>()
-    .json::<AccountEdited>(200, "The admin can sign in, and everybody has to. The code is void.")
-    .status(403, "The code is wrong, or others could read the password on its way.")
+    .json::<AccountEdited>(
+        200,
+        "The admin was added. Everybody now has to sign in, and the code no longer works.",
+    )
+    .status(403, "The code is wrong, or the request used plain HTTP from another host.")
     .status(423, "Editing is locked (`--editing off`).")
-    .status(409, "The server has or had users, or has no file for them.")
+    .status(409, "The server has or had users, or has no users file.")
     .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
     .status(503, "The users file cannot be used.")
 }

@@ -14,15 +14,15 @@ use crate::error::{ApiError, ApiResult};
 use crate::operation::Operation;
 use crate::protocol::AccountEdited;
 
-/// The old and the new password of the sender.
+/// The old and the new password of the caller.
 // No `Debug`, because the passwords must not be logged.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub(in crate::api) struct OwnPassword {
-    /// The password so far.
+    /// The current password.
     old_password: Box<str>,
-    /// The new one, of at least 8 characters.
+    /// The new password, at least 8 characters.
     password: Box<str>,
 }
 
@@ -59,13 +59,13 @@ pub(in crate::api) async fn set(
 
 #[cfg(test)]
 pub(in crate::api) fn describe() -> Operation {
-    Operation::new("Changes the password of the sender, and signs out the sender's other browsers.")
+    Operation::new("Changes the caller's password, and signs out the caller's other browsers.")
         .details(
-            "Works also with `--editing off`. A wrong password counts as an attempt to sign in.",
+            "Works even with `--editing off`. A wrong password counts as an attempt to sign in.",
         )
         .body::<OwnPassword>()
-        .json::<AccountEdited>(200, "The new password holds.")
-        .status(403, "The old password is wrong, or the sender did not sign in with a password.")
+        .json::<AccountEdited>(200, "The password was changed.")
+        .status(403, "The old password is wrong, or the caller did not sign in with a password.")
         .status(429, "There were too many attempts; `Retry-After` says how many seconds to wait.")
-        .status(503, "The users file cannot be used, or too many others sign in.")
+        .status(503, "The users file cannot be used, or too many sign-ins are in progress.")
 }
