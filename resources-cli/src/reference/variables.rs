@@ -12,8 +12,7 @@ use super::commands::{Flag, Named};
 const OTHERS: &str = include_str!("other_variables.md");
 
 /// The source text that precedes the name of an environment variable where one is read.
-const BEFORE_A_NAME: [&str; 7] =
-    ["var(\"", "var_os(\"", "variable(\"", "env = \"", "folder(\"", "directory(\"", "dir(\""];
+const BEFORE_A_NAME: [&str; 5] = ["var(\"", "var_os(\"", "variable(\"", "env = \"", "dir(\""];
 
 /// A string literal with one of these prefixes counts as an environment variable wherever it
 /// occurs.
@@ -102,7 +101,8 @@ fn collect_names(path: &Path, names: &mut BTreeSet<String>) {
         fs::read_dir(path).unwrap().for_each(|entry| collect_names(&entry.unwrap().path(), names));
     } else if path.extension().is_some_and(|extension| extension == "rs") {
         let source = fs::read_to_string(path).unwrap();
-        let source = source.split("mod tests {").next().unwrap();
+        let lines = source.split("mod tests {").next().unwrap().lines();
+        let source: String = lines.filter(|line| !line.trim_start().starts_with("//")).collect();
         for (at, _) in source.match_indices('"') {
             let (before, rest) = source.split_at(at + 1);
             let name = rest.split('"').next().unwrap();
