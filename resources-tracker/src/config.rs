@@ -10,6 +10,7 @@ use resources_core::contract::{HostName, Labels, List};
 use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
 use resources_core::text::{Word, list, parse_percentage, parse_size};
+use resources_model::millis::HOUR_MS;
 
 use crate::collect::{BackendKind, CollectSettings, CollectorArgs, ProcessSettings, services};
 use crate::collectors::collector_descriptions;
@@ -29,8 +30,6 @@ const MIN_BUFFER: u32 = 128;
 
 /// The name of the inspector's default directory, within `--textfile-dir`.
 const INSPECTOR_DIR: &str = "inspector";
-
-const HOUR_MS: u64 = 60 * 60 * 1000;
 
 /// What to sample, how often, and under which name.
 #[derive(Debug, Clone, Args)]

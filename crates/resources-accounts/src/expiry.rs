@@ -1,10 +1,9 @@
 //! Parses the expiry of an access link or an API token.
 
 use resources_model::contract::MAX_TIME_MS;
+use resources_model::millis::DAY_MS;
 use resources_model::time_text::{is_date, parse_time};
 use resources_service::{now_ms, parse_duration};
-
-const DAY_MS: u64 = 24 * 3_600 * 1_000;
 
 /// Parses a date, a time, or a duration from now. Returns milliseconds since the Unix epoch.
 ///

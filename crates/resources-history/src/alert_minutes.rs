@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use resources_core::contract::Alert;
 use resources_core::metric::{Family, MetricName};
+use resources_model::millis::DAY_MS;
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::database::host_id;
@@ -15,8 +16,6 @@ use super::encoding::OnDamage;
 use super::partition::Partition;
 use super::tier::{HOUR_S, Tier};
 use crate::defaults::{ALERT_MINUTES_MS, ALERTS_WITH_MINUTES_PER_DAY};
-
-const DAY_MS: u64 = 24 * HOUR_S * 1_000;
 
 /// The time around the start of one alert.
 struct Window {

@@ -13,6 +13,7 @@
 
 use std::ops::RangeInclusive;
 
+use resources_model::millis::HOUR_MS;
 use rusqlite::{Connection, Row};
 
 use super::decimal::Decimal;
@@ -24,8 +25,6 @@ use super::tier::HOUR_S;
 /// The rows of the host `?1` in the hours from `?2` to `?3`.
 pub(super) const ROWS: &str =
     "SELECT hour_s, data, rowid FROM fresh WHERE host_id = ?1 AND hour_s BETWEEN ?2 AND ?3";
-
-const HOUR_MS: u64 = HOUR_S * 1_000;
 
 /// One value of a sample.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -13,10 +13,9 @@ pub use self::names::{item_name, owner_name};
 pub use self::title::{recurring_title, title};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process};
+use crate::millis::MINUTE_MS;
 use crate::quantity::{amount, size, whole_percentage};
 use crate::text::plain_line;
-
-const MINUTE_MS: u64 = 60_000;
 
 /// The description of an alert, without its host and its times. The wording may change in any
 /// release.

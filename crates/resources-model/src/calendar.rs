@@ -7,9 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::clock::MAX_TIME_MS;
-
-/// The length of a day without a daylight saving change, in milliseconds.
-pub const DAY_MS: u64 = 24 * 60 * 60 * 1_000;
+pub use crate::millis::DAY_MS;
 
 const DAY: i64 = DAY_MS.cast_signed();
 

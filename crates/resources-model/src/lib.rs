@@ -15,6 +15,7 @@ mod fingerprint;
 pub mod glob;
 pub mod jobs;
 pub mod metric;
+pub mod millis;
 pub mod quantity;
 pub mod remedy;
 pub mod serde_error;

@@ -8,9 +8,8 @@
 use std::ops::{Range, RangeInclusive};
 
 use crate::metric::MetricName;
+pub use crate::millis::HOUR_MS;
 
-/// An hour in milliseconds. Hours are counted from the Unix epoch.
-pub const HOUR_MS: u64 = 3_600_000;
 /// The number of recent hours that are excluded from learning. Otherwise a slow drift would keep
 /// widening the range that it is compared with.
 const LAG_HOURS: u64 = 6;

@@ -6,10 +6,7 @@
 //! how long it must be over before the alert is cleared. A *list* is what one collector reports,
 //! such as all containers. It has *items*, and each *column* is a number that every item has.
 
-pub const SECOND_MS: u64 = 1_000;
-pub const MINUTE_MS: u64 = 60 * SECOND_MS;
-pub const HOUR_MS: u64 = 60 * MINUTE_MS;
-pub const DAY_MS: u64 = 24 * HOUR_MS;
+pub use resources_model::millis::{DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS};
 
 // Rules for metrics
 

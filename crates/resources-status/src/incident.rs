@@ -1,10 +1,9 @@
 //! Defines the incidents and the operator's notes that the status page shows.
 
+use resources_model::millis::MINUTE_MS;
 use serde::Serialize;
 
 use crate::defaults::STATUS_NOTE_ON_TOP_MS;
-
-const MINUTE_MS: u64 = 60_000;
 
 /// An incident: one or more outages that began at about the same time.
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
+use resources_model::millis::DAY_MS;
 
 use crate::lists::{
     Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
@@ -17,7 +18,6 @@ use crate::lists::{
 
 const KIND: &str = "btrfs";
 const SYSFS_DIR: &str = "/sys/fs/btrfs";
-const DAY_MS: u64 = 24 * 3_600_000;
 
 /// At or above this percentage, metadata counts as full unless another chunk can be allocated.
 /// Writes can fail at about 90 %.

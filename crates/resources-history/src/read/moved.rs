@@ -6,6 +6,7 @@
 //! ranks: it does not say that anything is wrong.
 
 use resources_model::contract::HostName;
+use resources_model::millis::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use super::plan::{Grid, Range};
@@ -16,7 +17,6 @@ use crate::rollup::{Rollup, Steps};
 use crate::tier::{Retention, Tier};
 use crate::values::View;
 
-const DAY_MS: u64 = 86_400_000;
 /// The median is taken over a baseline just before the range. The baseline is this many times as
 /// long as the range, and has at least [`MIN_BASELINE_COLUMNS`] columns.
 const BASELINE_LENGTHS: usize = 4;

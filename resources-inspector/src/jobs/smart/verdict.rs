@@ -5,11 +5,10 @@
 //! a day after it grew, and a warning afterwards. Unreadable sectors remain a failure.
 
 use resources_model::contract::{Item, ItemState};
+pub(super) use resources_model::millis::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use super::report::Report;
-
-pub(super) const DAY_MS: u64 = 24 * 3_600_000;
 
 const COUNTS: [&str; 4] =
     ["reallocated sectors", "pending sectors", "uncorrectable sectors", "media errors"];

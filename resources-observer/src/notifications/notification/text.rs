@@ -3,9 +3,8 @@
 
 use resources_core::contract::AlertMessage;
 use resources_model::alert_text::{duration, one_line};
+use resources_model::millis::MINUTE_MS;
 use resources_model::zone::Zone;
-
-const MINUTE_MS: u64 = 60_000;
 
 /// If an alert is sent at least this long after its time, its line says how late it is.
 const LATE_MS: u64 = 2 * MINUTE_MS;
