@@ -97,3 +97,27 @@ pub(super) fn text(message: &ServerMessage) -> Utf8Bytes {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use resources_core::contract::ConfigError;
+
+    use super::*;
+    use crate::protocol::Alerting;
+
+    #[test]
+    fn causes_are_hidden_however_the_json_of_a_message_begins() {
+        let cause = "/etc/rules.toml, line 2";
+        let mistakes = Some(vec![ConfigError::new("rules", cause, "They stay")]);
+        let alerting = Alerting { mistakes, ..Alerting::default() };
+        let alerts = Alerts { alerting, ..Alerts::default() };
+        let mut message = SharedMessage::new(Message::Alerts(alerts));
+        message.text = message.text.as_str().replacen('{', r#"{"first":1,"#, 1).into();
+        for (audience, is_shown) in
+            [(Audience::Admin, true), (Audience::User, false), (Audience::AccessLink, false)]
+        {
+            let sent = message.text_for(audience);
+            assert_eq!(sent.as_str().contains(cause), is_shown, "{audience:?}");
+        }
+    }
+}

@@ -144,6 +144,26 @@ fn an_unreachable_relay_is_recognised_by_its_reason() {
 }
 
 #[tokio::test]
+async fn a_relay_is_unreachable_only_if_no_server_accepts_the_connection() {
+    async fn reason_at(address: SocketAddr) -> String {
+        let via = Via::parse(&format!("https://{address}")).unwrap();
+        open_socket(&via, None, &TlsFiles::default()).await.map(drop).unwrap_err()
+    }
+
+    // A socket refuses connections while it is bound but not listening.
+    let socket = tokio::net::TcpSocket::new_v4().unwrap();
+    socket.bind(SocketAddr::from((Ipv4Addr::LOCALHOST, 0))).unwrap();
+    let address = socket.local_addr().unwrap();
+    let reason = reason_at(address).await;
+    assert!(Via::is_unreachable(&reason), "{reason}");
+
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let hang_up = async { drop(listener.accept().await.unwrap()) };
+    let (reason, ()) = tokio::join!(reason_at(listener.local_addr().unwrap()), hang_up);
+    assert!(!Via::is_unreachable(&reason), "{reason}");
+}
+
+#[tokio::test]
 async fn the_relay_is_reached_through_a_proxy_whose_refusal_hides_the_password() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let proxy = format!("http://anna:secret@{}", listener.local_addr().unwrap());

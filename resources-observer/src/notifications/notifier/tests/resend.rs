@@ -277,6 +277,20 @@ fn one_failing_address_makes_an_email_channel_fail() {
 }
 
 #[test]
+fn a_failure_names_the_email_address_whatever_the_receivers_key_says() {
+    let rules = "[reaction.mail]\ntype = 'email'\nserver = 'a.example'\nfrom = 'a@b.c'\n\
+                 to = ['b@b.c']\n[[route]]\nto = ['mail']";
+    for key in ["b@b.c by mail", "mail to somebody else"] {
+        let mut reworded = Arc::into_inner(config(rules)).unwrap();
+        reworded.receivers[0].key = key.into();
+        let mut notifier = Notifier::open(Arc::new(reworded), &Location::Memory, 0).unwrap();
+        notifier.record_failure(0, &FailedAttempt { cause: "full".into(), is_lasting: true }, 5);
+        let statuses = notifier.receivers.statuses();
+        assert_eq!(statuses[0].last_failure.as_deref(), Some("b@b.c: full"), "{key}");
+    }
+}
+
+#[test]
 fn a_channel_alert_from_a_lost_state_is_cleared() {
     let mut notifier = Notifier::open(config(""), &Location::Memory, 100).unwrap();
     for (id, at_ms) in [("reactions-lost", 50), ("reactions-of-another-observer", 150)] {

@@ -118,6 +118,15 @@ fn a_template_ends_as_soon_as_it_makes_too_much_text() {
 }
 
 #[test]
+fn a_retry_with_fewer_alerts_does_not_depend_on_the_wording_of_the_error() {
+    let mut error = render("{% set a = '%999999999s' | format(1) %}", Escaping::Plain).unwrap_err();
+    let original = std::mem::replace(&mut error.message, "another wording".to_owned());
+    assert_eq!(SendError::from(error).retry, Retry::WithFewerAlerts);
+    let only_same_wording = TemplateError::from(original);
+    assert_eq!(SendError::from(only_same_wording).retry, Retry::Never);
+}
+
+#[test]
 fn a_template_ends_before_its_variables_fill_the_memory() {
     let grown = |first: &str, next: &str| {
         format!(
