@@ -99,7 +99,8 @@ pub(crate) struct Access {
     /// `None` for a server without a users file.
     pub(crate) users: Option<Arc<UsersFile>>,
     gate: Arc<LoginGate>,
-    /// Who was admitted when the server started. Without a users file this never changes.
+    /// Who was admitted when the server started. A server without a users file keeps admitting the
+    /// same visitors for as long as it runs.
     pub(crate) audience_at_start: Admission,
     attempts: Mutex<Attempts>,
 }
@@ -153,8 +154,9 @@ pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&
 }
 
 impl Visitor {
-    /// Whether the visitor may read why a notification or a settings file failed. Such causes quote
-    /// addresses and responses.
+    /// Whether the visitor may read why a notification or a settings file failed. Others are told
+    /// only that it failed, because the cause may quote private addresses and the responses of
+    /// other servers.
     pub(crate) fn sees_causes(&self) -> bool {
         self.is_open || self.role >= Role::Admin
     }
@@ -290,10 +292,11 @@ impl Access {
         found.await.unwrap_or_else(|error| Err(AuthError::Unknown(error)))
     }
 
-    /// Returns when `visitor` is signed out, or gets another role.
+    /// Waits until `visitor` is signed out or gets another role. An open WebSocket is closed then.
     pub(crate) async fn wait_for_change(&self, visitor: &Visitor, connection: ConnectionInfo) {
         let Some(users) = &self.users else { return std::future::pending().await };
         let mut changes = users.changes();
+        // When the current series of attempts to read the users file began.
         let mut known = Instant::now();
         loop {
             match self.visitor(visitor.credential.clone(), connection).await {

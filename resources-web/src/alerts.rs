@@ -2,8 +2,8 @@
 //!
 //! `alerts_feed` reads the stream of alerts, decodes each message as an [`Event`], and applies it
 //! to the [`Board`], which does no I/O. `api/events` publishes an acknowledgement or a silence,
-//! which takes effect only when the server reads it back from the stream. So several servers have
-//! the same state, even after a restart.
+//! which takes effect only when the server reads it back from the stream. The state thus depends
+//! only on the stream, so all web servers of a hub have the same state, even after a restart.
 
 mod board;
 
@@ -31,7 +31,8 @@ pub(crate) enum Event {
     /// deliveries of notifications.
     Heartbeat(Report, Heartbeat),
     Jobs(JobsMessage),
-    /// The observer has applied the removal of a host, at this time.
+    /// The observer has applied the removal or rename of a host. The number is the time at which
+    /// the observer reported that.
     Removal(Removal, u64),
 }
 

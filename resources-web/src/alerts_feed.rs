@@ -45,8 +45,8 @@ const DELETE_EVERY: Duration = Duration::from_secs(600);
 /// How often skipped messages are summed up in the log.
 const SUMMARY_EVERY: Duration = Duration::from_secs(60);
 
-/// The longest single sleep until a silence begins or ends. It is limited because the system clock
-/// may be set meanwhile.
+/// The longest single sleep while waiting for a silence to begin or end. A sleep does not follow
+/// changes of the system clock, so the remaining time is computed again at least this often.
 const MAX_WAIT: Duration = Duration::from_secs(60);
 
 /// How long acknowledging the last messages to the broker may take at shutdown.
@@ -171,7 +171,8 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
                 }
                 events.push(event);
             }
-            // The message was already rejected when it first arrived.
+            // While catching up, the messages are from before startup. An earlier run of the server
+            // already rejected this one when it arrived.
             Err(_) if is_catching_up => rejecter.skip(),
             Err(rejection) => rejecter.reject(delivery, rejection),
         }

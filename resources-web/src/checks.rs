@@ -3,6 +3,9 @@
 //!
 //! Each location sends a *list* of results, with one *item* for each check that it runs. A
 //! location's result is its *vote*, and the verdict is the state that the votes agree on.
+//!
+//! A location is *late* when its next sample is overdue, and then has no vote.
+//! `resources_core::checks::agree` decides how many votes make a check down.
 
 mod jobs;
 mod results;
@@ -33,6 +36,7 @@ pub(crate) const NO_CAUSE: &str = "failed";
 pub(crate) struct Locations {
     /// Sorted by host.
     pub(crate) all: Vec<LocationState>,
+    /// The observer's rules for checks, such as how many locations must agree on a failure.
     pub(crate) quorums: Arc<Quorums>,
     pub(crate) jobs: ReportedJobs,
     /// Why no result can reach this server, if that is so.
@@ -125,7 +129,9 @@ impl Locations {
         let voting = self.all.iter().filter(|location| self.no_vote_reason(location).is_none());
         let counted = voting.filter_map(|location| {
             let item = location.cached.list.items.iter().find(|item| &*item.name == name)?;
-            // An item has this fact while its failures are too few for an alert.
+            // The checker sets the fact `FAILURES` while the check has not yet failed often enough
+            // for an alert. Count such a location as up, to see whether the check is down without
+            // it.
             let is_pending = item.facts.contains_key(FAILURES);
             Some(if is_pending {
                 Vote::Up
@@ -215,7 +221,9 @@ fn result(
     }
 }
 
-/// Combines the results of all locations. `awaited` more locations may still vote that it is up.
+/// Combines the results of all locations. `awaited` is the number of late locations that may still
+/// vote that the check is up, and `needed` the number of locations that must agree on a failure, or
+/// `None` for a majority.
 fn joined(
     name: &str,
     locations: Vec<CheckLocation>,
@@ -247,8 +255,9 @@ fn joined(
     }
 }
 
-/// Adjusts the votes for display. A location is shown as cut off from the network only with
-/// evidence: it reports that it has no connection, or another location reaches the target.
+/// Adjusts the votes for display. The vote `CutOff` means that none of a location's targets
+/// responds, which does not prove that the location has lost its network. So a location is shown as
+/// cut off only if it reports that it has no connection, or if another location reaches the target.
 fn as_shown(mut locations: Vec<CheckLocation>) -> Vec<CheckLocation> {
     let passes = locations.iter().any(|location| location.vote == Vote::Up);
     for location in &mut locations {

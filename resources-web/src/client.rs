@@ -174,6 +174,7 @@ impl View {
         };
     }
 
+    /// Checks that `number` directly follows the number of the previous message, and records it.
     fn count(&mut self, number: u64) -> Result<(), ReadError> {
         if number != self.number + 1 {
             return Err(ReadError::Gap { last: self.number, got: number });

@@ -36,8 +36,8 @@ pub(crate) const ATTEMPTS_PER_NAME: AttemptLimit = (10, Duration::from_secs(30))
 /// use them up.
 pub(crate) const CODES_PER_USER: AttemptLimit = (10, Duration::from_secs(15 * 60));
 
-/// How long a browser stays signed in through single sign-on. Only a new sign-in reveals that a
-/// person has left the company or a group.
+/// How long a browser stays signed in through single sign-on. This is short, because the server
+/// learns that a person has left the company or a group only at their next sign-in.
 pub(crate) const SSO_SESSION_LENGTH: Duration = Duration::from_secs(24 * 3_600);
 
 /// How long a sign-in at the identity provider may take.
@@ -136,7 +136,8 @@ pub(crate) const MAX_RETENTION: Duration = Duration::from_secs(36_525 * 24 * 3_6
 
 // Uptime
 
-/// How long a late location keeps a check from being down, if its vote could change the verdict.
+/// For how long a check is shown as unknown instead of down, while the missing vote of a late
+/// location could still change its verdict.
 pub(crate) const LOCATION_WAIT_MS: u64 = 60_000;
 
 /// A period of unknown state up to this long, such as a restart of a checker, does not split an
@@ -160,13 +161,15 @@ pub(crate) const DEFAULT_POINTS: u64 = 1_000;
 /// The maximum number of history columns.
 pub(crate) const MAX_POINTS: u64 = 10_000;
 
-/// The maximum number of columns of all resources together: a few megabytes of text.
+/// The maximum number of values in a history response, which is its columns multiplied by its
+/// metrics. That many are a few megabytes of text.
 pub(crate) const MAX_HISTORY_VALUES: usize = 100_000;
 
 /// The maximum number of resources or hosts in one request.
 pub(crate) const MAX_NAMES: usize = 64;
 
-/// How many days back a threshold is replayed.
+/// How many days of history are *replayed* against a threshold, to preview how often it would have
+/// raised an alert.
 pub(crate) const REPLAYED_DAYS: u64 = 7;
 
 /// The maximum number of hosts for which one request replays a threshold. From more hosts it takes
@@ -176,8 +179,9 @@ pub(crate) const MAX_REPLAYED_HOSTS: usize = 50;
 /// The maximum number of history series that a replay reads.
 pub(crate) const MAX_REPLAYED_SERIES: usize = 200;
 
-/// The maximum number of hours, summed over series, that a replay reads more finely than by the
-/// minute.
+/// A replay reads history by the minute, and reads an hour of a series again at a finer resolution
+/// if its values are near the threshold. This is the maximum number of such hours in one request,
+/// over all series.
 pub(crate) const MAX_REFINED_HOURS: usize = 600;
 
 /// The longest time range in a request for a metric's usual range.

@@ -1,9 +1,10 @@
 //! Reads the broker's stream of analyses, applies them to the fleet (the live state of all hosts),
 //! and hands them over to history. An analysis is a sample to which the analyzer has added levels.
 //!
-//! The live subscription begins two seconds in the past, so that the present is shown first.
-//! `replay` then reads the five minutes before that, or after a lost connection everything that was
-//! missed. `restore` adds offline hosts from history.
+//! The live subscription begins two seconds in the past, so that the present is shown first. A
+//! second subscription, the *replay*, then reads the five minutes before that. After a lost
+//! connection, the replay reads everything that was missed. `restore` adds offline hosts from
+//! history.
 
 mod replay;
 pub(crate) mod restore;
@@ -28,16 +29,17 @@ use crate::rejecter::Rejecter;
 use crate::service_metrics::METRICS;
 use replay::Replay;
 
-/// How far back the live subscription begins. Hosts with a longer interval follow with the replay,
-/// which is slower: a stream that was written a few messages at a time is read back at only a few
-/// thousand messages per second.
+/// How far back the live subscription begins. A host that sends less often than this may first
+/// appear with the replay. The time is short because reading the past is slow: a stream that was
+/// written a few messages at a time is read back at only a few thousand messages per second.
 const BEGIN_AGO: Duration = Duration::from_secs(2);
 
 /// If the link (the connection to the broker) was down for longer than this, the live subscription
 /// restarts at the present. If it continued, the missed messages would delay the newest ones.
 const MAX_OUTAGE_MS: u64 = 2_000;
 
-/// For how long after connecting the analyses may come from a backlog.
+/// For this long after connecting, a live analysis may be an old one that waited in the stream. The
+/// time at which it was received is then estimated from its timestamp.
 const CATCH_UP_MS: u64 = 10_000;
 
 /// How many analyses the broker sends ahead of their acknowledgement.
@@ -91,8 +93,9 @@ pub(crate) async fn run(
                     // The link was down for a long time. Drop the rest of this chunk: the replay
                     // reads it again, together with everything else that was missed.
                     analyses = subscribe(&bus);
-                    // Connect first: the replay waits only a limited time for live analyses, which
-                    // a slow connect must not use up.
+                    // Wait for the connection before restarting the replay. The replay lets the
+                    // live subscription go first for a limited time, and a slow connection attempt
+                    // must not use up that time.
                     stop.run_until_cancelled(analyses.ready()).await;
                     feed.restart(&mut replay);
                 }
@@ -130,6 +133,7 @@ struct Feed {
     handover: Option<Arc<Handover>>,
     /// The stream offset of the first live analysis, at which the replay ends.
     first_offset: Option<u64>,
+    /// `None` until the live subscription has delivered a message.
     last: Option<LastMessage>,
     /// Until this time an analysis may be old: from before startup, or from an outage of the link.
     catches_up_until_ms: u64,
@@ -143,9 +147,11 @@ struct Feed {
 struct LastMessage {
     receipt: Receipt,
     offset: Option<u64>,
-    /// The body is kept instead of its fingerprint, which is needed only after an outage of the
-    /// link.
+    /// After an outage of the link, the replay continues after this message, which it identifies by
+    /// the offset and a fingerprint of the body. The body is kept so that the fingerprint need not
+    /// be computed for every message.
     body: Bytes,
+    /// When this server read the message.
     read_ms: u64,
 }
 
@@ -153,9 +159,11 @@ struct LastMessage {
 struct Accepted {
     /// When its sender created it.
     timestamp_ms: u64,
-    /// The decoded samples, unless the message is a removal or had missing fields filled in.
+    /// The decoded samples, so that history need not decode them again. `None` if the message is a
+    /// removal, or if decoding had to fill in missing fields.
     decoded: Option<Box<AnalysisMessage>>,
-    /// Why one of the message's earlier samples was skipped.
+    /// A message can carry earlier samples besides the newest. If one of them was invalid and was
+    /// skipped, this says why.
     skipped_reason: Option<Rejection>,
 }
 
@@ -179,8 +187,8 @@ impl Feed {
     ///
     /// The length of the outage is measured in two ways: the time since the last message was read,
     /// and the age of `delivery` by its sender's timestamp. The second is needed after this host
-    /// was suspended, because it may have just read messages that were buffered before the
-    /// suspension.
+    /// was suspended, because on waking the server first reads the messages that were buffered
+    /// before the suspension, which makes the last read look recent.
     fn follows_outage(&self, delivery: &Delivery, now_ms: u64) -> bool {
         self.last.as_ref().is_some_and(|last| {
             let sent_ms = delivery.timestamp_ms.unwrap_or(now_ms);
@@ -289,14 +297,15 @@ impl Feed {
         }
         // An analysis without a timestamp is dated by the time its sender published it, if known.
         let sent_ms = delivery.timestamp_ms.unwrap_or(since_ms).max(since_ms);
-        // Each such analysis gets a later time than the previous one, but never a time after now,
-        // because live analyses must count as newer.
+        // Each such analysis gets a later time than the previous one. But it never gets a time
+        // after now, or it would count as newer than the live analyses that arrive next.
         let untimed_ms = sent_ms.max(self.untimed_ms).min(now_ms);
         let (message, body) =
             AnalysisMessage::decode_received(&delivery.topic, &delivery.body, untimed_ms)?;
         let newest = &message.newest.analysis;
         if newest.timestamp_ms == untimed_ms {
-            // Two analyses with the same time would count as duplicates.
+            // This analysis got `untimed_ms` as its timestamp. Give the next one a later time,
+            // because two analyses with the same time would count as duplicates.
             self.untimed_ms = untimed_ms + 1;
         }
         let received_ms = received_before(newest, since_ms, now_ms);

@@ -4,8 +4,9 @@
 //! its last call, and [`Fleet::snapshot`] returns the whole state as of that call.
 //!
 //! The `table` has one `entry` for each host. `lists` holds the hosts' *lists*, which are their
-//! containers, services, checks and other items, one list for each kind. `current` is a copy of one
-//! host for readers outside the lock.
+//! containers, services, checks and other items, one list for each kind. `current` makes a copy of
+//! one host, which can be read without holding the lock under which `live` keeps the fleet. `host`
+//! decides which sample of a host is the latest.
 
 mod arrival;
 mod cached_list;
@@ -79,8 +80,9 @@ impl Fleet {
         }
     }
 
-    /// Applies a sample. `body` is the JSON of the newest sample in the same message. An older
-    /// sample never replaces a newer one, in whatever order they arrive.
+    /// Applies a sample. One message can carry several samples of a host, and `body` is the JSON of
+    /// the newest of them. An older sample never replaces a newer one, in whatever order they
+    /// arrive.
     pub(crate) fn apply(
         &mut self,
         sample: &AnalysedSample,
@@ -152,8 +154,8 @@ impl Fleet {
         Applied::Newest
     }
 
-    /// Applies an analysis from history, unless a newer one of its host is known. Returns whether
-    /// it was applied.
+    /// Applies an analysis (a sample with levels) from history, unless a newer one of its host is
+    /// known. Returns whether it was applied.
     pub(crate) fn restore(
         &mut self,
         sample: &AnalysedSample,
@@ -367,9 +369,10 @@ impl Fleet {
         let revision = self.revision + 1;
         let Some(entry) = self.table.at_mut(index) else { return };
         let (is_newest, has_failed) = (applied == Applied::Newest, !failed_services.is_empty());
-        // Update the list that is derived from `failed_services` if this sample or the previous one
-        // has any. Skip that while the tracker cannot read systemd: the failed services must then
-        // become stale, not healthy.
+        // For a host that sends no list of services, the server derives one from the field
+        // `failed_services` of its samples. Update that list if this sample or the previous one has
+        // failed services. But if the tracker cannot read systemd, an empty field proves nothing.
+        // Then leave the list alone, so that it becomes stale instead of showing a recovery.
         let derives_services = is_newest
             && (has_failed || entry.latest().can_read_services())
             && (std::mem::replace(&mut entry.has_failed_services, has_failed) || has_failed);
@@ -378,12 +381,13 @@ impl Fleet {
         }
         let latest = entry.latest();
         let host = latest.host.clone();
-        // Convert to the server's clock: a late sample is as much older than the newest one as
-        // their timestamps say.
+        // Estimate when the sample was taken, by the server's clock. Start from when the host's
+        // newest sample was received, and subtract how much older this sample's timestamp is.
         let taken_ms = match latest.timestamp_ms.checked_sub(timestamp_ms) {
             Some(behind_ms) => latest.received_ms.saturating_sub(behind_ms),
-            // The sample was taken before the host's clock was set back, so it is older than it
-            // looks.
+            // The timestamp is later than the newest sample's, yet the sample was not accepted as
+            // newer. So it was taken before the host's clock was set back, and its lists are
+            // outdated.
             None if applied == Applied::Duplicate => return,
             None => time.received_ms,
         };
@@ -436,8 +440,8 @@ impl Fleet {
         }
     }
 
-    /// Hides these `items` of `host` while they are missing, because a user has said that they were
-    /// removed on purpose.
+    /// Hides these `items` of `host` while the host reports them as missing, as it does for a
+    /// container that has disappeared. A user has said that they were removed on purpose.
     pub(crate) fn dismiss(&mut self, host: &HostName, items: Vec<Box<str>>) {
         let revision = self.revision + 1;
         if self.lists.dismiss(host, items, revision) {

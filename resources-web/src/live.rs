@@ -60,7 +60,7 @@ const HOSTS_READ: usize = 64;
 #[derive(Debug)]
 pub(crate) struct Live {
     state: Mutex<State>,
-    /// Identifies this run of the server to dashboards that resume.
+    /// A random id of this server process. A dashboard can resume only if it presents the same id.
     session: Box<str>,
     /// The minimum time between two batches of changes; zero sends each change at once.
     push_interval: Duration,
@@ -75,13 +75,16 @@ pub(crate) struct Live {
     board_has_messages: Notify,
     /// Notified when the database has all changes of alerts and jobs.
     pub(crate) alerts_written: Notify,
-    /// The end of the journal, which sessions watch once they have read all of it.
+    /// The number of the journal's last message. A session that has read the whole journal waits
+    /// for this to change.
     end: watch::Sender<u64>,
-    /// When the next dashboard may compute its columns. The dashboard whose turn it is holds the
-    /// lock.
+    /// The server computes the extra columns of one dashboard at a time, with a pause in between.
+    /// This is when the next turn may begin. The task whose turn it is holds the lock.
     next_columns_turn: tokio::sync::Mutex<Instant>,
+    /// Limits the concurrent searches over all hosts.
     searches: Arc<Semaphore>,
-    /// This has its own lock, so that reading a thousand checks does not delay the hosts.
+    /// The latest results of each check. They have their own lock, so that reading a thousand
+    /// checks does not delay the updates of hosts.
     results: Mutex<LatestResults>,
 }
 
@@ -127,8 +130,8 @@ impl Live {
     // Hosts
 
     /// Applies all samples of a message that was decoded from `body`, and returns the result for
-    /// the newest. It holds the lock throughout, so browsers never see an earlier sample as the
-    /// host's latest.
+    /// the newest. The lock is held until all are applied, so browsers never see an earlier sample
+    /// as the host's latest.
     pub(crate) fn apply(
         &self,
         message: &AnalysisMessage,

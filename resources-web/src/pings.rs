@@ -1,8 +1,10 @@
 //! Passes the pings of jobs to the observer, and sends heartbeats between them. Each message says
 //! since when this server has been receiving pings without interruption.
 //!
-//! A heartbeat goes through the observer's queue after all earlier pings. So the observer reports a
-//! run as missed only when a heartbeat shows that its ping would have been received.
+//! Heartbeats and pings go through the same queue. So when the observer gets a heartbeat, it has
+//! got all earlier pings, and knows for which time the server was able to receive them. It reports
+//! a run as missed only if the ping was due within that time. An outage of the hub therefore raises
+//! no false alerts about jobs.
 
 pub(crate) mod request;
 
@@ -33,9 +35,11 @@ pub(crate) struct Pings {
     /// jobs never opens this connection.
     publisher: OnceLock<Publisher>,
     receiving: Mutex<Receiving>,
+    /// Limits the pings that report the start or the end of a run.
     runs: Allowances,
     /// Log pings have their own limit, so that a job that logs a lot can still report its result.
     logs: Allowances,
+    /// Limits the bytes of output that pings carry.
     output: Allowances,
 }
 
@@ -44,8 +48,8 @@ pub(crate) struct Pings {
 struct Allowances(Mutex<HashMap<Box<str>, Instant>>);
 
 impl Allowances {
-    /// Takes `cost` from the allowance of `job`, which is at most `burst`. Returns whether there
-    /// was enough.
+    /// Takes `cost` from the allowance of `job`, and returns whether there was enough. An allowance
+    /// is measured in time: it refills by one second each second, up to `burst`.
     fn take(&self, job: &str, cost: Duration, burst: Duration) -> bool {
         let (now, mut all) = (Instant::now(), lock(&self.0));
         all.retain(|_, rested| *rested > now);
@@ -61,15 +65,16 @@ impl Allowances {
 /// Tracks since when every ping could be stored. It does no I/O.
 #[derive(Debug, Default)]
 pub(crate) struct Receiving {
-    /// `None` after a failure.
+    /// Since when every ping could be stored; `None` from a failure until the next message.
     since_ms: Option<u64>,
     /// The time of the last message.
     last_ms: u64,
 }
 
 impl Receiving {
-    /// Makes the next message. A long pause means that this process was frozen or the clock was
-    /// set, so pings may have been lost.
+    /// Makes the next message. Messages are made at least every `HEARTBEAT_MS`, so a much longer
+    /// pause means that this process was frozen or the clock was set. Pings may have been lost
+    /// then, so the time without interruption begins anew.
     pub(crate) fn next(&mut self, now_ms: u64, ping: Option<Ping>) -> PingMessage {
         let has_paused = now_ms.abs_diff(self.last_ms) > 3 * HEARTBEAT_MS;
         self.since_ms.take_if(|_| has_paused);
@@ -166,8 +171,9 @@ pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
         match live.alerts(|board| (board.status(), board.jobs().is_empty())) {
             // The jobs' tokens are not known yet, so no ping can be received.
             (AlertsStatus::Reading, _) => {}
-            // Without jobs, only advance the time, so that a new job's pings count as received from
-            // its first moment.
+            // Without jobs, make the heartbeat but do not publish it. Otherwise this time would
+            // look like an interruption, and a new job's pings would not count as received from its
+            // first moment.
             (_, true) => drop(lock(&pings.receiving).next(now_ms(), None)),
             (_, false) => {
                 if let Err(cause) = store(pings, bus, live, None).await {

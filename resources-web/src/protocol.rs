@@ -468,8 +468,9 @@ impl From<Unreadable> for UnreadableSource {
     }
 }
 
-/// An analysis in the bytes in which it arrived. It is parsed again when a dashboard needs it, so
-/// that every dashboard gets it as docs/reference/messages.md describes it, without `null`.
+/// An analysis in the bytes in which it arrived. The bytes are not passed on as they are, because a
+/// sender may have written `null` for an absent field. They are parsed and serialised again when a
+/// dashboard needs them, which gives the form that docs/reference/messages.md describes.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RawAnalysis(pub(crate) Bytes);
 

@@ -12,8 +12,8 @@ use crate::error::HtmlError;
 use crate::protocol::Remedy;
 use crate::security::{Network, is_loopback};
 
-/// The content security policy of the remedy page. It allows an inline style, because the server
-/// would reject the request for a style sheet too.
+/// The content security policy of the remedy page. It allows inline styles, because the page cannot
+/// load a style sheet: the server would reject that request for the same reason as the first.
 const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
 
 /// A request that was rejected for its host name or its transport.

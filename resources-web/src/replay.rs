@@ -1,7 +1,8 @@
 //! Replays a threshold over history, to tell how often it would have raised an alert.
 //!
-//! `sources` finds the stored series behind each metric, `steps` reads them, and `resources-rules`
-//! counts the alerts. The threshold is a `Draft`, because it need not be saved yet.
+//! `sources` finds the stored series behind each metric, `steps` reads them as *steps* (the lowest,
+//! average and highest value in a minute or less), and `resources-rules` counts the alerts. The
+//! threshold is a `Draft`, because it need not be saved yet.
 
 mod sources;
 mod steps;
@@ -98,7 +99,7 @@ struct Replayer<'a> {
     grid: Grid,
     /// How many more series may be read.
     series_left: usize,
-    /// How many more hours of single series may be read at a finer resolution.
+    /// How many more times one hour of one series may be read again at a finer resolution.
     refinements_left: usize,
     /// The units of the replayed metrics.
     units: BTreeSet<Box<str>>,
@@ -167,8 +168,8 @@ impl<'a> Replayer<'a> {
             return Ok(0);
         };
         let period_ms = match name.kind {
-            // A custom metric keeps its value until its script sends the next one, however long
-            // that takes.
+            // `period_ms` is the time for which one value stays valid. A custom metric keeps its
+            // value until its script sends the next one, however long that takes.
             "figure" => REPLAYED_MS,
             _ => first
                 .every_ms

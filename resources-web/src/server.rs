@@ -103,6 +103,7 @@ pub struct Server {
     state: Arc<AppState>,
     /// The task that writes history; `None` when history is off.
     recording: Option<Recording>,
+    /// Why history could not be opened at startup, if that is so.
     unopened: Option<Unopened>,
     alerts_feed: AlertsFeed,
     pipeline: PipelineWatch,
@@ -332,7 +333,8 @@ fn spawn_sample_tasks(
 
     let (shared, flow) = (Arc::clone(state), pipeline.pipeline());
     let welcome = async move { welcome::print(&shared, flow).await };
-    // This task ends after printing, so it must not be one of `tasks`.
+    // This task ends after printing, so it must not be one of `tasks`: the server stops as soon as
+    // one of those ends.
     tokio::spawn(closing.clone().run_until_cancelled_owned(welcome));
     tasks.spawn(pipeline.run(closing.clone()).map(Ok));
 }
@@ -363,8 +365,8 @@ fn spawn_listeners(
 ) {
     let closing = &state.closing;
     if let Some((listener, _)) = status_listener {
-        // The public status port uses no TLS, because the dashboard's certificate contains the
-        // hub's internal names.
+        // The public status port uses no TLS, because serving the dashboard's certificate there
+        // would reveal the hub's internal names, which it contains.
         let router = status_router(Arc::clone(state));
         tasks.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
     }

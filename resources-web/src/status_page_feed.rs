@@ -1,8 +1,10 @@
 //! Renders the public status page ahead of requests, and keeps its cache current.
 //!
-//! After each event it compares the [`CurrentStates`], which are cheap to read. It reads uptime and
-//! renders only when they differ from the states that the page shows, or when enough time has
-//! passed.
+//! An *event* here is any change of the live state, or of the status page's settings. After each
+//! event, this task reads the [`CurrentStates`], which is cheap, and compares them with the states
+//! that the page shows. Only if they differ, or if enough time has passed, does it read uptime from
+//! history and render the page. The shortest and the longest time between two renderings are set in
+//! `defaults`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -59,9 +61,10 @@ struct Feed {
     failures: ThrottledLog,
     /// The checks and hosts that were already logged as unknown.
     missing: BTreeSet<EntrySource>,
-    /// The maintenance and the outages that were last read. They are used while history cannot be
-    /// read, so that no incident or maintenance leaves the page and then returns as new.
+    /// The maintenance (`planned`) and the outages that were last read. They are used while history
+    /// cannot be read, so that no incident or maintenance leaves the page and then returns as new.
     planned: MaintenanceWindows,
+    /// The start and the end of each outage, which has no end while it lasts.
     outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
     /// The incidents and feed entries that the page has shown. They are kept across restarts, so
     /// that their ids stay the same.
@@ -97,8 +100,9 @@ impl Feed {
         let mut is_reloaded = false;
         let mut shown: Option<CurrentStates> = None;
         let mut due = started;
-        // History is written a moment after an event. So each event is followed by a second
-        // comparison, and each change by a second rendering.
+        // History is written a moment after an event, so what is read from it right away may be
+        // outdated. Each event is therefore followed by a second comparison, and each change by a
+        // second rendering.
         let mut had_event = false;
         loop {
             is_reloaded |= files.has_changed().unwrap_or(false);
@@ -178,7 +182,8 @@ impl Feed {
     }
 
     /// Renders the page, and returns the states that it shows. Reading history can take seconds, so
-    /// the states are read again afterwards. The earlier states could contradict the incidents.
+    /// the states are read again afterwards. States from before the read could contradict the
+    /// incidents, for example by showing a check as up during its outage.
     async fn render(&mut self, file: Arc<StatusFile>) -> CurrentStates {
         let mut uptime = BTreeMap::new();
         if self.state.history.reader().is_some() {

@@ -2,14 +2,15 @@
 //!
 //! Attempts are counted by the client's address and by the user name. An attacker at another
 //! address cannot lock a user out, because the first few attempts from each address are exempt from
-//! the name's shared limit. All attempts through one proxy also share a generous limit, as its
-//! clients may forge addresses.
+//! the name's shared limit. All attempts through one proxy also share a generous limit, because a
+//! client behind it could evade the other limits by forging a new address for each attempt.
 //!
-//! Many people may share an address, for example behind an untrusted proxy. So the strict limit for
-//! an address counts distinct names, and one person's typos use up little of it.
+//! Many people may share an address, for example behind an untrusted proxy. So an address has two
+//! limits: a generous one on all its attempts, and a strict one on the number of different names
+//! that it tries. One person's typos use up little of either.
 //!
 //! Each limit allows a burst of attempts, and then one per period (the generic cell rate
-//! algorithm).
+//! algorithm). The numbers are in `defaults`.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -32,10 +33,13 @@ const MAX_COUNTS: usize = 20_000;
 enum Key {
     /// The other end of the connection.
     Peer(IpAddr),
+    /// All attempts from one client address.
     Address(IpAddr),
-    /// The first attempt at each name from an address.
+    /// The different names that an address tries. Only the first attempt at each name counts.
     NewName(IpAddr),
+    /// The attempts at one name from all addresses, except those that `NameFromAddress` counts.
     Name(Digest),
+    /// The first few attempts at one name from one address.
     NameFromAddress(Digest, IpAddr),
     /// The 2FA codes for one user, from all addresses.
     Code(Digest),
@@ -67,7 +71,8 @@ pub(crate) struct Attempts {
 pub(crate) struct Counted(Vec<Key>);
 
 impl Attempts {
-    /// Counts an attempt of `client`, which came from `peer`.
+    /// Counts an attempt to sign in as `name`. `peer` is the other end of the connection, which may
+    /// be a reverse proxy, and `client` is the address of the browser or program behind it.
     ///
     /// # Errors
     /// If there were too many attempts, how long to wait before the next one.

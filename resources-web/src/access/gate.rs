@@ -58,6 +58,7 @@ pub(crate) struct LoginGate {
     has_provider: bool,
     /// Whether editing in the dashboard is locked.
     is_locked: bool,
+    /// Whether the warning that the server is open to strangers has been logged.
     has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
@@ -65,6 +66,7 @@ pub(crate) struct LoginGate {
 /// What the gate has observed since the server started.
 #[derive(Debug, Default)]
 struct Seen {
+    /// Who was admitted at the previous decision.
     last: Option<Admission>,
     /// Whether a user was seen. This keeps the server closed after a loss of its users, even if it
     /// could not write its records.
@@ -181,9 +183,10 @@ impl LoginGate {
         seen.code.clone().filter(|_| self.may_add_first_admin(seen.had_users))
     }
 
-    /// Whether the first admin may be added with a code. A server that lost its users prints no
-    /// code, because more people can read its log than can change its files, and because a new
-    /// admin would hide the loss.
+    /// Whether the first admin may be added with the code from the log. A server that lost its
+    /// users prints no code, for two reasons. Everybody who can read the log could become admin,
+    /// and those are more people than can change the server's files. And with a new admin the
+    /// server would work again, so nobody might notice the loss.
     fn may_add_first_admin(&self, had_users: bool) -> bool {
         let Some(users) = self.users.as_deref().filter(|_| !self.is_locked) else { return false };
         // The marker `login-required` does not prove a loss, because the first start of a server
@@ -282,8 +285,9 @@ impl LoginGate {
     /// Deletes the records, and logs that the server is open.
     fn open(&self) {
         for record in &self.records.files {
-            // A record that cannot be deleted is harmless: it names this users file, whose marker
-            // takes precedence.
+            // A record that cannot be deleted does not close the server again. It names the current
+            // users file, and `why_lost` lets that file's marker `login-off` override such a
+            // record.
             let _removed = fs::remove_file(record);
         }
         self.has_warned.store(false, Ordering::Relaxed);

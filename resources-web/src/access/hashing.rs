@@ -24,7 +24,8 @@ pub(crate) async fn run_hashing<T: Send + 'static>(
     let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("others are signing in; try again in a moment"));
     };
-    // The thread holds the permit, because it continues when the client disconnects.
+    // Move the permit into the thread. If the client disconnects, this future is dropped, but the
+    // hashing continues and must still count against the limit.
     let done = spawn_blocking(move || {
         let result = work();
         drop(permit);

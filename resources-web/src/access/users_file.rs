@@ -41,6 +41,7 @@ pub(crate) struct UsersFile {
 struct Opened {
     users: Users,
     id: FileId,
+    /// When the database was opened.
     since: Instant,
     /// `None` when the system cannot watch the file.
     _watch: Option<FileWatch>,
@@ -66,7 +67,8 @@ enum FileError {
 }
 
 impl FileError {
-    /// The 503 response. It omits the details, because anybody can get it.
+    /// The 503 response. It omits the details, because visitors who are not signed in get this
+    /// response too.
     fn to_api_error(&self) -> ApiError {
         let unusable = |cause: &str, remedy: &str| {
             ApiError::unavailable(remedy::join(cause, remedy))
@@ -187,8 +189,8 @@ impl UsersFile {
         let done = work(users);
         let is_waiting = users.pending_write_count() > 0 || users.is_copy();
         self.has_pending_writes.store(is_waiting, Ordering::Relaxed);
-        // The file watch misses a sign-out that is only a pending write, so notify the open
-        // WebSockets here.
+        // A pending write, such as a sign-out, does not touch the file, so the file watch does not
+        // fire. Notify the open WebSockets here instead, so that they check their sessions again.
         if users.pending_write_count() != before {
             self.changed.send_replace(());
         }

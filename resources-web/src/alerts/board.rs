@@ -47,8 +47,8 @@ pub(crate) struct Board {
     position: Option<Position>,
     /// When the newest event was published.
     newest_ms: u64,
-    /// The `known_since_ms` of the observer's last report. The observer has forgotten the alerts
-    /// whose last message is older than that.
+    /// The `known_since_ms` of the observer's last report. If the last message about an alert is
+    /// older than this time, the observer has forgotten that alert.
     known_since_ms: u64,
     /// Whether the board is still reading past events, during which dashboards get no alerts.
     is_catching_up: bool,
@@ -152,6 +152,8 @@ impl Board {
         if now_ms != self.now_ms {
             let hosts = self.silences.advance(self.now_ms, now_ms);
             self.now_ms = now_ms;
+            // Cap the time, so that a clock that is wrongly far ahead does not make the board
+            // forget silences that ended only recently.
             self.silences.forget_old(now_ms.min(self.newest_ms.saturating_add(MAX_AHEAD_MS)));
             hosts.iter().for_each(|host| self.update_silenced(host));
         }
@@ -211,8 +213,9 @@ impl Board {
                 }
                 self.end(ended, reason, cleared_ms, alert.timestamp_ms.max(alert.since_ms));
             }
-            // The stream dropped the message that raised the alert before it could be read. The
-            // level and values at its end say nothing about the problem, so they are not stored.
+            // The board never saw this alert, because the stream dropped the message that raised
+            // it. Store it as an ended alert, but without the level and values of the clearing
+            // message: those describe the recovery, not the problem.
             Cleared::Unknown => {
                 let entry = AlertEntry {
                     level: None,
@@ -230,7 +233,8 @@ impl Board {
         }
     }
 
-    /// Records the end of an alert that has left the active ones.
+    /// Records the end of an alert that was removed from the active alerts. `cleared_ms` is when
+    /// the problem ended, and `timestamp_ms` is the time of the message that says so.
     fn end(
         &mut self,
         mut entry: AlertEntry,
@@ -262,6 +266,8 @@ impl Board {
             let known = entry.acknowledged.as_ref();
             entry.host == host && known.is_none_or(|known| known.at_ms < timestamp_ms)
         };
+        // The alert is active, or has ended and waits to be written, or is no longer in memory. In
+        // the last case the acknowledgement is applied to the stored alert with the next write.
         if let Some(entry) = self.active.get(&id) {
             if counts(entry) {
                 let entry = AlertEntry { acknowledged: Some(acknowledged), ..entry.clone() };
@@ -326,12 +332,14 @@ impl Board {
             self.silences.covering_until_ms(entry, self.now_ms) != entry.silenced_until_ms
         };
         let changed: Vec<_> = self.active.of_host(host).filter(is_changed).cloned().collect();
-        // These changes are not written, because they follow from the stored silences.
+        // These changes are not written to the database, because `restore` computes them again from
+        // the stored silences.
         for entry in changed {
             self.put(entry);
         }
     }
 
+    /// Adds or replaces an active alert, and queues it to be written to the database.
     fn put_and_write(&mut self, entry: AlertEntry) {
         if self.put(entry.clone()) {
             self.pending.entries.insert(entry.id.clone(), entry);
@@ -369,7 +377,7 @@ impl Board {
         self.status = status;
     }
 
-    /// Whether dashboards see all alerts.
+    /// Whether the board has caught up with the stream, and whether alerts can be written.
     pub(crate) fn status(&self) -> AlertsStatus {
         if self.is_catching_up { AlertsStatus::Reading } else { self.status.clone() }
     }
@@ -567,8 +575,8 @@ impl Board {
     }
 
     /// Whether [`take_messages`](Self::take_messages) may return messages. This is `false` while
-    /// the board is catching up, because a silence that looks open may be ended later in the
-    /// stream.
+    /// the board is catching up, because the messages would be based on an outdated state: a later
+    /// event in the stream may end a silence that still seems to run.
     pub(crate) fn may_have_messages(&self) -> bool {
         !self.is_catching_up && self.outgoing.may_have_messages()
     }

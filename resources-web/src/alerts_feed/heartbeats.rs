@@ -30,7 +30,8 @@ const LOOK_BACK: Duration = Duration::from_secs(14);
 /// How long to wait for the first heartbeat: three times the longest interval between heartbeats.
 const FIRST_HEARTBEAT_TIMEOUT: Duration = Duration::from_millis(3 * Heartbeat::EVERY_MS);
 
-/// A timer that fires this much too late shows that the server itself was frozen.
+/// A timer that fires this much too late shows that the server itself was frozen, for example
+/// suspended. A missing heartbeat then says nothing about the observer.
 const FROZEN: Duration = Duration::from_secs(5);
 
 /// Keeps the state of alerting in the board up to date until `stop`.
@@ -142,8 +143,9 @@ struct Heartbeats {
 impl Heartbeats {
     fn set_link(&mut self, is_up: bool, now: Instant) {
         let has_changed = std::mem::replace(&mut self.is_link_up, is_up) != is_up;
-        // When the link comes up, keep `On`. The link counts as up only once all of the server's
-        // broker connections are up, so a heartbeat may have arrived on this one a moment earlier.
+        // If the link comes up while the state is `On`, keep that state. The link counts as up only
+        // once all of the server's broker connections are up, so this module's own connection may
+        // already have delivered a current heartbeat.
         if has_changed && !(is_up && self.state == AlertingState::On) {
             self.wait_again(now);
         }

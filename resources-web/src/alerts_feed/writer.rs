@@ -82,8 +82,9 @@ impl Writer {
             self.live.alerts(|board| (board.pending().clone(), board.position()));
         match self.with_store(move |store| store.write(&pending, position)).await? {
             Ok(()) => {
-                // No change is lost here, because only the task that awaits this write adds pending
-                // changes.
+                // This drops all pending changes, not only those that were just written. None can
+                // have been added in the meantime, because the only task that adds them is the one
+                // that awaited this write.
                 self.live.alerts(Board::mark_written);
                 self.live.alerts_written.notify_waiters();
                 self.has_changes = false;

@@ -34,7 +34,8 @@ pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImpo
     let busy = |_| ApiError::unavailable("another import is in progress; try again");
     let permit = UPLOADS.try_acquire().map_err(busy)?;
     let upload = receive(body).await?;
-    // The thread holds the permit, because the conversion continues if the browser disconnects.
+    // Move the permit into the thread. If the browser disconnects, this handler is dropped, but the
+    // conversion continues and must still block other uploads.
     let converted = run_blocking(move || (upload.convert(), permit).0).await?;
     let Converted { tool, entries, general_notes, variables, left_out, .. } =
         converted.map_err(ApiError::bad_request)?;

@@ -1,5 +1,9 @@
-//! Serves the data for diagnosing an alert: the alert in full (`/api/v1/alerts/{id}`), and the
-//! metrics and alerts that changed around it (`/api/v1/hosts/{host}/changes`).
+//! Serves the data for diagnosing an alert. `/api/v1/alerts/{id}` returns the alert in full.
+//! `/api/v1/hosts/{host}/changes` returns what else happened in a range of time, usually the
+//! minutes around the alert's start: the metrics of that host that changed most, and the alerts of
+//! all hosts that began in the range.
+//!
+//! `resources-history` ranks the metrics by how much they changed, and calls them *moved* metrics.
 
 use axum::Json;
 use axum::extract::Path;
@@ -19,8 +23,11 @@ use crate::protocol::{AlertReport, HostChanges};
 const PARAMETERS: &[&str] = &["from", "to", "limit"];
 /// The maximum length of each list in a response.
 const MAX_ENTRIES: usize = 100;
+/// The number of metrics in a response without `limit`.
 const DEFAULT_METRICS: usize = 8;
+/// The length of the range in a request without `from`.
 const DEFAULT_RANGE_MS: u64 = 15 * 60_000;
+/// The maximum length of the range.
 const MAX_DAYS: u64 = 31;
 
 pub(super) async fn alert(cx: Context, Path(id): Path<String>) -> ApiResult<Json<AlertReport>> {
@@ -53,6 +60,8 @@ pub(super) async fn changes(cx: Context, HostPath(host): HostPath) -> ApiResult<
         .await?
         .or_else(|| is_known.then(MovedMetrics::default))
         .ok_or_else(|| unknown_host(host.as_str()))?;
+    // Read the alerts of all hosts and checks, not only those of `host`, because a problem
+    // elsewhere may be the cause.
     let mut alerts = cx
         .state
         .alerts

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 
-/// The explanation of this delay in the reference.
+/// The API reference's note that an event takes effect a moment after the response.
 #[cfg(test)]
 pub(super) const TAKES_EFFECT: &str = "The request is published as an event. It takes effect on \
     all web servers when they read the event from the broker, a moment after the response.";

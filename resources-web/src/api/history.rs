@@ -110,8 +110,9 @@ pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<
     let retention = cx.state.history.retention().unwrap_or_default();
     let (name, names) = (host.clone(), resources.clone());
     let reading = reader.read_values(move |view| {
-        // Raw samples around the start of an alert are kept beyond their retention, so the raw tier
-        // may cover even an old range.
+        // `Plan` chooses a tier by the retention of each. But raw samples around the start of an
+        // alert are kept beyond their retention, so tell it whether the raw tier still covers this
+        // range for that reason.
         let is_kept_for_alert = stack.is_none()
             && read::is_kept_for_alert(view.connection, name.as_str(), &names, &range.ms())?;
         let plan = Plan::new(

@@ -99,6 +99,8 @@ pub(super) async fn remove(cx: Context, body: Body<NewRemoval>) -> ApiResult<Jso
 /// publishes the removal itself, and the host keeps its credentials.
 async fn removal(state: Arc<AppState>, by: String, host: HostName) -> ApiResult<RemovedHost> {
     let request = HostRequest::Remove { by: by.clone(), host: host.clone() };
+    // Whether the host had credentials at the broker; `None` if `resources hub serve` did not take
+    // the request.
     let had_login: Option<bool> = try_call_hub(&state, &request).await?;
     let settings_problem = if had_login.is_some() {
         moves::catch_up(&state).await

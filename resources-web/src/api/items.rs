@@ -57,8 +57,9 @@ async fn find(live: &Live, mut search: Search) -> ApiResult<FleetItems> {
     let permit = live.search_permit().await;
     let lists = live.fleet(Fleet::all_lists);
     search.display_names = live.fleet(Fleet::display_names);
-    // A large fleet has a million items, so the search runs on a blocking thread. That thread holds
-    // the permit, because it continues when the client disconnects.
+    // A large fleet has a million items, so the search runs on a blocking thread. Move the permit
+    // into that thread: if the client disconnects, the search continues, and must still count
+    // against the limit on concurrent searches.
     let found = tokio::task::spawn_blocking(move || {
         let _permit = permit;
         search.run(&lists, now_ms())

@@ -1,4 +1,7 @@
 //! Receives the pings of jobs, lists a job's runs, and previews the times of a cron schedule.
+//!
+//! `pings/request` parses a ping, and `pings` passes it to the observer, which decides whether a
+//! job is late. The rate limits are in `defaults`.
 
 use std::sync::Arc;
 
@@ -49,8 +52,9 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     let is_kuma = request.is_kuma;
     let mut ping = request.with_body(read_body_end(body).await);
     state.pings.limit_output(&mut ping);
-    // Store the ping in a separate task, so that a failure to store it is recorded even if the
-    // client disconnects.
+    // Store the ping in a separate task, which continues if the client disconnects. If storing
+    // fails, `pings::store` must record that. Otherwise the observer would take the lost ping for a
+    // missed run.
     let storing = tokio::spawn(async move {
         pings::store(&state.pings, &state.bus, &state.live, Some(ping)).await
     });

@@ -30,8 +30,9 @@ pub(super) async fn metric_names(cx: Context) -> ApiResult<Json<FleetMetrics>> {
 
 async fn search(live: &Live, terms: &SearchTerms, limit: usize) -> FleetMetrics {
     let _permit = live.search_permit().await;
-    // The key is the name and the unit. The `usize` is the position of the last host that was
-    // counted for this metric, so that a host with the same metric twice counts only once.
+    // The key is a metric's name and unit. Hosts are numbered as they are visited, and the `usize`
+    // is the number of the last host that was counted for this metric. So a host that has the same
+    // metric twice counts only once.
     let mut found: HashMap<(String, String), (FleetMetric, usize)> = HashMap::new();
     let mut key = (String::new(), String::new());
     let (mut truncated, mut host) = (false, 0);

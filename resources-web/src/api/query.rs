@@ -88,8 +88,8 @@ impl Query {
     /// Parses a time: milliseconds since the Unix epoch, or an ISO date or time.
     pub(super) fn time(&self, name: &str) -> ApiResult<Option<u64>> {
         let Some(value) = self.value(name) else { return Ok(None) };
-        // Read as milliseconds, these numbers would be dates from 1970 to 1973, so they are almost
-        // certainly seconds.
+        // Reject numbers from 1e9 to 1e11. As milliseconds they would be dates from 1970 to 1973,
+        // so the client almost certainly sent seconds.
         if value.parse().is_ok_and(|number: f64| (1e9..1e11).contains(&number)) {
             return Err(ApiError::bad_request(format!(
                 "{name} is in milliseconds since 1970, and {value} looks like seconds: multiply it by \
@@ -98,7 +98,8 @@ impl Query {
         }
         let time = match value.parse() {
             Ok(_) if is_like_date(value) => parse_time(value),
-            // Eight digits may also be a date of another century, such as 99991231.
+            // `is_like_date` accepts only the years 2010 to 2099. Try any other eight digits as a
+            // date too, such as 99991231, before taking them as milliseconds.
             Ok(time_ms) if value.len() == 8 => parse_time(value).or(Some(time_ms)),
             Ok(time_ms) => Some(time_ms),
             Err(_) => parse_time(value),

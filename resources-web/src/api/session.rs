@@ -1,4 +1,7 @@
 //! Signs browsers in and out, and tells the dashboard who its visitor is (`/api/v1/session`).
+//!
+//! The length of a session is set in `defaults`. `access` authenticates the later requests, and
+//! `access/attempts` rate-limits guesses. Single sign-on is in `api/sso`.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

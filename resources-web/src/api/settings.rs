@@ -78,8 +78,9 @@ pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing
         ))
     });
     let mut found: editing::State = read?.unwrap_or_default();
-    // Secrets are published as placeholders with a hint. An older service does not flag the hints
-    // that are masked, so add that flag here.
+    // A service publishes each secret as a placeholder, with a *hint* that the dashboard displays
+    // in its place, such as a URL whose token is masked. Older services do not set `is_masked` on
+    // such hints, so add that flag here.
     editing::upgrade_hints(&mut found.operator);
     editing::upgrade_hints(&mut found.dashboard);
     Ok(found)
@@ -118,8 +119,9 @@ pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     let part = parse_part(&part)?;
     let mut table =
         permissions::visible(cx.visitor.role, part, published(&cx.state, part).await?.dashboard);
-    // In the download, replace each secret's placeholder with its hint, such as a check's URL,
-    // unless the hint is masked.
+    // A check's URL counts as a secret, so it is published as a placeholder with a hint to display.
+    // If nothing in the hint is masked, the hint is the complete value, and the download gets that
+    // value instead of the placeholder.
     if part == Part::Checks {
         editing::fill_in_hints(&mut table);
     }
@@ -179,7 +181,8 @@ pub(super) async fn apply(
 fn service_unavailable_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
     let mut table = json!({});
     let applied = edits.into_iter().try_for_each(|edit| {
-        // The table starts empty, so a replaced list entry becomes an added one.
+        // The edits are applied to an empty table, which has no list entry to replace. So turn an
+        // edit that replaces an entry into one that appends it, which `{}` means.
         Edit { entry: edit.entry.map(|_| json!({})), ..edit }.apply(&mut table)
     });
     match applied.and_then(|()| editing::text_of(&table)) {
@@ -207,6 +210,8 @@ pub(super) async fn undo(
         let message = "this is a part of a rename; undo that under /api/v1/machines/changes";
         return Err(ApiError::new(StatusCode::CONFLICT, message));
     }
+    // A change can cause changes in other parts, as when removing a check also removes its entry on
+    // the status page. Together they are one operation, and are undone together.
     let to_undo = operations::siblings(&cx.state, part, change).await?;
     for (other, change) in &to_undo {
         permissions::check(cx.visitor.role, *other, change.edits.iter().map(|edit| &edit.path))?;

@@ -1,7 +1,10 @@
 //! Lists, creates and ends silences (`/api/v1/silences`).
 //!
-//! Alerts have no labels. So silencing a label creates one silence for each host that has the label
-//! at that time.
+//! A silence names exactly one host, and cannot select hosts by label. So silencing a label creates
+//! one silence for each host that has the label at that time.
+//!
+//! `plan` validates the times of a new silence, and `subject` what it covers. The observer is what
+//! suppresses the notifications.
 
 mod plan;
 mod subject;
@@ -113,8 +116,9 @@ fn check_match(state: &AppState, silence: &Silence, hosts: &[HostName]) -> ApiRe
     let Silence { host, resource, kind, .. } = silence;
     let checked = subject::check(host.as_str(), resource.as_deref(), *kind);
     let Err(message) = checked.and_then(|()| check_spelling(state, host)) else { return Ok(()) };
-    // Other programs may publish alerts with resources that the observer does not know. So accept
-    // any silence that covers an active alert.
+    // The checks above know only the alerts that the observer raises, but other programs may
+    // publish alerts with other resources. So accept the silence anyway if it covers an active
+    // alert.
     let has_alert = |host: &HostName| {
         let filter = Filter { host: Some(host.clone()), ..Filter::default() };
         let active = state.live.alerts(|board| board.active_after(None, &filter, usize::MAX));

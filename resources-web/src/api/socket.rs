@@ -32,8 +32,8 @@ const PROBLEM_PARAMETERS: &[&str] = &["origin"];
 /// and sending waits until the browser's connection accepts it.
 const WRITE_BUFFER_BYTES: usize = 0;
 
-/// The read buffer is zeroed whenever a session polls its socket, so it is only as large as most
-/// messages from browsers. Longer messages are read in pieces.
+/// The read buffer is small, because it is filled with zeros each time a session polls its socket,
+/// which costs time. Most messages from browsers fit, and longer ones are read in pieces.
 const READ_BUFFER_BYTES: usize = 512;
 
 /// Limits the WebSockets that are opened only to be closed, because their visitor has to sign in.

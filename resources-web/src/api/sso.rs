@@ -1,5 +1,8 @@
 //! Handles single sign-on: sends the browser to the OpenID Connect provider, and signs it in when
 //! it returns (`/api/v1/session/sso`).
+//!
+//! The protocol, and the mapping of groups to roles, are in `resources_accounts::oidc`. The length
+//! of a session is set in `defaults`.
 
 use axum::Json;
 use axum::http::header::{LOCATION, ORIGIN, SET_COOKIE};
@@ -158,8 +161,8 @@ async fn identify(
         return Err(SsoError::from_oauth(&error, &description));
     }
     let code = parameter(cx, "code").ok_or(SsoError::Expired)?;
-    // Invented codes are rate-limited like wrong passwords. Otherwise strangers could make this
-    // server flood the provider.
+    // The next step asks the provider to redeem `code`. Rate-limit invalid codes like wrong
+    // passwords, or strangers could make this server flood the provider by sending made-up ones.
     let counted = cx.state.access.begin_attempt(cx.connection, &pending.state());
     let counted = counted.map_err(|_| SsoError::Invalid("there were too many attempts".into()))?;
     let issuer = parameter(cx, "iss");

@@ -1,5 +1,6 @@
 //! Serves the public status page, its feed and its badges under `/status`. The handlers read only
-//! the status page's cache.
+//! the status page's cache, which `status_page_feed` fills. That module decides when the page is
+//! rendered again.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -96,6 +96,7 @@ pub(super) async fn tables(state: &AppState, part: Part) -> ApiResult<Tables> {
     let or_empty = |table: Value| if table.is_null() { Values::new().into() } else { table };
     Ok(Tables {
         operator: or_empty(found.operator),
+        // While the dashboard's file has an error, the service applies `fallback` instead.
         dashboard: or_empty(found.fallback.unwrap_or(found.dashboard)),
     })
 }

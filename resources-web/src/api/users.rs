@@ -72,7 +72,7 @@ pub(super) async fn undo(
     as_admin(cx, move |users, by| users.undo(by, id)).await
 }
 
-/// Runs `work` with the visitor as the editor, unless editing is locked.
+/// Runs `work`, a change to an account, in the visitor's name. Fails if editing is locked.
 async fn as_admin(
     cx: Context,
     work: impl FnOnce(&mut Users, &Editor) -> Result<AccountChange, UserEditError> + Send + 'static,

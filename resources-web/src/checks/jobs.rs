@@ -18,7 +18,7 @@ pub(crate) struct ReportedJobs {
 }
 
 impl ReportedJobs {
-    /// When each verdict expires.
+    /// When each job's verdict expires, and so becomes unknown, unless the observer reports again.
     pub(super) fn ends_ms(&self) -> impl Iterator<Item = u64> {
         self.all.values().filter_map(|job| job.valid_until_ms())
     }

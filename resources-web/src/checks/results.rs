@@ -18,8 +18,9 @@ use crate::protocol::{Check, CheckResult};
 /// leaves no "unknown" entry in the strip.
 const MIN_GAP_MS: u64 = 15_000;
 
-/// An attempt that is older than the last one by less than this is a duplicate. If it is even
-/// older, it counts as new, because its time must come from a different clock.
+/// Locations report the same attempt repeatedly. An attempt whose time is at most this much before
+/// the last recorded attempt counts as already recorded. An even earlier time counts as a new
+/// attempt, because it must come from a different clock, such as another location's.
 const REPEATS_WITHIN_MS: u64 = 120_000;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -32,12 +33,13 @@ struct Strip {
     results: VecDeque<CheckResult>,
     /// When the newest recorded attempt began, by the clock of its location.
     attempt_ms: u64,
-    /// When a location last listed the check.
+    /// When any location last reported the check, by the server's clock.
     listed_ms: u64,
 }
 
 impl LatestResults {
-    /// Adds the new results of `checks`, and forgets checks that were not listed for a day.
+    /// Adds the new results of `checks`, and forgets checks that no location has reported for a
+    /// day.
     pub(crate) fn record(&mut self, checks: &[Check], now_ms: u64) {
         self.0.retain(|_, strip| now_ms.saturating_sub(strip.listed_ms) < DAY_MS);
         for check in checks.iter().filter(|check| check.job.is_none()) {
@@ -86,7 +88,8 @@ impl Strip {
         if verdict != Verdict::Unknown && results.back().is_some_and(is_short_gap) {
             results.pop_back();
         }
-        // Use the attempts of only one location, so that a round of attempts is one entry.
+        // Each location makes its own attempts, but the strip shows one entry for each round. So
+        // only the attempts of the first location that has any add an entry.
         let repeats = self.attempt_ms.saturating_sub(REPEATS_WITHIN_MS)..=self.attempt_ms;
         let attempt_ms = check.places.iter().find_map(|location| location.attempt_ms);
         let attempt_ms = attempt_ms.filter(|attempt_ms| !repeats.contains(attempt_ms));

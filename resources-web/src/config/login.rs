@@ -156,8 +156,9 @@ impl StatePaths {
             return LoginRecords { files: vec![dir.join(RECORD)], ..LoginRecords::default() };
         }
         let history_record = self.history.as_ref().map(|path| path.with_added_extension(RECORD));
-        // Add a record that is named after the port. If `--history` has a typo or names no file,
-        // the port is all that identifies the server.
+        // Add a second record that is named after the port. The record next to the history file is
+        // not found if `--history` has a typo or names no file, and then the port is all that
+        // identifies the server.
         let port = port.filter(|port| *port != 0);
         let port_record = self.state.as_ref().zip(port);
         let port_record = port_record.map(|(dir, port)| dir.join(format!("port-{port}.{RECORD}")));
@@ -220,9 +221,9 @@ pub fn check_users_path(path: &Path) -> Result<(), Failure> {
 /// If there is no state directory.
 pub fn default_users() -> Result<PathBuf, Failure> {
     let dir = Path::new(SERVICE_STATE_DIR);
-    // Under systemd the directory is a symbolic link that only root can follow. Check the link
-    // itself, so that other users get an error instead of a file of their own that the service
-    // would never read.
+    // Under systemd the directory is a symbolic link that only root can follow, so for other users
+    // it would seem not to exist. Check the link itself instead. Other users then get an error,
+    // rather than a users file of their own that the service would never read.
     if dir.symlink_metadata().is_ok() {
         return Ok(dir.join(FILE_NAME));
     }

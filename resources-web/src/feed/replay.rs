@@ -1,9 +1,11 @@
-//! Reads older analyses alongside the live subscription: the analyses from the minutes before
+//! The *replay* is a second subscription to the broker's stream of analyses (samples with levels),
+//! beside the live subscription of `feed`. It reads older analyses: those from the minutes before
 //! startup, or from a time when the link (the connection to the broker) was down.
 //!
 //! With a single subscription the newest analyses would arrive last, seconds later in a large
-//! fleet. So the live subscription begins a moment ago, and the replay reads up to that point. It
-//! waits until the live subscription has caught up, because the two would slow each other down.
+//! fleet. So the live subscription begins a moment ago, and the replay reads up to that point. The
+//! replay starts only once the live subscription has caught up, because the two would slow each
+//! other down.
 
 use std::time::Duration;
 
@@ -108,8 +110,9 @@ impl Replay {
         std::future::pending().await
     }
 
-    /// Whether `delivery` arrived during an outage of the link, which means that this server has
-    /// never seen it, and must reject it if it is invalid.
+    /// Whether `delivery` was published during an outage of the link. This server has then never
+    /// seen it, and must reject it if it is invalid. Other replayed messages were already rejected
+    /// when they arrived.
     pub(super) fn was_missed(&self, delivery: &Delivery) -> bool {
         self.missed_after.is_some() && delivery.offset > self.missed_after
     }

@@ -1,6 +1,6 @@
 //! Adds hosts that have been offline since before startup to the fleet (the live state of all
-//! hosts), with their last values from history. The live subscription and its replay cover all
-//! other hosts, whose values this module never changes.
+//! hosts), with their last values from history. All other hosts have sent a sample in the last five
+//! minutes, which `feed` reads from the broker's stream. This module never changes their values.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -55,8 +55,9 @@ async fn show_after_start(history: &History, reader: &Reader, live: &Live, forge
     let started_ms = now_ms();
     let mut written_ms = None;
     loop {
-        // Hosts that went offline while no server ran are only in the stream, which history is
-        // still reading. So repeat until history has reached our start time.
+        // A host may have sent its last sample while no server ran. That sample is only in the
+        // broker's stream until history has caught up and stored it. So repeat the pass until
+        // history has stored a sample from after this server's start.
         let is_last = written_ms >= Some(started_ms);
         if let Err(error) = restore(reader, live, forget_after, is_last).await {
             tracing::warn!(%error, "hosts that were offline before the start may be missing");
@@ -117,11 +118,13 @@ async fn restore(
     let now_ms = now_ms();
     let forget_after_ms = u64::try_from(forget_after.as_millis()).unwrap_or(u64::MAX);
     let recent_ms = now_ms.saturating_sub(RECENT_MS);
-    // The live subscription and its replay cover the last minutes. Only the last pass searches that
-    // time too, for hosts that went offline earlier and whose clocks were ahead.
+    // Skip hosts whose last sample is from the last minutes, because `feed` reads those from the
+    // stream. Only the last pass includes them: if a host's clock was ahead, its last sample looks
+    // recent, but may have been published too long ago for `feed` to read it.
     let until_ms = if is_last { MAX_TIME_MS } else { recent_ms };
     let sampled_ms = now_ms.saturating_sub(forget_after_ms)..until_ms;
-    // An earlier pass may have restored hosts whose removal history had not read yet.
+    // Apply the removals that history has stored. An earlier pass may have restored a host before
+    // history had read that it was removed.
     for (host, until_ms, successor) in reader.read(read::removed).await? {
         if let Ok(host) = HostName::new(&host) {
             live.remove(&host, None, until_ms);
@@ -148,8 +151,9 @@ async fn restore(
 fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
     let now_ms = now_ms();
     let key = format!("{host}.{}", Kind::Analysis.as_str());
-    // First apply `facts`, the last analysis that had the host's labels and system facts. The very
-    // last analysis seldom has them, and applying it keeps the ones that are already known.
+    // First apply `facts`, the last analysis that had the host's labels and system facts, and then
+    // `body`, its very last analysis. `body` seldom has labels and system facts, and applying it
+    // keeps those from `facts`.
     for body in facts.into_iter().chain([body]) {
         if let Ok(AnalysisMessage { newest, .. }) = AnalysisMessage::decode(&key, &body) {
             // A timestamp in the future must not make the host look alive.
@@ -161,7 +165,8 @@ fn show(live: &Live, Latest { host, body, facts, .. }: Latest) {
     }
 }
 
-/// Restores the last values of custom metrics, whose scripts may run only once a day.
+/// Restores the last values of custom metrics. A script may run only once a day, so its metric
+/// would otherwise be missing for that long after a restart.
 async fn restore_custom_metrics(
     reader: &Reader,
     live: &Live,
@@ -186,7 +191,8 @@ async fn restore_custom_metrics(
     }
 }
 
-/// Restores the last lists, which may be sent only once a day.
+/// Restores the last lists (of containers, services and so on). Some are sent only once a day, and
+/// would otherwise be missing for that long after a restart.
 async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
     let since_ms = now_ms().saturating_sub(UNKNOWN_LIST_KEPT_MS);
     let mut after = 0;
@@ -204,8 +210,8 @@ async fn restore_lists(reader: &Reader, live: &Live) -> Result<(), ReadError> {
     }
 }
 
-/// Makes up an analysis for a host that sends only custom metrics, as history stores none for such
-/// a host.
+/// Adds a host that sends only custom metrics. The fleet can add a host only from an analysis, and
+/// history stores none for such a host, so this makes one up.
 fn restore_without_tracker(live: &Live, host: &str, metric: &LatestCustomMetric) {
     let body = serde_json::json!({
         "host": host, "timestamp_ms": metric.timestamp_ms, "cpu_result": "LOW", "level": "LOW",

@@ -1,7 +1,7 @@
 //! Describes the arrival of a sample at the fleet (the live state of all hosts): when it was
 //! received, and what became of it.
 
-/// The result of applying an analysis.
+/// The result of applying an analysis, which is a sample to which the analyzer has added levels.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Applied {
     /// The analysis is the newest of its host.
@@ -32,9 +32,11 @@ impl Applied {
 /// When an analysis was received, in milliseconds since the epoch by the server's clock.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ReceiveTime {
-    /// When it was received, by this process or by an earlier run of the server.
+    /// When the analysis counts as received. For an old analysis that waited in the broker's stream
+    /// or comes from history, this is estimated from its timestamp.
     pub(crate) received_ms: u64,
-    /// When this process read it; `None` if it is replayed, long after it was published.
+    /// When this process actually read the analysis from the live subscription. `None` for a
+    /// *replayed* analysis: an old one that is read again from the stream or from history.
     pub(crate) read_ms: Option<u64>,
 }
 
@@ -50,13 +52,14 @@ impl ReceiveTime {
     }
 }
 
-/// The result of inserting a late sample into a list that is sorted by time.
+/// The result of inserting a late sample into a host's recent samples or sparkline points, which
+/// are sorted by time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Insertion {
     Inserted,
-    /// The list already has a sample with that time.
+    /// There already is a sample with that time.
     Duplicate,
-    /// The sample is older than the list's time span, or too close to other samples.
+    /// The sample is older than the time span that is kept, or too close to other samples.
     NotKept,
     /// The sample has a later time than the newest one: the host's clock was set back.
     Ahead,

@@ -11,16 +11,18 @@ use crate::protocol::{HostList, MetricValue, Metrics, UnknownReason};
 /// The newest list of one kind. Cloning is cheap.
 #[derive(Debug, Clone)]
 pub(crate) struct CachedList {
-    /// The list as it arrived, plus the items of the previous list that it omits because it is
-    /// incomplete.
+    /// The list as it arrived. If it is incomplete, because it has an error or was shortened, the
+    /// items that only the previous list had are added in the unknown state.
     pub(crate) list: Arc<List>,
     /// When the list's sample was taken, by the host's clock.
     pub(crate) timestamp_ms: u64,
     /// When the list becomes stale, by the server's clock.
     pub(super) stale_at_ms: u64,
     pub(super) is_stale: bool,
+    /// Whether the observer reports the list's host as offline.
     pub(super) is_offline: bool,
-    /// Whether the server derived the list from `failed_services`.
+    /// Whether the server derived the list from the field `failed_services` of a sample, because
+    /// the host sends no list of services.
     pub(super) is_derived: bool,
     /// The fleet's revision when the list last changed.
     pub(super) revision: u64,

@@ -3,10 +3,11 @@
 /// The estimate is the largest offset in the current span of this length and in the previous one.
 const SPAN_MS: u64 = 30_000;
 
-/// The largest offset of the last minute. Network delay only makes an offset smaller, so the
-/// largest is the most accurate.
+/// The largest offset of the last minute. A sample's offset is its timestamp minus the time of its
+/// arrival. Network delay only makes that smaller, so the largest offset is the most accurate.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct ClockOffset {
+    /// When the current span began, by the server's clock.
     began_ms: u64,
     current: Option<i64>,
     previous: Option<i64>,

@@ -1,4 +1,8 @@
 //! Holds the state of one host, and tracks which parts of it browsers were sent.
+//!
+//! Browsers get two things about a host: a *row* with its metrics for each new sample, and its
+//! *info*, the data that seldom changes, whenever that does change. Its *points* are the CPU values
+//! of its sparkline.
 
 use bytes::Bytes;
 use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
@@ -19,8 +23,9 @@ use crate::protocol::{
     SERVER_VERSION, Series, Tracker,
 };
 
-/// A host's boot time is sent again only when it moves by more than this, because uptimes are in
-/// whole seconds and clocks get corrected now and then.
+/// A host's boot time is computed from each sample's timestamp and uptime. It varies a little,
+/// because uptimes are in whole seconds and clocks get corrected now and then. So it is sent again
+/// only when it changes by more than this.
 const BOOTED_ACCURACY_MS: u64 = 5_000;
 
 /// One host.
@@ -45,6 +50,7 @@ pub(super) struct Entry {
     has_only_custom_metrics: bool,
     clock: ClockOffset,
     booted_ms: Option<u64>,
+    /// The resources that cause the host's level.
     causes: Vec<Box<str>>,
     dropped_samples: u64,
     items: ItemCounts,
@@ -52,7 +58,9 @@ pub(super) struct Entry {
     pub(super) has_failed_services: bool,
     /// Whether the host is in the fleet's list of changed hosts.
     is_changed: bool,
+    /// Whether the next message to browsers must include the host's info.
     is_info_due: bool,
+    /// Whether the next message to browsers must include a row.
     is_row_due: bool,
 }
 
@@ -157,8 +165,8 @@ impl Entry {
             (true, false) => Age::Newer,
             _ => self.latest.age_of(analysis, time.received_ms),
         };
-        // Update the custom metrics whatever the sample's age, as several scripts may send in the
-        // same millisecond.
+        // Update the custom metrics whatever the sample's age. Several scripts may send in the same
+        // millisecond, and a sample that looks like a duplicate then still has new metrics.
         self.custom_metrics.update(analysis);
         match age {
             Age::Same => Applied::Duplicate,
@@ -170,7 +178,8 @@ impl Entry {
         }
     }
 
-    /// Whether `analysis` and the latest sample come from different tracker runs.
+    /// Whether `analysis` and the latest sample come from different tracker processes: the tracker
+    /// has restarted, or another host uses the same name.
     pub(super) fn is_of_other_run(&self, analysis: &Analysis) -> bool {
         !self.has_only_custom_metrics
             && !analysis.has_only_custom_metrics()
@@ -232,9 +241,9 @@ impl Entry {
             self.is_info_due |= self.facts.update(analysis);
             self.revision = revision;
         }
-        // Add the tracker's count of dropped samples, unless this is a replayed sample that neither
-        // `points` nor `recent` kept. Such a sample may be a duplicate whose count was already
-        // added.
+        // Add the number of samples that the tracker says it has dropped, but never twice. A sample
+        // that is read again from the broker's stream (a replay) may have been counted before. It
+        // is certainly new only if `points` or `recent` has just inserted it.
         if either_is(Insertion::Inserted) || !time.is_replay() {
             self.count_dropped(analysis);
         }

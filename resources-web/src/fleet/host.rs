@@ -17,8 +17,9 @@ use super::levels::{cpu_level, host_level};
 use crate::protocol::{Tracker, UnreadableSource};
 
 /// When a host's clock is set back and its tracker restarts, all samples of the new run have older
-/// timestamps than the last one of the old run. So after this long without a newer sample, the next
-/// sample counts as the newest, whatever its timestamp.
+/// timestamps than the last one of the old run. They would all count as late, and the host's values
+/// would freeze. So after this long without a newer sample, the next sample counts as the newest,
+/// whatever its timestamp.
 const CLOCK_PATIENCE_MS: u64 = 60_000;
 
 /// Every host that the server knows.
@@ -196,7 +197,8 @@ impl Host {
         *self = Self { late: self.late, ..Self::new(sample, received_ms) };
     }
 
-    /// Counts a sample that is older than this one.
+    /// Counts a sample that is older than this one. It was taken at `timestamp_ms` by the host's
+    /// clock, and arrived at `received_ms` by the server's.
     pub(super) fn count_late(&mut self, timestamp_ms: u64, received_ms: u64) {
         let behind_ms = self.timestamp_ms.saturating_sub(timestamp_ms);
         self.late.record(behind_ms, received_ms);

@@ -1,4 +1,5 @@
-//! Keeps the intermediate samples of a host that sends several samples in one message.
+//! Keeps the *intermediate* samples of a host that sends several samples in one message. These are
+//! all samples of the message except the newest.
 //!
 //! The `detail` message to a dashboard contains the newest sample, but the host's charts need the
 //! other samples too. They are kept only while a dashboard shows the host.

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-/// A sample that is less than this behind the newest does not count as late, because two analyzers
-/// that share the work overtake each other now and then.
+/// A sample that is less than this behind the newest does not count as late. When several analyzers
+/// share the work, a host's samples now and then arrive slightly out of order.
 const OVERTAKEN_MS: u64 = 2_000;
 
 /// How often the growing count is sent to dashboards while a host delivers its backlog. The count
@@ -23,8 +23,10 @@ pub(super) struct LateSamples {
     /// When the last of `late_samples` arrived, by the server's clock.
     #[serde(rename = "late_ms")]
     last_ms: u64,
+    // The count that dashboards were last sent.
     #[serde(skip)]
     sent_count: u64,
+    // When dashboards were last sent the count.
     #[serde(skip)]
     sent_ms: u64,
 }
@@ -49,7 +51,9 @@ impl LateSamples {
     pub(super) fn record(&mut self, behind_ms: u64, received_ms: u64) {
         if behind_ms >= OVERTAKEN_MS {
             self.count += 1;
-            // Take the maximum, because a replayed sample counts as received when it was taken.
+            // Never move `last_ms` back. Just after connecting to the broker, the server reads
+            // samples that waited in the stream. For those, `received_ms` is estimated from the
+            // sample's own timestamp, so it may be earlier than `last_ms`.
             self.last_ms = self.last_ms.max(received_ms);
         }
     }

@@ -23,7 +23,8 @@ const SERVICE: &str = "service";
 /// field, but dashboards need not get the list so often.
 const DERIVED_EVERY_MS: u64 = 10_000;
 
-/// Lists expire at whole seconds, so that all hosts are searched at most once a second.
+/// Expiry times are rounded up to whole seconds, so that `expire` searches the lists of all hosts
+/// at most once a second.
 const EXPIRY_STEP_MS: u64 = 1_000;
 
 /// The lists of all hosts.
@@ -60,8 +61,9 @@ pub(super) struct Arrival {
     /// The host's time between samples. A list is sent with a sample, so it may be delayed by this
     /// much.
     pub(super) interval_ms: u64,
-    /// When the sample was read, if it is the newest live sample of its host. Its lists then
-    /// replace others whatever their timestamps, as the host's clock may have been set back.
+    /// When the server read the sample, if it has just arrived and is the newest of its host;
+    /// otherwise `None`. The lists of such a sample replace the stored ones even if those have
+    /// later timestamps, because the host's clock may have been set back.
     pub(super) live_ms: Option<u64>,
     /// The fleet's revision after this change.
     pub(super) revision: u64,
@@ -178,8 +180,8 @@ impl Lists {
             );
             list = List::new(List::INVALID, list.every_ms).with_error(&reason);
         }
-        // Remove log lines, because every viewer gets the lists. Operators get the log lines with
-        // the alert.
+        // Remove the items' log lines. They may contain secrets, and lists are sent to every
+        // viewer. Operators get the log lines with the alert instead.
         list.items.iter_mut().for_each(|item| item.log_lines = LogLines::default());
         drop_dismissed(&mut list, self.dismissed.get(host).map_or(&[], Vec::as_slice));
         let before = self.take(host, &list.kind);
@@ -361,8 +363,8 @@ fn services(failed: &[FailedService], interval_ms: u64) -> List {
     list
 }
 
-/// Whether every unit of the `derived` list is also failed in `list`. Only then may an older list
-/// replace the derived one.
+/// Whether every unit of the `derived` list is also failed in `list`. Only then may `list` replace
+/// the derived list despite an older timestamp, because no failure is lost.
 fn has_failures_of(list: &List, derived: &List) -> bool {
     let failed = list.items.iter().filter(|item| item.state == Some(ItemState::Failed));
     let failed: BTreeSet<&str> = failed.map(|item| &*item.name).collect();

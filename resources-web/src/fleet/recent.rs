@@ -102,7 +102,8 @@ pub(crate) fn is_kept(resource: &str) -> bool {
 #[derive(Debug, Default)]
 pub(super) struct Recent {
     samples: VecDeque<Sample>,
-    /// Just after the last dropped sample; 0 when none was dropped.
+    /// Late samples from before this time are not inserted. It lies just after the last sample that
+    /// was dropped from the front, or is 0 if none was dropped.
     since_ms: u64,
 }
 
@@ -113,7 +114,8 @@ impl Recent {
         while self.samples.back().is_some_and(|last| last.timestamp_ms() >= sample.timestamp_ms()) {
             self.samples.pop_back();
         }
-        // Samples that were dropped earlier may have later times, if the clock was set back.
+        // If the host's clock was set back, `since_ms` may now lie in its future. Move it back, or
+        // it would keep out every late sample.
         self.since_ms = self.since_ms.min(sample.timestamp_ms());
         self.prepare_insert();
         self.samples.push_back(sample);

@@ -58,8 +58,8 @@ fn push_counts(live: &Live, checks: &[Check]) {
     });
 }
 
-/// Loads the results that the last run stored. The file is then deleted, so that a start after a
-/// crash does not load outdated results.
+/// Loads the results that the server stored at its last shutdown. The file is then deleted: a crash
+/// stores nothing, and the start after it must not load these outdated results again.
 pub(super) fn restore_results(results: &mut LatestResults, file: &Path) {
     let Ok(json) = std::fs::read(file) else { return };
     *results = serde_json::from_slice(&json).unwrap_or_default();

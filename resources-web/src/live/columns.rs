@@ -24,12 +24,13 @@ use crate::protocol::{MetricColumns, MetricValue};
 /// The minimum time between two messages to one dashboard.
 const SEND_EVERY: Duration = Duration::from_secs(1);
 
-/// Dashboards take turns, and each turn is followed by a rest this many times as long. So all
-/// dashboards together use at most a fifth of a core. With many dashboards and hosts, values update
-/// more slowly.
+/// The server computes the columns of one dashboard at a time. Each such turn is followed by a rest
+/// this many times as long as the turn, so all dashboards together use at most a fifth of a core.
+/// With many dashboards and hosts, values update more slowly.
 const REST_FACTOR: u32 = 4;
 
-/// The maximum rest, as a turn may have been slow for other reasons.
+/// The maximum rest. A turn may have been slow only because the server was busy with other work,
+/// which should not stop the updates for long.
 const MAX_REST: Duration = Duration::from_secs(2);
 
 /// The metrics that one dashboard asked for.
@@ -112,9 +113,9 @@ impl Drop for Turn<'_> {
     }
 }
 
-/// Compiles `name` as a pattern, unless it is too complex. Any viewer can choose the name, and
-/// deeply nested braces would overflow the stack, and many wildcards are slow to match against
-/// every metric of every host.
+/// Compiles `name` as a pattern, unless it is too complex. The limits are needed because any viewer
+/// can choose the name: deeply nested braces would overflow the stack, and many wildcards are slow
+/// to match against every metric of every host.
 fn pattern(name: &str) -> Option<MetricPattern> {
     let wildcards = name.matches(['*', '?', '[', '{']).count();
     let is_simple = name.len() <= MAX_PATTERN_BYTES && wildcards <= MAX_WILDCARDS;
@@ -134,7 +135,7 @@ struct Table {
     names: Vec<Box<str>>,
     /// `None` for a name that is no pattern, such as one with a single brace.
     patterns: Vec<Option<MetricPattern>>,
-    /// `None` before the first message.
+    /// The unit of each column; `None` before the first message.
     units: Option<Vec<Option<Box<str>>>>,
     /// For each host, the revision that was last read, and its values.
     hosts: BTreeMap<HostName, (u64, Values)>,

@@ -17,8 +17,8 @@ pub(crate) enum Audience {
     Admin,
     /// Does not see why a notification or a settings file failed, as that names addresses.
     User,
-    /// A visitor with an access link. Sees the same as `User`, except for what is wrong with the
-    /// hub's disk and files.
+    /// A visitor with an access link. Sees as little as `User`, and also does not see the details
+    /// of problems with the hub's disk and files.
     AccessLink,
 }
 

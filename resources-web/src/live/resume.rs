@@ -6,7 +6,7 @@ use std::str::FromStr;
 /// The last message that a dashboard has.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Resume {
-    /// The run of the server that sent the message.
+    /// The random id of the server process that sent the message. It changes with each restart.
     pub(super) session: Box<str>,
     pub(super) number: u64,
 }

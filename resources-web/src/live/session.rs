@@ -1,4 +1,7 @@
 //! Serves the WebSocket of one browser, from its first message to the end of its connection.
+//!
+//! `slow_browser` decides what happens when the browser falls behind. `protocol` describes the
+//! messages.
 
 use std::convert::Infallible;
 use std::pin::pin;

@@ -41,6 +41,7 @@ pub(super) struct JournalReader {
     end: watch::Receiver<u64>,
     /// How many messages the browser was sent.
     cursor: u64,
+    /// When the browser was last sent a snapshot.
     snapshot_at: Instant,
     /// Until this time the browser may read messages of any age.
     patient_until: Instant,
@@ -67,9 +68,10 @@ impl JournalReader {
         self.patient_until = Instant::now() + RESUME_PATIENCE;
     }
 
-    /// Continues after a snapshot whose sending took from `began_at` until now. The browser gets
-    /// the same amount of time to catch up on the changes since the snapshot, however old they are,
-    /// because otherwise a slow connection would get nothing but snapshots.
+    /// Continues after a snapshot whose sending took from `began_at` until now. By now the changes
+    /// since the snapshot may already be older than `MAX_BEHIND`, and a slow connection would get
+    /// nothing but snapshots. So the browser may read messages of any age for as long again as the
+    /// snapshot took.
     pub(super) fn skip_to(&mut self, snapshot: &Opening, began_at: Instant) {
         self.cursor = snapshot.cursor;
         self.snapshot_at = Instant::now();
@@ -110,7 +112,8 @@ impl JournalReader {
 pub(super) async fn too_slow(stop: &CancellationToken) {
     let stopped = async {
         stop.cancelled().await;
-        // Let the message finish, because a close frame cannot follow half a message.
+        // The server is stopping. Give the message a moment to finish, because a close frame cannot
+        // follow half a message.
         sleep(CLOSE_TIMEOUT).await;
     };
     tokio::select! {

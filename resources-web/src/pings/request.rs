@@ -61,7 +61,8 @@ impl<'a> PingRequest<'a> {
                 "rid has more than {MAX_RUN_ID} characters"
             )));
         }
-        // Scripts put anything into `ping`, and Uptime Kuma ignores a value that is not a number.
+        // Uptime Kuma's parameter `ping` is a duration in milliseconds. Scripts put all sorts of
+        // text into it, so ignore a value that is not a number, as Uptime Kuma does.
         let duration = value("ping").and_then(|ms| ms.split('.').next()?.parse::<u32>().ok());
         let duration_ms = duration.map(u64::from);
         let ping = Ping { job: job.name.clone(), signal, run_id, duration_ms, output: None };

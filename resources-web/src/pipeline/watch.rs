@@ -21,7 +21,8 @@ const QUIET: Duration = Duration::from_secs(3);
 /// How long the broker may take to respond.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// For how many of a host's intervals its next sample may still be on its way.
+/// A host that sends rarely leaves pauses between its analyses. A pause counts as normal until it
+/// has lasted this many of that host's sampling intervals.
 const INTERVALS: u32 = 3;
 
 /// A host's interval is capped at this length, so that a host that claims to send once a year

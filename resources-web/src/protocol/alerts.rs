@@ -325,8 +325,9 @@ impl Silence {
     }
 }
 
-/// Deserializes a `Repeat`, but rejects unknown fields. Messages on the bus may have them. In a
-/// request they are dangerous, because a misspelt `until_ms` would make the silence recur forever.
+/// Deserializes a `Repeat`, but rejects unknown fields. `Repeat` itself ignores them, because
+/// messages on the bus may have them. In a request that would be dangerous: a misspelt `until_ms`
+/// would make the silence recur forever.
 fn strict_repeat<'de, D: serde::Deserializer<'de>>(from: D) -> Result<Option<Repeat>, D::Error> {
     use serde::de::Error as _;
     const FIELDS: &[&str] = &["days", "day_of_month", "zone", "time_of_day_ms", "until_ms"];

@@ -34,8 +34,9 @@ pub(super) enum End {
     NoTls,
 }
 
-/// Copies in both directions until one of them ends. Neither waits for the other, because a broker
-/// with a resource alarm stops reading but still sends heartbeats.
+/// Copies in both directions until one of them ends. The directions are independent, because a
+/// broker that is short of memory or disk stops reading, but its heartbeats must still reach the
+/// client.
 pub(super) async fn run<E>(
     socket: impl Stream<Item = Result<Message, E>> + Sink<Message>,
     broker: impl AsyncRead + AsyncWrite,

@@ -48,8 +48,8 @@ pub(crate) async fn fetch(target: &RelayTarget, query: &str, slot: Slot) -> ApiR
         body.consume(chunk.len());
         Ok::<_, std::io::Error>((!chunk.is_empty()).then_some((chunk, (body, slot, permit))))
     });
-    // Never serve the body as HTML. Any local user on the hub could listen on the installer's port,
-    // and would then run scripts in the dashboard's origin.
+    // Never serve the body as HTML. Any local user on the hub could listen on the installer's port
+    // and choose this body. As HTML, it could run scripts in the dashboard's origin.
     Ok(([(CONTENT_TYPE, "application/octet-stream")], Body::from_stream(chunks)).into_response())
 }
 

@@ -36,6 +36,8 @@ impl Source {
         Self { name: name.into(), parts: vec![name.into()], factor: 1.0, offset: 0.0 }
     }
 
+    /// Whether the values are scaled by a current quantity, such as the size of a disk, which may
+    /// have been different in the past.
     pub(super) fn is_estimated(&self) -> bool {
         self.factor != 1.0
     }
@@ -85,8 +87,8 @@ pub(super) fn sources(
         fields.sample().each_metric(|metric| now.push(metric));
         (found.interval_ms, cores) = (fields.interval_ms(), fields.cores());
     }
-    // A pattern skips a metric that counts the same thing as another, such as a bridge and its
-    // ports.
+    // If the threshold has a pattern instead of one name, skip a metric that counts the same thing
+    // as another, as the traffic of a bridge repeats that of its ports.
     let is_skipped = |metric: &Metric<'_>| metric.is_duplicate && draft.name().is_none();
     for metric in now.iter().filter(|it| !it.has_history() && draft.matches(it.name)) {
         match Source::derived(metric.name, &now, cores) {

@@ -1,5 +1,6 @@
-//! Reads a metric by the minute, and at the finest stored resolution where it is near the
-//! threshold.
+//! Reads a metric's history as *steps*, to replay a threshold over it. A step is a span of time
+//! with the metric's lowest, average and highest value. Steps are a minute long, but have the
+//! finest stored resolution where the metric is near the threshold.
 
 use resources_history::read::{self, Grid, Series};
 use resources_history::{Tier, View};
@@ -9,7 +10,7 @@ use super::sources::Source;
 
 const HOUR_MS: u64 = Tier::Hour.width_ms();
 
-/// The step in which single samples are read.
+/// The length of the shortest step, which is used for raw samples.
 pub(super) const FINEST_MS: u64 = 1_000;
 
 /// Computes the metric `source` from its stored series, `parts`. Returns one step for each column

@@ -30,8 +30,8 @@ const HEADERS: [(&str, &str); 6] = [
 pub(crate) async fn add_headers(response: Response) -> Response {
     let mut response = unify_error(response);
     let headers = response.headers_mut();
-    // `X-Frame-Options` cannot list allowed sites, so leave it out when the response has its own
-    // policy.
+    // A response with its own content security policy, such as the status page, may allow certain
+    // sites to frame it. `X-Frame-Options` cannot list sites, so leave it out then.
     if !headers.contains_key(CONTENT_SECURITY_POLICY) {
         headers.insert(X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
     }

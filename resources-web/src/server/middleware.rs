@@ -141,9 +141,9 @@ pub(super) async fn redirect_to_https(
     if connection.transport != Transport::Plain {
         return next.run(request).await;
     }
-    // If a reverse proxy says that the browser already uses HTTPS, the proxy is untrusted, or the
-    // request would have passed above. A redirect would then loop forever, so respond with an
-    // error.
+    // A header may still say that the browser used HTTPS. It then comes from an untrusted reverse
+    // proxy, because with a trusted one the transport would not be `Plain`. The browser would come
+    // back through the same proxy after each redirect, so respond with an error instead.
     let would_loop = forwarded::is_https(request.headers());
     let target = request.uri().path_and_query().map_or("/", |path| path.as_str());
     match authority(&request) {

@@ -28,7 +28,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 pub(super) enum Unopened {
     DiskFull,
     /// The file is damaged. The fields are the error message, which names the file and the remedy,
-    /// and the file's modification time, which shows when it has been repaired.
+    /// and the file's modification time. When that time changes, the file may have been repaired,
+    /// so it is opened again.
     Damaged(String, Option<SystemTime>),
 }
 

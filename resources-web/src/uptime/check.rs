@@ -20,7 +20,8 @@ use crate::checks::{NO_CAUSE, is_failure};
 pub(super) struct VoteInterval<'a> {
     time: Range<u64>,
     vote: Vote,
-    /// Whether the vote counts only when another location has a vote too.
+    /// Whether the vote counts only while another location has a vote too. See the same field of
+    /// `CutOffInterval`.
     only_confirms: bool,
     span: &'a CheckSpan,
 }
@@ -31,9 +32,9 @@ pub(super) struct CutOffInterval {
     time: Range<u64>,
     /// The time of the first list that reported it.
     first_ms: u64,
-    /// Whether an earlier version stored this interval. In those versions a location that was cut
-    /// off had no vote unless another location had one, so the interval still counts only in that
-    /// case.
+    /// Whether the location's vote in this interval counts only while another location has a vote
+    /// too. That is so for intervals that an earlier version of the server stored, because those
+    /// versions gave no vote to a cut-off location that was the only one.
     only_confirms: bool,
 }
 
@@ -71,8 +72,12 @@ pub(super) fn cuts(mut spans: Vec<CheckSpan>) -> Vec<CutOffInterval> {
     cuts
 }
 
-/// The votes of one location on one check, in order. Where `spans` overlap, the later list wins, so
-/// once retries have confirmed a failure, it also covers the time of those retries.
+/// The votes of one location on one check, in order. `cuts` are the times in which the location was
+/// cut off.
+///
+/// Spans can overlap: a checker retries a failed check before it reports the failure, and then
+/// dates the failure from the first failed attempt. The later list wins, so a confirmed failure
+/// also covers the time of its retries.
 pub(super) fn votes<'a>(spans: &'a [CheckSpan], cuts: &[CutOffInterval]) -> Vec<VoteInterval<'a>> {
     let mut newest_first: Vec<&CheckSpan> = spans.iter().collect();
     newest_first.sort_unstable_by_key(|span| std::cmp::Reverse((span.last_ms, span.since_ms)));
@@ -120,8 +125,10 @@ fn add_failure<'a>(
     let (VoteInterval { time, span, .. }, mut done_ms) = (failure, failure.time.start);
     let first = cuts.partition_point(|cut| cut.time.end < time.start.max(span.first_ms));
     for cut in cuts[first..].iter().take_while(|cut| cut.time.start < time.end) {
-        // When a location is cut off, its checks fail one after the other. If no list reported this
-        // check as down before the cut, the failure counts as cut off from its very start.
+        // When a location loses its network, its checks fail one after the other, and it counts as
+        // cut off only once the last has failed. If no list reported this check as down before
+        // that, the lost network is taken to be the cause, and the whole failure gets the vote
+        // `CutOff`.
         let began_with_it = has_all_lists && cut.first_ms <= span.first_ms;
         let from_ms = if began_with_it { done_ms } else { cut.time.start.max(done_ms) };
         let ended_with_it = span.last_ms <= cut.time.end;

@@ -19,8 +19,8 @@ const BOOT_ERROR_MS: u64 = 2_000;
 /// longest batch.
 const MAX_PENDING_MS: u64 = 35_000;
 
-/// The segments of a host with these `spans`, in order. `live` is its newest sample, unless the
-/// host is late.
+/// The segments (times in which it was up or down) of a host with these `spans`, in order. `live`
+/// is its newest sample, unless the host is late, which means that its next sample is overdue.
 pub(super) fn segments(
     mut spans: Vec<HostSpan>,
     mut absences: Vec<Absence>,
@@ -84,8 +84,9 @@ fn add_absences(segments: &mut Vec<Segment>, gap: Range<u64>, late_ms: u64, abse
         if until_ms <= done_ms || (absence.until_ms.is_some() && until_ms <= late_ms) {
             continue;
         }
-        // An alert begins when the last sample was received, a moment after it was taken. Count the
-        // outage from the sample.
+        // An offline alert is dated from when the host's last sample was received, a moment after
+        // it was taken. For such an alert, start the outage at the start of the gap, so that this
+        // moment does not count as unknown.
         let from_ms =
             if absence.from_ms <= late_ms { done_ms } else { absence.from_ms.max(done_ms) };
         let cause = if absence.is_stopped { "tracker stopped" } else { "sends nothing" };

@@ -30,6 +30,7 @@ pub(super) struct SubjectInput {
     pub(super) is_shown: bool,
     /// The newest sample, if the subject is a host that is not late.
     pub(super) live: Option<LastSample>,
+    /// The times in which the host had an alert because it was offline or stopped.
     pub(super) absences: Vec<Absence>,
     /// Empty unless the subject is a job.
     pub(super) job: Vec<JobSpan>,
@@ -45,8 +46,9 @@ pub(super) struct Sources {
     /// For each check, the locations that list it now, each with its current span, or `None` if the
     /// location has no vote now.
     live: HashMap<Box<str>, BTreeMap<HostName, Option<CheckSpan>>>,
-    /// The checks that are not down now, and whose verdict still waits for a late location. The
-    /// value is the time of that location's last results.
+    /// The checks whose verdict still waits for a location whose results are overdue, unless they
+    /// are down whatever that location reports. The value is the time of that location's last
+    /// results.
     undecided: HashMap<Box<str>, u64>,
 }
 

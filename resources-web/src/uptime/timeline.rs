@@ -1,5 +1,6 @@
 //! Holds the times in which a check or host was up and down, and sums them into uptime, outages and
-//! incidents. It does no I/O.
+//! *incidents*, which are the outages that the status page shows. The check or host is called the
+//! *subject*. This module does no I/O.
 
 use std::ops::Range;
 
@@ -33,7 +34,8 @@ pub(crate) struct Timeline {
     maintenance: Vec<Range<u64>>,
     /// When the first segment began, even if that was during maintenance.
     pub(super) first_ms: Option<u64>,
-    /// When a host had an alert that it is offline.
+    /// For a host: the periods in which it had an alert because it was offline or stopped. An
+    /// outage that overlaps one of them is an incident, however short it was. Empty for a check.
     pub(super) alerted: Vec<Range<u64>>,
     now_ms: u64,
 }
@@ -69,7 +71,8 @@ impl Timeline {
         self.in_bars(period, period.start_ms(self.now_ms), period.length_ms() / period.bars())
     }
 
-    /// The uptime since the first result, in as many bars as a month has.
+    /// The uptime since the first result. Its chart has as many bars as the chart of the period
+    /// `Month`.
     pub(crate) fn uptime_since_first(&self) -> Option<PeriodUptime> {
         let period = Period::Month;
         let step_ms = (self.now_ms.saturating_sub(self.first_ms?) / period.bars()).max(1);
@@ -113,8 +116,9 @@ impl Timeline {
         last.is_some_and(|segment| self.times(segment.time.end..self.now_ms).maintenance_ms == 0)
     }
 
-    /// The start and end of each outage that lasted `hold_ms` or had an alert, the newest first.
-    /// `is_alerting` means that the ongoing outage has an alert.
+    /// The start and end of each incident, the newest first. An outage is an incident if it lasted
+    /// at least `hold_ms`, or had an alert. `is_alerting` means that the ongoing outage has an
+    /// alert.
     pub(crate) fn incidents(&self, hold_ms: u64, is_alerting: bool) -> Vec<(u64, Option<u64>)> {
         let incident = |(at, Outage { from_ms, until_ms, .. })| {
             let time = from_ms..until_ms.unwrap_or(self.now_ms);

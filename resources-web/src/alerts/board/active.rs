@@ -123,8 +123,8 @@ impl Active {
         self.alerts.hosts()
     }
 
-    /// Whether an alert says that `host` is offline or stopped now. An alert that only stays open
-    /// between two episodes does not count.
+    /// Whether an alert says that `host` is offline or stopped now. A dormant alert does not count:
+    /// it stays open between two episodes of a recurring problem, while the host is back.
     pub(super) fn is_offline(&self, host: &HostName) -> bool {
         self.of_host(host)
             .any(|entry| entry.kind.slot() == AlertKind::Silent && !entry.is_dormant())

@@ -2,7 +2,7 @@
 //!
 //! - A host was removed or renamed. Its silences then end or move to the new name, as they would
 //!   otherwise apply to a name that no host has. Removals and silences travel in different streams,
-//!   so either may be read first.
+//!   so either may be read first, and the host's silences are examined again after each.
 //! - The broker lost the stream. Silences and acknowledgements are then published again, because
 //!   the observer may not have read them yet.
 
@@ -104,8 +104,8 @@ impl Outgoing {
         };
         let mut changes = Vec::new();
         for silence in known.open_of(host).map(KnownSilence::message).filter(is_orphan) {
-            // Publish the copy first: after a crash in between, the next start still finds the
-            // original and repeats both.
+            // Publish the copy before ending the original. If the server crashes in between, the
+            // next start still finds the original silence, and repeats both steps.
             changes.extend(successor.clone().map(|name| copy_for(name, silence, *until_ms)));
             changes.push_mut(silence.clone()).end_at(*until_ms);
         }

@@ -35,8 +35,9 @@ impl Silences {
         }
     }
 
-    /// Updates the silences from the time `before_ms` to `now_ms`, which may be earlier. Returns
-    /// the hosts for which an occurrence of a silence began or ended.
+    /// Brings the silences up to date when the board's time moves from `before_ms` to `now_ms`,
+    /// which is backwards if the clock was set back. Returns the hosts for which an occurrence of a
+    /// silence began or ended.
     pub(super) fn advance(&mut self, before_ms: u64, now_ms: u64) -> BTreeSet<HostName> {
         let mut hosts = BTreeSet::new();
         for known in self.known.iter_mut() {

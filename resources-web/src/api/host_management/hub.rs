@@ -16,9 +16,10 @@ use crate::state::AppState;
 /// long poll.
 const MARGIN: Duration = Duration::from_secs(4);
 
-/// Limits on concurrent requests, as each needs one of the system's file watches; further requests
-/// get 503. Long polls for the progress of an install command (`WATCHING`) are counted apart, so
-/// that open dashboards cannot block actions.
+/// Limits on concurrent requests; further requests get 503. Each request waits for its response
+/// with a file watch, and the system allows only a limited number of those. Long polls for the
+/// progress of an install command (`WATCHING`) are counted apart, so that open dashboards cannot
+/// block actions.
 static WATCHING: Semaphore = Semaphore::const_new(12);
 static ACTING: Semaphore = Semaphore::const_new(12);
 

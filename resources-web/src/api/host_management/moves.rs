@@ -1,9 +1,9 @@
 //! Updates the dashboard's settings after a "move", which is the rename or removal of a host. The
 //! operator's files are never changed.
 //!
-//! The web server does this because `resources hub serve` must not see the secrets in the settings.
-//! `resources hub serve` ("the hub") lists a move as open until the web server reports it as done,
-//! so no move is lost in a restart.
+//! `resources hub serve` ("the hub") makes the move itself, but leaves the settings to the web
+//! server, because the hub must not see the secrets in them. The hub lists a move as *open* until
+//! the web server reports it as done, so no move is lost in a restart.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -23,7 +23,8 @@ use crate::error::{ApiError, ApiResult};
 use crate::protocol::{HostMove, HostRequest};
 use crate::state::AppState;
 
-/// The parts of the settings that can name a host.
+/// The settings are divided into parts, each of which one service stores and applies. These parts
+/// can name a host.
 const PARTS: [Part; 4] = [Part::Rules, Part::Levels, Part::Hosts, Part::Status];
 
 /// The delay after a failure starts at this value, and doubles up to `MAX_RETRY_DELAY`.
@@ -136,7 +137,9 @@ async fn move_in_part(
         };
         problem.get_or_insert_with(|| describe_failure(part, from, &error));
         blocked.extend(names());
-        // A move that the service rejects may fail forever, so it must not hold up other hosts.
+        // If the part's service rejected the move as invalid, the move may fail forever, so go on
+        // with the moves of other hosts. After any other failure, such as a service that is down,
+        // stop until the next retry.
         if error.status() != StatusCode::BAD_REQUEST {
             break;
         }

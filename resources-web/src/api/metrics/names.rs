@@ -12,7 +12,8 @@ const SPECIAL_NAMES: &[(&str, &str)] = &[
     ("inodes_used:<mount_point>", "disk_used_inodes"),
     ("network:<interface>:received", "network_receive_bytes_per_second"),
     ("network:<interface>:transmitted", "network_transmit_bytes_per_second"),
-    // The derived name is already taken by the gauge of the individual sensors.
+    // The hottest sensor. Its derived name would be `temperature_celsius`, which is already the
+    // name of the gauge for the individual sensors.
     ("temperature", "temperature_max_celsius"),
 ];
 

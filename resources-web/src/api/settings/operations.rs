@@ -37,8 +37,9 @@ pub(super) async fn siblings(
     change: &Change,
 ) -> ApiResult<Vec<(Part, Change)>> {
     let (operation, mut found) = (operation_of(part, change), Vec::new());
-    // An ordinary change can start an operation only by removing a check or a job, and jobs are in
-    // the part `rules`.
+    // Skip the search if the change cannot have siblings. A change that neither belongs to an
+    // operation nor undoes one has siblings only if it removed a check or a job. Checks are in the
+    // part `checks`, and jobs in the part `rules`.
     if change.part_of.is_none()
         && change.undoes.is_none()
         && !matches!(part, Part::Checks | Part::Rules)
@@ -133,7 +134,8 @@ async fn gone_checks(
             _ => Vec::new(),
         });
     let gone = before.filter(|(name, table)| {
-        // The hub itself was one of the check's locations, unless the check was disabled there.
+        // `locations` still includes the hub as a location of the check, unless the check was
+        // disabled there. Any location beyond that one still runs the check.
         let on_hub = usize::from(table["enabled"] != false);
         [&now.dashboard, &now.operator].iter().all(|file| file["check"][name].is_null())
             && locations.check(name).is_none_or(|check| check.places.len() <= on_hub)

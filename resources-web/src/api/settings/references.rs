@@ -40,7 +40,8 @@ impl Moved<'_> {
         }
     }
 
-    /// Updates the entries of the status page, and the notes about removed entries.
+    /// Renames or removes the entries of the status page that show this host or check. Removed
+    /// entries are also removed from the notes that refer to them.
     fn in_status_page(self, settings: &mut Value) {
         let Some(Value::Array(shown)) = settings.get_mut("show") else { return };
         let gone = shown.extract_if(.., |entry| !self.rename_or_drop(entry.get_mut(self.kind)));

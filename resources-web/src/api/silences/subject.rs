@@ -75,8 +75,9 @@ fn kinds_of(resource: &str, scope: Option<ResourceScope>) -> Result<&'static [Al
     };
     let others =
         if scope.is_some() { &[] } else { AlertResource::kinds_of_metric_or_item(resource) };
-    // A service's metric has the same prefix as the service itself, so both lookups can match. The
-    // one with more kinds wins.
+    // `named` has the kinds of the fixed form that `resource` matches, such as `service:NAME`, and
+    // `others` the kinds that it can have as a metric or an item. A service's metric, such as
+    // `service:nginx.service:memory`, matches both. Use whichever allows more kinds.
     let named = forms.clone().find(matches_resource).map(|form| form.kinds);
     let kinds = named.filter(|kinds| kinds.len() >= others.len()).unwrap_or(others);
     if !kinds.is_empty() && is_well_written(resource) {
