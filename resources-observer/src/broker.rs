@@ -9,9 +9,9 @@ use resources_service::lock;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 
-/// A broker that has not confirmed a message for this long has a problem. This is less than
-/// [`ALERT_DELAY`](crate::engine_event::ALERT_DELAY), so that the notification of an unconfirmed
-/// alert can name the broker as the cause.
+/// A broker that has not confirmed a message for this long has a problem. An alert that does not
+/// arrive through the broker is notified after [`ALERT_DELAY`](crate::engine_event::ALERT_DELAY).
+/// This timeout is shorter, so that the notification can already name the broker as the cause.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The wait after the broker has rejected a message. It is long, as somebody must first change a
@@ -63,6 +63,7 @@ struct PublishHistory {
     has_responded: bool,
     /// Whether the broker's last response was that it cannot store the message.
     is_full: bool,
+    /// Since when a message has been waiting for the broker's confirmation.
     waiting_since: Option<Instant>,
 }
 

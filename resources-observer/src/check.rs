@@ -43,8 +43,8 @@ pub(crate) fn source(named: Option<PathBuf>, default: Option<PathBuf>) -> Option
 }
 
 /// Checks the file that is `named`, or else the `default`, or else the service's file. On a host
-/// with that service, this restarts the program with the service's environment variables; see
-/// [`Unit::adopt`].
+/// with that service, this executes the current program again, with the service's environment
+/// variables; see [`Unit::adopt`].
 ///
 /// # Errors
 /// When the file has an error, or the service cannot read it.
@@ -121,8 +121,8 @@ fn heading(
     })
 }
 
-/// Checks that the service can read the rules and their secrets. The check itself may run as root,
-/// which reads every file.
+/// Checks that the service can read the rules and their secrets. That this process could read them
+/// proves nothing, as it may run as root.
 fn check_access(unit: &Unit, rules: &Path) -> Result<(), Failure> {
     unit.check_readable(rules)?;
     let named = named_files(&read_text(rules).unwrap_or_default());

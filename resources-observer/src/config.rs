@@ -1,5 +1,5 @@
 //! Defines the observer's command line, and turns it into validated settings. It is part of the
-//! library so that the reference can describe it.
+//! library so that the manual's reference can be generated from it.
 
 use std::path::{Path, PathBuf};
 
@@ -114,7 +114,8 @@ impl ObserverArgs {
     /// Reads the rules and checks everything.
     ///
     /// # Errors
-    /// Names the setting, or the file and its line, and what is allowed.
+    /// When a setting or the rules file is invalid. The error names the setting, or the file and
+    /// its line, and says what is allowed.
     pub fn settings(&self) -> Result<Settings, Failure> {
         let (rules, channels) =
             self.rules.as_deref().map(read_rules).transpose()?.unwrap_or_default();
@@ -145,8 +146,8 @@ impl ObserverArgs {
         if let (Some(source), Location::File(path)) = (&mut source, &state) {
             source.copy = Some(path.with_added_extension("rules"));
         }
-        // A dry run reads the rules only once. Watching them includes handling the dashboard's
-        // requests to edit them, which it must not take away from the real observer.
+        // A dry run reads the rules only once. Whoever watches them also handles the dashboard's
+        // requests to edit them, and a dry run must leave those requests to the real observer.
         let active_config = if self.dry_run && settings_dir.settings_dir.is_some() {
             watch::channel(editing::read(&RulesFile, source.as_ref(), settings_dir)?).1
         } else {

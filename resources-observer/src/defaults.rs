@@ -77,8 +77,8 @@ pub(crate) const MAX_HOSTS: usize = 100_000;
 pub(crate) const WEB_HEARTBEAT_TIMEOUT_MS: u64 = 300 * SECOND_MS;
 /// The most runs of one job in progress at a time. With one more, the oldest counts as unfinished.
 pub(crate) const MAX_OPEN_RUNS: usize = 16;
-/// A job counts as down once this many separate outages of the hub have each covered the time of an
-/// expected run, with no ping in between.
+/// If a job's run is due while the hub is down, its ping may have been missed, so the job is only
+/// unknown. After this many such outages without a ping in between, it counts as down.
 pub(crate) const MAX_UNKNOWN_RUNS: usize = 3;
 /// A run that was due while the hub could not receive pings raises no alert if the next run is
 /// expected within this time.

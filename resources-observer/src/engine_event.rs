@@ -13,7 +13,8 @@ pub(crate) const MAX_WAITING: usize = 4_096;
 
 /// The notifier gets each alert twice: through this queue, and from the broker's stream. The copy
 /// from this queue waits for this long, so that the stream's copy comes first while the broker
-/// works. That matters because only the stream has alerts and silences in their true order.
+/// works. That matters because silences arrive only through the stream: an alert from this queue
+/// could overtake the silence that covers it.
 pub(crate) const ALERT_DELAY: Duration = Duration::from_secs(3);
 
 /// An alert, with the trace context of the message that caused it.
@@ -42,7 +43,8 @@ pub(crate) struct EngineStatus {
     /// Whether the broker connection for the stream of analyses is up.
     pub(crate) is_reading: bool,
     /// Whether the engine has raised a `pipeline` alert, which says that no samples arrive from any
-    /// host. The notifier gets that alert seconds later, and must not raise a second one meanwhile.
+    /// host. The notifier can raise such an alert too. It gets the engine's alert only seconds
+    /// later, and this flag keeps it from raising its own meanwhile.
     pub(crate) has_pipeline_alert: bool,
     /// Why the engine's state is in memory instead of its file.
     pub(crate) displaced: Option<FallbackReason>,

@@ -24,13 +24,13 @@ const MIN_PAUSE: Duration = Duration::from_secs(1);
 pub(crate) struct HeartbeatPublisher {
     /// The notifier sends a status here regularly, while it and the engine work.
     pub(crate) statuses: mpsc::Receiver<WorkerStatus>,
-    /// Has its own connection, as the credentials may lack the permission to publish heartbeats,
-    /// and alerts must still be published.
+    /// Has its own connection, as the broker credentials may lack the permission to publish
+    /// heartbeats, and the broker's refusal must not affect alerts.
     pub(crate) publisher: Publisher,
     pub(crate) broker: Broker,
     pub(crate) config_errors: watch::Receiver<Vec<ConfigError>>,
-    /// The heartbeat carries the rules of checks, which the web server needs to reach the same
-    /// verdicts.
+    /// The heartbeat carries the rules of checks, which the web server needs to decide in the same
+    /// way as the observer whether a check is down.
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
 }
 
@@ -63,9 +63,10 @@ impl HeartbeatPublisher {
             };
             tokio::select! {
                 next = self.statuses.recv() => (status, received_at) = (next?, Instant::now()),
-                // A new error in a settings file is published at once, by repeating the last status
-                // without the deliveries that it has already reported. That is not done if the
-                // status is old, as the engine or the notifier may then have stopped.
+                // A new error in a settings file is published at once, by repeating the last
+                // status. Its deliveries are left out, as they were already reported. An old status
+                // is not repeated, as the heartbeat would then claim that the engine and the
+                // notifier work, although they may have stopped.
                 true = has_new_error => status.heartbeat.deliveries.clear(),
             }
         }

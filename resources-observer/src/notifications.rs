@@ -14,6 +14,9 @@
 //! restart neither creates it again nor forgets it. Only the notifications that were being sent
 //! when the process ended are sent again. They keep their id, by which receivers can drop the
 //! duplicate (`Idempotency-Key`).
+//!
+//! `delivery` decides how long and how often a failed notification is retried. Each type of channel
+//! in `sender` decides which failures are worth a retry.
 
 mod channels;
 mod config;

@@ -1,6 +1,9 @@
 //! The event library: an [`Observer`] subscribes to events at the broker, and calls your async
 //! functions, the *handlers*, with them.
 //!
+//! In this module and its children, an *observer* is any program that uses this library. It is not
+//! the service `resources-observer`, which raises alerts.
+//!
 //! ```no_run
 //! use resources_observer::{Event, Observer, ObserverError};
 //!
@@ -116,7 +119,7 @@ impl Observer {
     ///
     /// # Errors
     ///
-    /// Names the environment variable that is invalid.
+    /// When one of the environment variables is invalid. The error names it.
     pub fn from_environment(application: &str) -> Result<Self, ObserverError> {
         let settings = |error: &dyn std::fmt::Display| ObserverError::Settings(error.to_string());
         let command = BusArgs::augment_args(clap::Command::new("observer"));
@@ -306,8 +309,8 @@ impl Observer {
                 Some(name) => Source::Named { name: name.clone(), patterns },
                 None => Source::Patterns(patterns),
             };
-            // The publisher has its own connection, as handlers choose their own routing keys and
-            // the broker may refuse one.
+            // The publisher has its own connection. Handlers choose their own routing keys, and if
+            // the broker refuses one, that must not interrupt the subscription.
             let publisher = self.bus.isolated_publisher();
             let counts = Arc::clone(&self.counts);
             let dispatcher = Dispatcher::new(handlers, publisher, counts, self.name.clone());

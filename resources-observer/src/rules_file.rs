@@ -42,8 +42,8 @@ impl Format for RulesFile {
     }
 
     /// Parses only the alert rules, without the channels. This is the fallback when the observer
-    /// starts while a secret cannot be read: the saved copy of the last valid file does not include
-    /// the secrets, so only its rules can be used.
+    /// starts while a secret cannot be read. It then uses its saved copy of the last valid rules
+    /// file. That copy only refers to the secrets too, so its channels cannot be loaded either.
     fn parse_part(&self, path: &str, text: &str) -> Option<(ActiveConfig, &'static str)> {
         let part = ActiveConfig { rules: Rules::parse(path, text).ok()?, channels: None };
         Some((part, "Alerts are raised by the previous rules, but nobody is notified"))
@@ -53,7 +53,8 @@ impl Format for RulesFile {
 /// Reads a rules file: the alert rules, and the notification channels with their routes.
 ///
 /// # Errors
-/// Names the file, the line and what is allowed there.
+/// When the file cannot be read or is invalid. The error names the file and the line, and says what
+/// is allowed there.
 pub fn read_rules(path: &Path) -> Result<(Rules, Channels), Failure> {
     let ActiveConfig { rules, channels } = Source::new(path).read(&RulesFile)?;
     Ok((rules, channels.unwrap_or_default()))

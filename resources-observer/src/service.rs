@@ -22,8 +22,8 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
     run_reloading(settings.into(), bus, stop).await
 }
 
-/// Like [`run`], with rules that may change meanwhile. A change keeps running hold times, active
-/// alerts and waiting notifications.
+/// Like [`run`], with rules that may change meanwhile. Running hold times, active alerts and
+/// waiting notifications survive a change of the rules.
 ///
 /// # Errors
 /// As [`run`].

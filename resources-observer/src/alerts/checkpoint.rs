@@ -1,8 +1,10 @@
 //! Stores the engine's state in SQLite, with its position in the stream of analyses and the alerts
 //! that the broker has not confirmed yet. Each write is one transaction.
 //!
-//! *Reports* wait for the broker in the same table as alerts. They are the messages that tell the
-//! dashboard about the status of a job, or about a host that was removed or renamed.
+//! *Reports* wait for the broker in the same table as alerts. A report is a message that tells the
+//! dashboard about the status of a job, or about a host that was removed or renamed. A *removal* is
+//! the report about such a host. An *update* is a message that changes an open alert and notifies
+//! nobody.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -145,8 +147,9 @@ impl Checkpoint {
     }
 
     /// Stores the changes in `engine`, the `position` of the last message that it evaluated, and
-    /// the new alerts. Each removal comes with the number of alerts that precede it. Deletes the
-    /// alerts with the `confirmed` numbers.
+    /// the new alerts. Each of the `removals` comes with its position among `alerts`, so that both
+    /// are stored in the order in which they happened. Deletes the alerts with the `confirmed`
+    /// numbers.
     pub(super) fn store(
         &mut self,
         engine: &mut Engine,
@@ -156,9 +159,9 @@ impl Checkpoint {
     ) -> rusqlite::Result<()> {
         let position = position.or(self.position);
         let added = alerts.len() + removals.len() + engine.jobs.reports.len();
-        // Only a write with new alerts or reports waits for the disk. Alerts must survive a power
-        // cut, as evaluating the samples again would give them different ids. So must the reports
-        // about the pings of jobs.
+        // Only a write with new alerts or reports waits for the disk, as those must survive a power
+        // cut. A lost alert would be raised again from the same samples, but with a different id.
+        // And the pings behind a job's report are not delivered again.
         let synchronous = if added == 0 { "NORMAL" } else { "FULL" };
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
@@ -332,8 +335,9 @@ fn write_alerts(connection: &Connection, alerts: &[Traced]) -> rusqlite::Result<
     let mut delete = connection.prepare_cached("DELETE FROM alerts WHERE reminds_of = ?1")?;
     let mut replaced = 0;
     for (alert, trace) in alerts {
-        // An update replaces only other updates, and never an update that ends an episode of a
-        // recurring problem.
+        // Rows with the same `reminds_of` replace each other. Updates get a key of their own, so
+        // that they never replace a reminder. The update that ends an episode of a recurring
+        // problem gets no key, so it is never replaced.
         let reminds_of = match alert.is_update {
             true => (!alert.progress().is_dormant()).then(|| format!("update of {}", alert.id)),
             false => alert.repeat.map(|_| alert.id.to_string()),

@@ -1,7 +1,8 @@
 //! The alert engine decides which alerts follow from samples, events and the time. It reads no
 //! clock and does no I/O, so the same input always gives the same alerts.
 //!
-//! [`Engine`] passes each input to its parts, together with a [`Step`]:
+//! [`Engine`] passes each input to its parts, together with a [`Step`], which has the rules, the
+//! current time and the alerts that have followed so far:
 //!
 //! - `hosts` is the table of hosts, and `host` evaluates everything about one of them.
 //! - `checks` collects the results of all locations, and `check_alerts` raises their alerts.
@@ -12,6 +13,9 @@
 //!
 //! Two kinds of clock occur. Hold times of metrics run on the host's clock, which is the time in
 //! its samples. Everything else runs on the observer's clock, `now_ms`. Either may jump.
+//!
+//! A *list* is the part of a sample in which one collector reports its things, such as all
+//! containers or the results of all checks.
 //!
 //! To *adopt* an alert is to take it over from the broker's stream of alerts, after the engine's
 //! stored state was lost. `outdated` does the same for a state that is merely older than the
@@ -78,7 +82,8 @@ pub struct Engine {
     hours: Vec<NewHour>,
     /// The former and the new name of each host that was renamed since the state was stored.
     pub(super) renames: Vec<(HostName, HostName)>,
-    /// The capacity of `hours` and `renames`. It is 0 for an engine whose state is not stored.
+    /// The maximum length of `hours` and `renames`. Only storing the state empties them, so this is
+    /// 0 for an engine whose state is not stored.
     max_hours: usize,
 }
 
@@ -210,8 +215,8 @@ impl Engine {
             return;
         }
         checks.record_sample(sample, hosts, step);
-        // Checks are only evaluated after the last sample of the message, which may say that a
-        // failure is over.
+        // A message may batch several samples, and a check that fails in an earlier one may pass in
+        // the last. So checks are only evaluated after the last sample.
         if !sample.is_earlier && std::mem::take(&mut checks.has_unevaluated_list) {
             let first_alert = step.alerts.len();
             CheckAlerts { checks, hosts, dependencies }.evaluate(Some(name), step);
@@ -277,7 +282,8 @@ impl Engine {
         true
     }
 
-    /// Records that `host` sent the event `name` at `sent_ms`. Returns whether it was expected.
+    /// Records that `host` sent the event `name` at `sent_ms`. `now_ms` is when it was received.
+    /// Returns whether a rule waits for this event from this host.
     pub(super) fn receive_event(
         &mut self,
         host: &HostName,
@@ -414,8 +420,9 @@ impl Engine {
     /// How far back the engine knows alerts. It does not know an alert whose last message is older
     /// than this time, and so never clears it.
     pub(super) const fn known_since_ms(&self) -> u64 {
-        // The stored value may come from an alert whose time was wrongly in seconds. Readers would
-        // reject a message with such a time, so 0 is returned instead.
+        // The stored value is the timestamp of an old alert, whose sender may wrongly have used
+        // seconds. The value is published in heartbeats, and their readers would reject such a
+        // time, so 0 is returned instead.
         if is_in_seconds(self.fleet.known_since_ms) { 0 } else { self.fleet.known_since_ms }
     }
 

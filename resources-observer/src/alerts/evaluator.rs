@@ -32,9 +32,10 @@ pub(super) const TICK: Duration = Duration::from_secs(1);
 /// period, so that the status is never late.
 const STATUS_EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS).saturating_sub(TICK);
 
-/// How long a change waits to be stored if it is neither an alert nor a routine sample. The wait is
-/// short so that each write stays small, as an alert must wait for a write in progress. It grows on
-/// a slow disk.
+/// How long a pressing change, such as the broker's confirmation of an alert, waits to be stored.
+/// Alerts themselves are stored at once, and routine samples only every [`COMMIT_INTERVAL`]. The
+/// wait is short so that each write stays small, as an alert must wait for a write in progress. It
+/// grows on a slow disk.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(5);
 
 /// Evaluates messages, stores what follows, and then hands out the alerts.
@@ -65,6 +66,7 @@ struct ToNotifier {
     alerts: Cursor,
     /// The last status and when it was sent; `None` if the next one is due at once.
     status: Option<(EngineStatus, Instant)>,
+    /// How long the observer was down since the last status was sent.
     absence_ms: u64,
     has_summaries: bool,
 }
@@ -164,8 +166,8 @@ impl Evaluator {
     /// Applies `config`, and causes all hosts and jobs to be reported again.
     pub(crate) fn reload(&mut self, config: &ActiveConfig, now: Now) {
         self.persistent.set_rules(config.rules.clone());
-        // Reloading jobs publishes their status for the dashboard. That is done only if there is a
-        // notifier, and once the state is up to date.
+        // Reloading jobs publishes their status for the dashboard, so it waits until the state has
+        // caught up with the stream. An engine without a notifier does not load jobs.
         if let Some(notifier) = self.notifier.as_mut().filter(|_| self.has_caught_up) {
             self.persistent.reload_jobs(config.channels.as_ref(), now.ms);
             notifier.has_summaries = config.channels.as_ref().is_some_and(Channels::has_summaries);
@@ -196,8 +198,9 @@ impl Evaluator {
         chunk.deliveries.iter().for_each(|delivery| self.persistent.evaluate(delivery, now.ms));
     }
 
-    /// Receives the events that rules expect, and the pings of jobs. Returns whether they must be
-    /// stored before they are acknowledged.
+    /// Receives the events that rules wait for, such as the end of a backup, and the pings of jobs.
+    /// Returns whether the state must be stored before these messages are acknowledged to the
+    /// broker.
     pub(crate) fn receive_events(
         &mut self,
         events: &[Delivery],
@@ -222,9 +225,10 @@ impl Evaluator {
     }
 
     pub(crate) fn is_store_due(&self, now: Now) -> bool {
-        // After a start the interval begins small and doubles, so that an observer that keeps
-        // crashing still makes progress. The state is stored even without messages, so that the
-        // next start knows how long no observer ran.
+        // `routine` is the interval between routine writes. After a start it begins small and
+        // doubles with each write, so that an observer that keeps crashing still stores some
+        // progress. The state is stored even without messages, so that the next start knows how
+        // long no observer ran.
         let routine = (self.stored_at - self.started_at).clamp(self.batch_time, COMMIT_INTERVAL);
         let due = if self.persistent.has_pressing_changes() { self.batch_time } else { routine };
         self.has_alerts() || now.instant - self.stored_at >= due
@@ -295,7 +299,7 @@ impl Evaluator {
         };
         let engine = &self.persistent.engine;
         let mut events = Vec::new();
-        // One slot is kept free for the status.
+        // Read one alert fewer than `limit`, to leave room for the status.
         for stored in notifier.alerts.read(&self.persistent, limit - 1)? {
             let alert = serde_json::from_slice(&stored.body).ok();
             events.extend(alert.map(|alert| EngineEvent::Alert(Box::new((alert, stored.trace)))));

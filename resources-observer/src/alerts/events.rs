@@ -1,4 +1,5 @@
-//! Receives the events that rules wait for, and the pings of jobs.
+//! Receives from the broker the events that rules wait for, such as the end of a backup, and the
+//! pings of jobs. It forwards them to the *worker*, the thread in `service` that runs the engine.
 
 use std::num::NonZeroU16;
 

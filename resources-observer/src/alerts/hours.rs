@@ -1,7 +1,8 @@
 //! Stores the hourly values of metrics, from which the rule `unusual` learns their usual range.
 //!
-//! Four weeks of hours would not fit into the state of a host. So the engine sums up only the
-//! current hour, and this module gives it the usual range for each new hour.
+//! Four weeks of hours would not fit into the state of a host. So the engine accumulates only the
+//! current hour. This module stores each hour that ends, and gives the engine the usual range for
+//! the next.
 
 use resources_core::contract::HostName;
 use resources_core::usual::{self, HOURS_BACK, Timescale};

@@ -23,8 +23,8 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 /// recognized without this wait.
 const QUIET_TIME: Duration = Duration::from_secs(3);
 
-/// Reading starts this much earlier than needed, as the broker selects messages by its own clock
-/// and in whole seconds.
+/// Reading starts this much earlier than needed, so that no message is missed: the broker finds the
+/// starting point by its own clock, and in whole seconds.
 const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
 
 /// A state of at most this age lacks only a few messages, so reading does not wait for
@@ -46,8 +46,8 @@ pub(crate) struct PastAlerts {
 }
 
 impl PastAlerts {
-    /// For a state that was stored at `stored_ms`, and that also has the messages of the periods
-    /// `known`.
+    /// For a state that was stored at `stored_ms`, in a process that started at `now_ms`. The state
+    /// lacks the messages between those times, except in the periods `known`.
     pub(super) fn after(stored_ms: u64, known: &[Range<u64>], now_ms: u64) -> Self {
         Self { lacking: Some(stored_ms + 1..now_ms), known: known.to_vec(), ..Self::default() }
     }
@@ -161,8 +161,9 @@ pub(super) async fn read(
         if stop.run_until_cancelled(alerts.ready()).await.is_none() {
             return Ok(None);
         }
-        // The broker counts back from the moment of the connection. If connecting took long,
-        // reading would begin too late, so subscribe again.
+        // `start` says how far to look back, and the broker counts that from the moment of the
+        // connection. If connecting took long, reading would begin too late, so subscribe again
+        // with a new `start`.
         if start == Start::First || begun.elapsed() < LOOK_BACK_MARGIN / 2 {
             let link = alerts.link();
             return read_past(&mut alerts, link, past, &stop).await;

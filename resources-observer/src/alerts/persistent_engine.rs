@@ -35,13 +35,14 @@ const LOOK_BACK_ERROR: Duration = Duration::from_secs(2);
 pub(super) struct PersistentEngine {
     pub(super) engine: Engine,
     pub(super) checkpoint: Checkpoint,
-    /// The names of the events that the rules expect.
+    /// The names of the events that rules wait for, such as `backup.done`.
     event_names: Vec<Box<str>>,
     /// The offset and body of the last message that was evaluated and not yet stored. Only the
     /// body's fingerprint is needed, but it is computed when the state is stored: doing so for
     /// every message would take a tenth of the processing time.
     last: Option<(u64, Bytes)>,
-    /// Removals that are not yet stored, each with the number of `alerts` before it.
+    /// The reports about removed or renamed hosts that are not yet stored, each with its position
+    /// among `alerts`.
     removals: Vec<(usize, ReportMessage)>,
     /// Alerts that are not yet stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
@@ -132,9 +133,9 @@ impl PersistentEngine {
         }
     }
 
-    /// Where to start reading the stream of analyses. Without a stored position, that is never
-    /// before the last message of an adopted alert, as older samples cannot show whether it is
-    /// over.
+    /// Where to start reading the stream of analyses. Without a stored position, reading never
+    /// starts before the last message of an adopted alert, as older samples cannot show whether
+    /// that alert is over.
     pub(super) fn start(&self, now_ms: u64) -> Start {
         if let Some(position) = self.checkpoint.position {
             return Start::After(position);
@@ -265,9 +266,10 @@ impl PersistentEngine {
         !self.alerts.is_empty() || !self.removals.is_empty() || !self.engine.jobs.reports.is_empty()
     }
 
-    /// Whether changes other than routine samples wait to be stored. Two other reasons count too,
-    /// as only storing handles them: a metric of the rule `unusual` needs the usual range for a new
-    /// hour, or the state is in memory and must move back to its file.
+    /// Whether the state should be stored soon, and not only at the routine interval. Each of three
+    /// things needs a write: deleting the alerts that the broker has confirmed, loading the usual
+    /// range for a metric of the rule `unusual` that has entered a new hour, and moving a state
+    /// that is only in memory back to its file.
     pub(super) fn has_pressing_changes(&self) -> bool {
         !self.confirmed.is_empty()
             || !self.engine.new_hours().is_empty()

@@ -61,8 +61,8 @@ pub(super) async fn publish(
 struct AlertPublisher {
     publisher: Publisher,
     /// Publishes *reports*: updates of alerts, the status of jobs, and removals of hosts. It has
-    /// its own connection, as the credentials may lack the permission for reports, and a refusal
-    /// must not affect alerts.
+    /// its own connection, as the observer's broker credentials may lack the permission to publish
+    /// reports, and the broker's refusal must not affect alerts.
     reports: Publisher,
     broker: Broker,
     /// Whether the broker has no stream of alerts at the moment.
@@ -75,8 +75,8 @@ impl AlertPublisher {
     async fn publish(&self, alert: StoredAlert) -> Option<(Box<str>, i64)> {
         match alert.message() {
             Some(message) if message.topic.as_str() == Report::KEY => {
-                // The update of an alert may be lost. Other reports must arrive, as no later
-                // message repeats a job's runs or a rename.
+                // The update of an alert is allowed to get lost. Other reports must arrive, as no
+                // later message repeats a job's runs or a rename.
                 self.publish_report(&message, alert.is_report()).await?;
             }
             Some(message) => self.publish_alert(&message).await?,

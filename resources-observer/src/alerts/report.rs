@@ -1,9 +1,10 @@
 //! Publishes the rules of each host in a message called a *report*, so that the dashboard can show
 //! them.
 //!
-//! Only the observer has the rules file, and services do not call each other. A report also says
-//! how far back the engine knows alerts, so that readers can end older alerts, which the engine
-//! will never clear.
+//! The web server cannot get the rules otherwise: only the observer has the rules file, and
+//! services do not call each other. A report also says how far back the engine knows alerts
+//! (`known_since_ms`). The engine will never clear an older alert, so the readers of the report end
+//! such alerts themselves.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -35,8 +36,8 @@ pub(super) struct UnreportedHosts {
 }
 
 /// Publishes reports about `hosts` until that queue closes. `publisher` must have its own
-/// connection: older credentials lack the permission for reports, and alerts must still be
-/// published.
+/// connection: older broker credentials lack the permission to publish reports, and the broker's
+/// refusal must not affect alerts.
 pub(super) async fn publish(
     mut hosts: mpsc::Receiver<UnreportedHosts>,
     active_config: watch::Receiver<ActiveConfig>,

@@ -51,7 +51,7 @@ pub async fn run(
 #[derive(Debug)]
 pub(crate) struct Wiring {
     /// Publishes reports for the dashboard, such as the rules of each host. It has its own
-    /// connection, as the broker may refuse reports.
+    /// connection, as the broker may refuse reports, and that must not affect alerts.
     pub(crate) reports: Publisher,
     pub(crate) is_dry_run: bool,
     pub(crate) broker: Broker,
@@ -86,8 +86,9 @@ pub(crate) async fn run_with(
     let Wiring { reports, is_dry_run, broker, to_notifier } =
         wiring.unwrap_or_else(|| Wiring::standalone(&alerts_bus));
 
-    // Subscribe before any connection is up, so that credentials without the permission for events
-    // are refused at every start.
+    // Subscribe to events before any connection is up. If the credentials lack the permission to
+    // read events, the broker's refusal then ends the service at every start. A connection that is
+    // added after the others are up would only be retried; see `Bus::refused`.
     let (to_worker, events) = mpsc::channel(1);
     let receiving =
         events::subscribe_and_forward(bus.clone(), active_config.clone(), is_dry_run, to_worker);
@@ -248,7 +249,8 @@ impl Worker {
     }
 
     async fn receive_events(&mut self, chunk: EventChunk) -> Result<(), Stopped> {
-        // The events may belong to rules that are not applied yet.
+        // The subscription follows a change of the rules on its own, so these events may be for
+        // rules that the evaluator does not have yet.
         if self.active_config.has_changed().unwrap_or(false) {
             self.reload();
         }

@@ -104,7 +104,8 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
         Kind::Removal => has_field::<Removal>,
     };
     let is_sample = matches!(kind, Kind::Measure | Kind::Analysis);
-    // The other kinds of messages share some fields with alerts, with the same values.
+    // Acknowledgements, silences and removals are checked like alerts, as the fields that they
+    // share with alerts have the same values.
     let fields = if is_sample { &SAMPLE[..] } else { &ALERT };
     let mut unknown = Vec::new();
     for term in &filter.0 {

@@ -44,7 +44,8 @@ pub(super) fn check_length(text: &str) -> Result<(), FilterError> {
     }
 }
 
-/// The texts of the pieces of `split`, or an error if a quote is not closed.
+/// The pieces into which `split` has divided a filter or its values, or an error if a quote is not
+/// closed.
 pub(super) fn checked_pieces(split: Split<'_>) -> Result<Vec<&str>, FilterError> {
     let texts: Vec<&str> = split.pieces.into_iter().map(|piece| piece.text).collect();
     match texts.last() {

@@ -1,8 +1,9 @@
 //! Translates the syntax of the dashboard's search into that of filters, so that routes accept
 //! both.
 //!
-//! A term that is already a useful filter keeps its meaning. Only terms that no alert could match
-//! get a new one. The search and this module are tested with the same cases, in
+//! A term that an alert could match as a filter, such as `level=HIGH`, keeps its meaning. Only a
+//! term that no alert could match is translated: `role=db` becomes `labels.role=db`, as alerts have
+//! no field `role`. The dashboard's search and this module are tested with the same cases, in
 //! `static/src/lib/cases/filters.json`.
 
 use resources_core::metric::MetricName;
@@ -50,8 +51,9 @@ fn translated(term: &str) -> Option<String> {
     })
 }
 
-/// Whether `field` is meant as the name of a label. A misspelt field is not: as a label it would
-/// match nothing, and nobody would be notified.
+/// Whether `field` is meant as the name of a label. A misspelt field of alerts, such as `levle`,
+/// does not count as a label, so that it causes an error. As a label it would match nothing, and
+/// nobody would be notified.
 fn is_label(field: &str) -> bool {
     let first = field.split('.').next().unwrap_or_default().to_lowercase();
     let is_meant =

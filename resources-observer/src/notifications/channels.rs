@@ -36,7 +36,8 @@ impl Channels {
     /// Reads the channels and routes from the `text` of a rules file. `path` is only for errors.
     ///
     /// # Errors
-    /// Names the file, the line and what is allowed there.
+    /// When the text is invalid. The error names the file and the line, and says what is allowed
+    /// there.
     pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
         Ok(Self(config::parse(path, text)?.into()))
     }
@@ -76,7 +77,8 @@ impl Channels {
 
     /// Sends an example alert through the channel `name`, at once and without retries. Returns a
     /// text that shows what was sent, and the response. A channel with `per_alert` is also sent the
-    /// end of the alert, so that no incident stays open.
+    /// message that clears the alert, so that no incident stays open at a service such as
+    /// PagerDuty.
     ///
     /// # Errors
     /// When there is no such channel, or the attempt failed for any of its receivers.

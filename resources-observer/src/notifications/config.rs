@@ -31,8 +31,8 @@ use crate::filter::Filter;
 /// is limited because all of them are written to the database again whenever one changes.
 const MAX_LISTED_IN_FLIGHT: usize = 2_000;
 
-/// The notification settings of a rules file. Channels and receivers are referred to by their index
-/// here.
+/// The notification settings of a rules file. Other modules refer to a channel or a receiver by its
+/// index in these lists.
 #[derive(Debug, Default)]
 pub(super) struct Config {
     pub(super) channels: Vec<Channel>,
@@ -65,7 +65,7 @@ impl Config {
 }
 
 /// One destination of a channel. An email channel has one for each address, and other channels have
-/// one. Each has its own queue of notifications, so that one full mailbox delays no other.
+/// one. Each receiver has its own queue of notifications, so that one full mailbox delays no other.
 #[derive(Debug)]
 pub(super) struct Receiver {
     /// The index of its channel.
@@ -136,15 +136,17 @@ pub(super) struct Channel {
     pub(super) limits: Limits,
     /// How long a notification is retried.
     pub(super) retry_for: Duration,
-    /// Whether it was created in the dashboard. Its errors then never quote the server's response,
-    /// so that the dashboard cannot be used to read other servers.
+    /// Whether it was created in the dashboard. Its errors then never quote the server's response.
+    /// Otherwise an admin of the dashboard could point a channel at any server that the hub can
+    /// reach, and read the response in the error.
     pub(super) is_from_dashboard: bool,
     /// Whether it gets the log lines of failures, which may hold secrets.
     pub(super) has_log_lines: bool,
     pub(super) summary: Option<Schedule>,
 }
 
-/// The key that marks the dashboard's channels once its rules are joined with the operator's.
+/// The key that marks the dashboard's channels once the dashboard's rules are merged with the
+/// hand-written rules file.
 pub(crate) const FROM_DASHBOARD_KEY: &str = "of_page";
 
 /// The top-level keys for notifications, apart from the channels. The file's other keys are alert

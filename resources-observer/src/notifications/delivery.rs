@@ -5,6 +5,10 @@
 //! channel's `retry_for` is over. It *rejects* a part that cannot be delivered, which means that it
 //! puts it into the broker's queue `resources.rejected`. Then it reports a [`DeliveryEvent`]. A
 //! notification is *settled* once all of it is delivered or rejected.
+//!
+//! Whether an error is worth a retry is decided by the sender: for HTTP by `HttpResponse::retry` in
+//! `sender/endpoint.rs`, and for email in `sender/email/smtp.rs`. `notifier/receiver.rs` decides
+//! when rejected alerts that are still active go into a new notification.
 
 mod event;
 mod pool;
@@ -64,8 +68,9 @@ struct GaveUp {
 /// Sends the notifications of one receiver. Each receiver has its own worker, so that a receiver
 /// that hangs delays no other.
 ///
-/// A worker outlives reloads, so that no attempt is cut off and made twice. The next attempt uses
-/// the new settings.
+/// A worker keeps running when the rules are reloaded. Restarting it would cut off an attempt that
+/// may have succeeded, and the notification would be sent twice. The next attempt uses the new
+/// settings.
 struct DeliveryWorker<T> {
     transport: T,
     /// Identifies the worker in its events. The index of its receiver may change with a reload.
@@ -167,8 +172,9 @@ impl<T: Transport> DeliveryWorker<T> {
         }
     }
 
-    /// Tries until the notification is sent, fails permanently, or `retry_for` is over. That time
-    /// starts anew with each process, and does not depend on the wall clock.
+    /// Tries until the notification is sent, fails permanently, or `retry_for` is over. `retry_for`
+    /// starts anew with each process, and does not depend on the wall clock. The outer error means
+    /// that the worker is ending, and the inner one that it has given up.
     async fn send_with_retries(
         &self,
         notification: &Notification,
@@ -267,10 +273,11 @@ impl<T: Transport> DeliveryWorker<T> {
                 if let Retry::After(pause) = error.retry {
                     self.pause_for(pause);
                 }
-                // Replace the cause with a text that does not quote the response, in two cases. A
-                // channel from the dashboard must not reveal what a server responds. And a server
-                // may quote the log lines that it refuses, while the cause is passed on to channels
-                // that must not get log lines.
+                // Replace the cause with a text that does not quote the response, in two cases.
+                // First, a channel from the dashboard must not reveal what a server responds, or it
+                // could be used to read any server that the hub can reach. Second, a server may
+                // quote the log lines that it refuses. The cause goes into the alert about this
+                // failing channel, and so to channels that must not get log lines.
                 if *is_from_dashboard || (notification.has_log_lines() && sender.has_server()) {
                     error.cause = error.kind.short_reason();
                 }

@@ -1,10 +1,10 @@
 //! Decides when the notifier gets which input, and connects it to the delivery workers.
 //!
 //! The notifier gets each alert both straight from the engine and from the broker's stream of
-//! alerts, which also has the silences. The [`Dispatcher`] delays the engine's copy until a silence
-//! for it has had time to arrive. It also reports the hub's health to the notifier, and says when a
-//! heartbeat is due. It reads no clock and waits for nothing, so the service and the simulation
-//! drive the same code.
+//! alerts, which also has the silences. The [`Dispatcher`] delays the engine's copy, so that it
+//! cannot overtake a silence that covers the alert. The dispatcher also reports the hub's health to
+//! the notifier, and says when a heartbeat is due. It reads no clock and waits for nothing, so the
+//! service and the simulation drive the same code.
 
 mod startup;
 
@@ -33,7 +33,8 @@ use crate::now::Now;
 /// clock was set, and to show the health check that the notifier runs.
 pub(super) const MAX_SLEEP: Duration = Duration::from_secs(5);
 
-/// After an old message from the stream, more of the backlog is expected for this long.
+/// A message with an old timestamp shows that the stream has a backlog. The backlog counts as read
+/// once no such message has arrived for this long.
 const BACKLOG_PAUSE: Duration = Duration::from_secs(1);
 
 /// The notifier waits this much longer than the engine before it raises an alert about the broker,
@@ -128,7 +129,8 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn receive(&mut self, chunk: &Chunk, now: Now) {
         self.detect_clock_step(now);
         self.startup.set_link(chunk.link_is_up, now);
-        // The extra second below allows for timestamps that are in whole seconds.
+        // The stream has a backlog if its messages are older than the delay of the engine's alerts.
+        // One more second is allowed, as timestamps are in whole seconds.
         let sent_ms = chunk.deliveries.last().and_then(|last| last.timestamp_ms);
         let age = Duration::from_millis(sent_ms.map_or(0, |ms| now.ms.saturating_sub(ms)));
         if age > ALERT_DELAY + Duration::from_secs(1) {
@@ -203,7 +205,8 @@ impl<T: Transport> Dispatcher<T> {
             return;
         }
         self.evaluate_hub(health, now);
-        // The stream's backlog may have a silence for one of the engine's alerts, so those wait.
+        // The engine's alerts wait while the stream has a backlog, as it may contain a silence for
+        // one of them.
         if self.backlog_until <= now.instant {
             while let Some((_, alert)) = self.delayed.pop_front_if(|(due, _)| *due <= now.instant) {
                 self.notifier.receive_direct(*alert, now.ms);
@@ -260,8 +263,8 @@ impl<T: Transport> Dispatcher<T> {
         self.is_publishing = false;
     }
 
-    /// Whether a heartbeat is due. It says that both the engine and the notifier run, so it needs a
-    /// recent status from an engine that is reading analyses.
+    /// Whether a heartbeat is due. A heartbeat tells the dashboard that both the engine and the
+    /// notifier run, so it needs a recent status from an engine that is reading analyses.
     pub(super) fn has_heartbeat(&self, now: Now) -> bool {
         let works = |(status, at): &(EngineStatus, Instant)| {
             status.is_reading && now.instant - *at <= ENGINE_TIMEOUT

@@ -19,8 +19,8 @@ pub(super) struct HubCertificates {
 }
 
 impl HubCertificates {
-    /// The `file` may be missing, as it is on a host that is not a hub. There is no problem to
-    /// report then.
+    /// The `file` may be missing, as it is on a host that is not a hub. No problem is reported in
+    /// that case.
     pub(super) fn new(file: impl Into<PathBuf>) -> Self {
         Self { file: file.into(), read_ms: None, problem: None }
     }

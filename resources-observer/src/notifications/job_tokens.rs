@@ -12,8 +12,8 @@ use super::secret::Hidden;
 /// The token of each job, by the job's name.
 pub(super) type JobTokens = BTreeMap<Box<str>, JobTable>;
 
-/// Returns a warning for each token that several jobs share. Otherwise importing a monitor twice
-/// would silently break its ping URL.
+/// Returns a warning for each token that several jobs share, as after importing a monitor twice. A
+/// ping URL with only that token then reaches none of them, which would otherwise go unnoticed.
 pub(super) fn shared(tokens: &JobTokens) -> Vec<String> {
     let mut names: BTreeMap<TokenDigest, Vec<&str>> = BTreeMap::new();
     tokens.iter().for_each(|(name, job)| names.entry(job.token.0).or_default().push(name));

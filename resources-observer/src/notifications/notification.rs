@@ -380,9 +380,10 @@ fn not_listed(group: Counts, listed: &[ListedAlert]) -> Option<u64> {
     (count > 0).then_some(count)
 }
 
-/// Derives the id from the channel and the alerts, so that the same notification gets the same id.
-/// After a power cut the alerts may be grouped differently. The id then differs too, so that no
-/// receiver drops alerts that it has not seen.
+/// Derives the id from the channel and the alerts, so that the same notification gets the same id,
+/// and a receiver can drop it as a duplicate. If a notification is created again after a power cut,
+/// its alerts may be grouped differently. The id then differs too, so that no receiver drops alerts
+/// that it has not seen.
 fn id_of(channel: &str, group: Counts, alerts: &[ListedAlert]) -> Box<str> {
     let mut digest = ring::digest::Context::new(&ring::digest::SHA256);
     digest.update(channel.as_bytes());
@@ -404,9 +405,9 @@ fn id_of(channel: &str, group: Counts, alerts: &[ListedAlert]) -> Box<str> {
             digest.update(&[0]);
             digest.update(part.as_bytes());
         }
-        // A service such as PagerDuty gets two ends for a replaced alert: one when it is replaced,
-        // and one that resolves its incident. They need different ids, so that the second is not
-        // dropped as a duplicate.
+        // A service such as PagerDuty gets two ends for an alert that another alert replaces. The
+        // first leaves its incident open, and the second resolves it once the problem is over. They
+        // need different ids, so that the second is not dropped as a duplicate.
         if alert.end_reason() == Some(EndReason::Replaced) {
             digest.update(b"\0replaced");
         }

@@ -53,9 +53,10 @@ use super::triage::{NotifiedAlert, Triage};
 use crate::broker::BrokerState;
 use crate::engine_event::{SummaryInput, Traced};
 
-/// The stream of alerts also has *reports*, most of which are heartbeats. A report that changes
-/// nothing is not worth a synchronous write, so the position in the stream is only stored after
-/// this many of them: ten minutes of heartbeats. A restart reads them again.
+/// The stream of alerts also has *reports*, which are messages for the dashboard, mostly
+/// heartbeats. A report that changes nothing is not worth a synchronous write, so the position in
+/// the stream is only stored after this many reports: ten minutes of heartbeats. A restart reads
+/// the unstored ones again.
 const MAX_UNSTORED_REPORTS: u32 = 40;
 
 /// Decides which receivers are notified of an alert, and stores that before anything is sent.
@@ -207,7 +208,9 @@ impl Notifier {
     /// Receives a message from before the start. It is handled as if it were `then_ms`, so that the
     /// silences of that time apply.
     pub(super) fn replay(&mut self, delivery: &Delivery, then_ms: u64) {
-        // A republished message keeps its original time, but the state must not go back in time.
+        // A message that was published a second time keeps its original timestamp, so `then_ms` may
+        // lie before things that the state already knows. It is raised to the latest of those, so
+        // that the state never goes back in time.
         let known_ms = self.catch_up.last_attempt_ms().max(self.triage.silences.last_change_ms());
         let then_ms = then_ms.max(known_ms).min(self.started_ms);
         self.end_silences(then_ms);
@@ -406,7 +409,8 @@ impl Notifier {
         };
         notifier.apply_config(&upgraded, now_ms);
         notifier.receivers.resend_in_flight();
-        // The time of the first start must be stored, even if the process is killed right away.
+        // Store at once, in case the process is killed right away. Only alerts from after the first
+        // start are notified, so losing that time would make the next start skip some.
         notifier
             .store()
             .map_err(|source| OpenError::Sqlite { location: location.clone(), source })?;
@@ -434,7 +438,8 @@ impl Notifier {
                 self.triage.incidents.receivers.push(receiver.key.clone());
             }
         }
-        // New receivers must not be told about the failure of a channel that is gone or unused.
+        // Clear the alerts about failing channels that are now gone or unused, before the active
+        // alerts are routed below. Otherwise new receivers would be notified of them.
         self.clear_channel_alerts(now_ms);
         let active = self.triage.episodes.all_current();
         self.router().route_to_missing_receivers(active, upgraded);

@@ -25,8 +25,8 @@ use super::notification::{Counts, ListedAlert, Notification};
 pub(super) const MAX_PARALLEL: usize = 64;
 
 /// With this many groups in the queue, no more raised alerts are added. The notifier remembers
-/// them, and adds them later. Ends are always added, as there are no more of them than there were
-/// beginnings.
+/// them, and adds them later. Ends are always added. The queue still stays bounded, as each end
+/// belongs to a beginning that was accepted.
 const MAX_QUEUED: usize = 256;
 
 /// At most `count` notifications in each period.
@@ -115,16 +115,17 @@ pub(super) struct Entry {
 }
 
 impl Group {
-    /// Adds an alert to the list. An end that is sent again goes before later alerts about the same
-    /// resource, or the last line would wrongly say that all is well.
+    /// Adds an alert to the list. An end that is being sent again may be older than a new alert
+    /// about the same resource, and is inserted before that alert. Otherwise the last line would
+    /// wrongly say that all is well.
     fn list(&mut self, listed: ListedAlert) {
         let new = &listed.alert;
         let is_later = |ListedAlert { alert, .. }: &ListedAlert| {
             (&alert.host, &alert.resource) == (&new.host, &new.resource)
                 && alert.timestamp_ms > new.timestamp_ms
         };
-        // Timestamps mislead after our clock was set back, so a message never goes before another
-        // one of the same alert.
+        // The messages of one alert always stay in the order of their arrival, as their timestamps
+        // are out of order after our clock was set back.
         let first = self.alerts.iter().rposition(|it| it.alert.id == new.id).map_or(0, |at| at + 1);
         let later = self.alerts[first..]
             .iter()
@@ -166,8 +167,9 @@ impl Outbox {
     pub(super) fn add(&mut self, entry: Entry, now_ms: u64, limits: &Limits) -> u64 {
         let Entry { listed, window_ms, began_in } = entry;
         let began_in = began_in.filter(|number| self.is_unsettled(*number));
-        // A group that is full and could be sent now is closed, so that the alert is listed in a
-        // new one.
+        // If the open group is full and due, and the channel may send another notification in
+        // parallel, close the group. The alert is then listed in a new group, instead of only being
+        // counted in this one.
         if self.in_flight.len() + self.queue.len() + 1 < limits.parallel {
             let is_ready =
                 |group: &mut Group| group.alerts.len() >= limits.listed && group.due_ms <= now_ms;

@@ -51,7 +51,7 @@ fn is_failed_check(alert: &Alert) -> bool {
 }
 
 /// Whether `alert` says that something urgent, such as a UPS, has just failed or become worse. An
-/// alert with a level is only a warning.
+/// item's alert has a `level` only if it is a mere warning, which is not urgent.
 fn is_urgent(alert: &AlertMessage) -> bool {
     let AlertSubject::Item(kind, _) = AlertSubject::of(alert) else { return false };
     (alert.state, alert.level) == (AlertState::Raised, None)
@@ -67,7 +67,8 @@ pub(super) struct Target {
     /// The wait that is used instead of `group_ms` if another check has just failed and is still
     /// down.
     pub(super) busy_group_ms: u64,
-    /// Whether no route sets the wait, so that it may be extended after a reboot.
+    /// Whether no route sets the wait. Only such a wait may be extended after a host's reboot, to
+    /// give the checks that failed with the host time to pass again.
     pub(super) is_flexible: bool,
     /// The `after` of the route.
     pub(super) after_ms: u64,
@@ -81,8 +82,9 @@ impl Target {
 
 /// The channels that `alert` goes to. Each is listed once, with its shortest wait.
 ///
-/// A cleared alert takes the routes that it took when it was `raised`. Filters see its values of
-/// that time, so that a route with `level=HIGH` also gets the message that clears the alert.
+/// A cleared alert takes the routes that it took when it was raised: filters see the values in
+/// `raised`, the message that raised it. So a route with `level=HIGH` also gets the message that
+/// clears the alert.
 pub(super) fn targets(
     routes: &[Route],
     alert: &AlertMessage,

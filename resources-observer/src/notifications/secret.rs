@@ -34,7 +34,8 @@ impl Secrets {
     /// Adds a secret as a whole, and each part of it between spaces or URL delimiters.
     pub(super) fn add(&mut self, secret: &str) {
         let parts = secret.split(|c: char| c.is_whitespace() || "/?&=#:@;,".contains(c));
-        // Also add each whole word, whose parts may be too short: the token in `Bearer ab/cdef`.
+        // Also add each word without splitting it at URL delimiters, as its parts may be too short
+        // to be searched for. An example is the token in `Bearer ab/cdef`.
         let parts = parts.chain(secret.split_whitespace());
         parts.filter(|part| !is_common(part)).for_each(|part| self.add_whole(part));
         self.add_whole(secret);

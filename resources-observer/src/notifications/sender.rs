@@ -1,5 +1,6 @@
 //! Makes one attempt to send a notification. Each type of channel has a module here, and [`Sender`]
-//! chooses between them. Retries are in `delivery`.
+//! chooses between them. Each module's error says whether another attempt may succeed; for HTTP,
+//! `endpoint` decides that by the response's status. `delivery` makes the retries.
 
 mod email;
 mod endpoint;
@@ -147,7 +148,8 @@ impl Sender {
     ) -> Result<Sent, SendError> {
         let (begun, parent) = (Instant::now(), notification.trace());
         let span = Span::after(parent);
-        // If the span is recorded, the receiver gets it as the parent of its own spans.
+        // If this attempt has a span of its own, the notification carries that span's
+        // `traceparent`, so that the receiver's spans become its children.
         let sent = match parent {
             Some(parent) if parent != span.trace() => {
                 Cow::Owned(notification.with_trace(span.trace()))

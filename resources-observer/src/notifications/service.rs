@@ -121,7 +121,8 @@ pub(crate) async fn run_with(
         }
     };
     // Wait for the delivery workers to end. `Worker::shut_down` has already waited for them, unless
-    // the notifier failed.
+    // the notifier failed. Each worker holds a sender of `failed`, so that queue closes with the
+    // last one.
     while failed.recv().await.is_some() {}
     outcome
 }
@@ -137,9 +138,9 @@ fn log_start(config: &Config, location: &Location) {
     );
 }
 
-/// Waits until the channels can be loaded. The database stays closed until then, as opening it
-/// without channels would drop all unsent notifications. Heartbeats go on, so that the dashboard
-/// can show why nobody is notified.
+/// Waits until the channels can be loaded. The database stays closed until then: opening it drops
+/// the unsent notifications of every channel that is not configured, which would be all of them.
+/// Heartbeats go on, so that the dashboard can show why nobody is notified.
 async fn first_config(
     active_config: &mut watch::Receiver<ActiveConfig>,
     wiring: &mut Wiring,

@@ -86,12 +86,13 @@ pub(super) struct Ledger {
     disks: Vec<DiskUsage>,
 }
 
-/// All episodes of one problem during the period.
+/// All *episodes*, or occurrences, of one problem during the period.
 #[derive(Debug, Serialize, Deserialize)]
 struct Problem {
     /// One of the problem's alerts, reduced to what its title needs.
     alert: AlertMessage,
     episodes: u32,
+    /// The total duration of the episodes.
     lasted_ms: u64,
 }
 
@@ -121,7 +122,8 @@ impl Ledger {
         Self { since_ms, disks, ..Self::default() }
     }
 
-    /// Whether our clock was set back so far that no summary would come for days.
+    /// Whether the ledger starts more than a day in the future, because our clock was set back. Its
+    /// summary would then not be due for days.
     pub(super) const fn is_from_the_future(&self, now_ms: u64) -> bool {
         self.since_ms > now_ms + DAY_MS
     }

@@ -31,8 +31,8 @@ use self::reboots::Reboots;
 pub(super) use self::reboots::has_recently_failed_check;
 pub(super) use self::silences::Silences;
 
-/// The longest that an alert takes to arrive. After our clock was set back, alerts that were made
-/// this long before we noticed still count as new.
+/// The longest that an alert takes to arrive. If our clock is set back, `Triage::since_ms` is moved
+/// to this long before the new time, so that alerts that are still on their way are notified.
 const CLOCK_SLACK_MS: u64 = 60_000;
 
 /// The state that decides which alert messages need a notification.
@@ -106,8 +106,9 @@ impl Triage {
         }
     }
 
-    /// Whether `alert` is from before the first start, and would supersede a newer alert. That
-    /// happens when the broker was down at the first start, so that old messages arrive late.
+    /// Whether `alert` is from before the first start, while a newer alert about the same problem
+    /// is active, which it must not replace. That happens when the broker was down at the first
+    /// start, so that old messages arrive late.
     fn is_obsolete(&self, alert: &AlertMessage) -> bool {
         let is_newer = |other: &AlertMessage| {
             other.timestamp_ms >= self.since_ms
@@ -164,9 +165,10 @@ impl Triage {
         }
     }
 
-    /// Handles an update of an alert. It notifies in only two cases. Either one outage of a
-    /// recurring problem is over. Or the alert was never notified, because it was silenced and then
-    /// dormant when the silence ended, and its problem has now returned.
+    /// Handles an *update*, a message that changes an open alert and normally notifies nobody.
+    /// There are two exceptions. First, one outage of a recurring problem is over. Second, the
+    /// problem of an alert that was never notified has returned. That happens if the alert was
+    /// silenced, and was dormant when the silence ended.
     fn update(&mut self, alert: &AlertMessage, step: &mut Step) {
         self.revise(alert, step.now_ms);
         let Some(episode) = self.episodes.active.get_mut(&alert.id) else { return };
@@ -241,8 +243,9 @@ impl Triage {
         if report.known_since_ms <= before_ms {
             return Vec::new();
         }
-        // An alert that has had a reminder is never ended here. The engine may know it from that
-        // reminder, whose time is not stored here.
+        // The engine has forgotten an alert if its last message is older than `known_since_ms`. The
+        // time of a reminder is not stored here, so an alert that has had one may still be known to
+        // the engine, and is never ended here.
         let is_forgotten = |episode: &&Episode| {
             let Episode { raised, repeat, .. } = episode;
             *repeat == 0 && report.has_forgotten(&raised.id, raised.timestamp_ms)

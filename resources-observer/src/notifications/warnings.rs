@@ -8,8 +8,9 @@ use super::route::Route;
 /// Returns a warning for each route that no alert can reach.
 pub(super) fn unreachable_routes(config: &Config) -> impl Iterator<Item = String> {
     let Config { channels, routes, .. } = config;
-    // Skip the dashboard's routes, which come first and never stop, so that the warning numbers the
-    // routes as they appear in the rules file.
+    // Skip the dashboard's routes, so that the warning numbers the routes as they appear in the
+    // rules file. Those routes come first and cannot have `stop`, so they make no route
+    // unreachable.
     let is_from_dashboard =
         |route: &&Route| route.to.iter().all(|to| channels[*to].is_from_dashboard);
     let routes = &routes[routes.iter().take_while(is_from_dashboard).count()..];

@@ -1,4 +1,4 @@
-//! Counts the events that an observer has received, handled and rejected.
+//! Counts the events that an `Observer` of the event library has received, handled and rejected.
 
 use std::sync::{Mutex, PoisonError};
 

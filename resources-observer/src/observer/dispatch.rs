@@ -1,8 +1,12 @@
 //! Receives events from one queue, calls their handlers, and then acknowledges or rejects each
 //! event.
 //!
-//! A *named* observer has a durable queue, which it shares with other observers of that name. An
-//! observer without a name has a temporary queue of its own.
+//! This is part of the event library. An *observer* here is any program that uses the library's
+//! `Observer`, not the service `resources-observer`. It is *named* if it has called
+//! `Observer::named`, and then has a durable queue, which it shares with other observers of that
+//! name. An observer without a name has a temporary queue of its own.
+//!
+//! `handler` retries a handler that fails.
 
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -79,8 +83,9 @@ impl Dispatcher {
                 delivery = subscription.next(), if events.len() < capacity => {
                     let delivery = delivery.ok_or(ObserverError::Closed)?;
                     if link.is_some_and(|link| !link.is_same_session(&delivery.receipt)) {
-                        // Without a name the queue ended with the connection, so nothing is
-                        // redelivered.
+                        // This event came over a new connection. A durable queue now redelivers the
+                        // unfinished events of the old one. A temporary queue was deleted with the
+                        // old connection, so its events must be finished here.
                         if self.name.is_some() {
                             redelivery.cancel();
                         }
@@ -147,8 +152,10 @@ impl Dispatcher {
             }
         }
         if let (false, Some(name)) = (is_known, &self.name) {
-            // An event can arrive without a matching handler: a queue stays bound to every pattern
-            // that it ever had, and senders can have messages copied into it.
+            // An event can arrive although no handler's pattern matches it, for two reasons. First,
+            // patterns are never removed from a durable queue, so it still gets the events that an
+            // earlier version of the program subscribed to. Second, with RabbitMQ's `CC` and `BCC`
+            // headers, a sender can route a message with any key into the queue.
             return Disposition::Rejected(format!("no handler of `{name}` is for this key"));
         }
         let dispositions = join_all(calls).await;
@@ -177,7 +184,8 @@ impl Dispatcher {
     }
 
     /// Rejects an event, and returns whether it can be acknowledged. An observer without a name
-    /// drops the event instead, as other listeners have their own copies.
+    /// drops the event instead. It has only a private copy, and other listeners may have handled
+    /// theirs.
     async fn reject(
         &self,
         delivery: &mut Delivery,
@@ -209,8 +217,8 @@ async fn acknowledge(subscription: &mut Subscription, receipt: Option<Receipt>) 
 }
 
 /// Moves an event to the rejected queue, and returns whether that succeeded. It retries while the
-/// broker refuses, or while that queue is missing: the next program that connects to the exchange
-/// declares it.
+/// broker refuses. It also retries while that queue is missing, as the next program that connects
+/// to the exchange declares the queue again.
 async fn reject_until_confirmed(
     publisher: &Publisher,
     delivery: &Delivery,

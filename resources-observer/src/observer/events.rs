@@ -1,4 +1,4 @@
-//! The options with which a handler is registered.
+//! Defines [`Events`], the options with which a handler is registered by `Observer::on`.
 
 use std::time::Duration;
 

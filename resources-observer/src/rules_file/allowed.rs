@@ -1,16 +1,27 @@
-//! Restricts which rules the dashboard may set. For example, it may not run programs or touch the
-//! channels in the *operator's* rules file, which is the one that is edited by hand. The parser
-//! finds all other errors.
+//! Restricts which rules can be set in the dashboard.
+//!
+//! Rules come from two files, which `editable` merges. The *operator's* file is the rules file that
+//! is edited by hand on the hub. The dashboard stores its rules in a file of its own. In both, the
+//! key `reaction` holds the notification channels.
+//!
+//! An admin of the dashboard may have no access to the hub itself. So the dashboard's rules may not
+//! run programs, publish messages or read environment variables. They also may not replace the
+//! operator's jobs and channels, send to those channels, or keep alerts from them.
+//!
+//! This module checks only these restrictions, and the shapes that merging relies on. Other errors
+//! are found when the merged rules are parsed.
 
 use resources_core::editing::EditError;
 use toml::{Table, Value};
 
 use crate::notifications::reads_environment;
 
+/// The top-level keys that the dashboard may set.
 const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
 
-/// Checks the rules from the `dashboard`, given the rules in the `operator`'s file.
+/// Checks that the `dashboard`'s rules keep to the restrictions. `operator` is the operator's file,
+/// whose names of jobs and channels the dashboard may not use.
 pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), EditError> {
     if let Some(key) = dashboard.keys().find(|key| !KEYS.contains(&key.as_str())) {
         let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
@@ -82,8 +93,12 @@ fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), Edit
     Ok(())
 }
 
-/// Removes the dashboard's jobs and channels whose names the operator uses, and the routes to those
-/// channels.
+/// Removes each job and channel from the dashboard's rules that has the same name as one in the
+/// operator's file. Also removes those channels from the dashboard's routes, and the routes that
+/// are left without a channel.
+///
+/// Such a clash arises when the operator's file gains a name that the dashboard already uses.
+/// Without this, [`check`] would refuse all of the dashboard's rules.
 pub(super) fn remove_clashes(operator: &Table, dashboard: &mut Table) {
     if let Some(jobs) = dashboard.get_mut("job").and_then(Value::as_table_mut) {
         jobs.retain(|name, _| !has_job(operator, name));

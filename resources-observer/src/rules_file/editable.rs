@@ -40,7 +40,9 @@ const PUBLIC: [&str; 22] = [
 const TABLES: [&str; 4] = ["headers", "secrets", "env", "oauth"];
 
 /// The keys that decide where a channel's secrets are sent. When one changes, the secrets must be
-/// entered again. The template is among them, as it could write them into an error.
+/// entered again. Otherwise an admin could learn a stored secret by sending it to a server of their
+/// own. `template` is among these keys, as a template could write the secrets into an error
+/// message.
 const ADDRESSES: [&str; 8] =
     ["type", "url", "proxy", "server", "port", "tls", "method", "template"];
 

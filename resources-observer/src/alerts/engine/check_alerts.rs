@@ -1,9 +1,10 @@
 //! Raises and clears the alerts of checks, of their certificates, and of locations that are *cut
 //! off*: that have lost their own network connection.
 //!
-//! Each alert takes two steps. A function reads the dependencies and the *votes*, which are the
-//! check's results at each location. It returns an [`Assessment`], which is then applied to the
-//! alert's condition.
+//! Each alert is evaluated in two steps. First, a function reads the dependencies and the *votes*,
+//! which are the check's results at each location, and returns an [`Assessment`]. Second, the
+//! assessment is applied to the alert's [`Condition`], which handles the hold times and raises or
+//! clears the alert.
 
 mod cut_off;
 mod notes;
@@ -33,8 +34,9 @@ pub(super) struct CheckAlerts<'a> {
 impl CheckAlerts<'_> {
     /// Evaluates the checks and locations that have a problem.
     ///
-    /// Each location costs a pass over all checks. So after a sample, `only` limits the work to the
-    /// location that sent it, and to that location's checks.
+    /// Evaluating a location takes a pass over all checks, which is too slow to do for all
+    /// locations after each sample. So `only` can limit the work to the location that sent the
+    /// sample, and to that location's checks.
     pub(super) fn evaluate(&mut self, only: Option<&HostName>, step: &mut Step<'_>) {
         self.checks.review_locations(self.hosts, step);
         for name in self.checks_with_a_problem(only) {
@@ -127,6 +129,7 @@ impl CheckAlerts<'_> {
 /// What the locations say about one condition.
 #[derive(Debug)]
 enum Assessment {
+    /// The problem is present, and began at `since_ms`.
     Met {
         since_ms: u64,
         note: String,
@@ -135,8 +138,11 @@ enum Assessment {
         /// because a parent in `depends_on` may be the cause.
         is_suppressed: bool,
     },
+    /// The problem is absent.
     Over,
+    /// The results do not tell, so the alert stays as it is.
     Unknown,
+    /// The alert must end at once, without a recovery.
     End(EndReason),
 }
 
@@ -164,7 +170,8 @@ impl Assessment {
     }
 }
 
-/// Assesses whether the check `name` is down, and then its certificate.
+/// Returns two assessments for the check `name`: whether it is down, and whether its certificate
+/// expires.
 fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Assessment; 2]> {
     let check = graph.checks.get(name)?;
     if let Some(reason) = end_reason(check, graph) {
@@ -226,7 +233,8 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
     let seen =
         tally.votes.iter().filter_map(|(location, it, _)| Some((*location, it.certificate?)));
     let current = seen.filter(|(_, it)| it.is_current);
-    // Locations without a vote count here too, as each may be served a different certificate.
+    // Each location may be served a different certificate. So the alert does not clear while any
+    // location has seen an expiring one within the last day, even if that location has no vote now.
     let recent = check.readings.values().filter(|reading| now_ms < reading.read_ms + DAY_MS);
     let mut last_seen = recent.filter_map(|reading| reading.certificate);
     match current.min_by(|one, other| margin(&one.1).total_cmp(&margin(&other.1))) {

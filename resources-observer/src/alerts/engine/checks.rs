@@ -50,8 +50,9 @@ pub(in crate::alerts) struct Checks {
     /// When this process first evaluated checks.
     #[serde(skip)]
     started_ms: u64,
-    /// The start and the end of the latest outage from which any location has returned. The start
-    /// is when the location sent its last list before the outage.
+    /// The start and the end of the latest outage from which any location has returned. An outage
+    /// here is a time in which the location's lists did not arrive. It starts with the last list
+    /// before that time.
     #[serde(skip)]
     last_outage_ms: [u64; 2],
     /// Whether this state has changed since it was stored.
@@ -60,7 +61,8 @@ pub(in crate::alerts) struct Checks {
     /// Whether a location or a check was ignored, because there are too many.
     #[serde(skip)]
     pub(super) is_over_capacity: bool,
-    /// Whether a list has arrived since checks were last evaluated for a sample.
+    /// Whether a list has arrived that must be evaluated once all samples of its message are
+    /// recorded.
     #[serde(skip)]
     pub(super) has_unevaluated_list: bool,
     /// The rules for quiet hours and flapping. They are those of `resources.checks`, the reserved
@@ -180,8 +182,9 @@ impl Checks {
         if self.started_ms == 0 {
             self.started_ms = now_ms;
         }
-        // While the observer can receive nothing, a missing list is not the location's fault. A
-        // `resumed_ms` in the future keeps the locations awaited.
+        // `resumed_ms` is since when the observer has been able to receive lists. While it can
+        // receive nothing, a missing list is not the location's fault. The time is then put into
+        // the future, so that all locations count as `Awaited` instead of `Absent`.
         let resumed_ms = if fleet.link_down_ms.is_some() || fleet.pipeline.is_raised() {
             now_ms + 1
         } else {
@@ -204,7 +207,8 @@ impl Checks {
         }
     }
 
-    /// Counts the votes on `check`, and the locations whose vote is still awaited.
+    /// Counts the votes on `check`, and the locations whose vote is *awaited*: still missing, but
+    /// expected soon.
     pub(super) fn tally<'a>(&self, check: &'a Check, now_ms: u64) -> Tally<'a> {
         let is_new = now_ms < check.new_since_ms + LOCATION_WAIT_MS;
         let mut tally = Tally { check, votes: Vec::new(), awaited: 0 };
@@ -215,12 +219,13 @@ impl Checks {
         for (name, location) in &self.locations {
             let is_awaited = match (location.status, check.readings.get_key_value(name)) {
                 // An absent location is still awaited until every reporting location has sent a
-                // list since it was lost. They may have failed together with it, without being
-                // noticed yet.
+                // list since the absent one lost its vote. Until then, the others may have been
+                // lost too, without that being noticed yet.
                 (LocationStatus::Absent, reading) => {
                     reading.is_some() && location.lost_ms >= all_reported_ms
                 }
-                // The location may add this check to its checks file a moment later.
+                // The location does not list this check. It is still awaited if the check is new,
+                // as it may be about to get the check too, or if it has sent no list yet.
                 (_, None) => is_new || location.lists == 0,
                 (LocationStatus::Awaited, Some(_)) => true,
                 (LocationStatus::Reporting, Some((_, reading)))
@@ -236,7 +241,8 @@ impl Checks {
             };
             tally.awaited += usize::from(is_awaited);
         }
-        // An engine that starts without a state does not know yet how many locations there are.
+        // An engine that starts without a state does not know yet how many locations there are. So
+        // it assumes the maximum, until all have had time to send a list.
         if check.new_since_ms > 0 && now_ms < self.first_list_ms + LOCATION_WAIT_MS {
             tally.awaited = MAX_LOCATIONS;
         }

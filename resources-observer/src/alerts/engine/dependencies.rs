@@ -1,8 +1,10 @@
 //! Suppresses the alerts of hosts and checks while one of their parents is down, or may turn out to
 //! be. A *parent* is a host, a check or a set of labelled hosts that a rule names in `depends_on`.
 //!
-//! Only a raised alert suppresses others without a time limit. So a cycle of dependencies, or a
-//! parent that raises no alert, only delays alerts.
+//! A parent suppresses alerts without a time limit only while an alert says that it is down.
+//! Otherwise its dependents wait for a limited time, and then raise their own alerts. So a cycle of
+//! dependencies, or a parent that raises no alert, only delays alerts. `graph` makes these
+//! decisions.
 
 mod dependents;
 mod graph;
@@ -49,7 +51,7 @@ impl Dependencies {
         }
     }
 
-    /// A view that tells whether parents are down at this step.
+    /// A view that tells whether parents are down at the time of `step`.
     pub(super) fn graph<'a>(
         &'a self,
         hosts: &'a Hosts,

@@ -44,9 +44,10 @@ pub(in crate::alerts) struct Fleet {
     pub(super) ticked_ms: u64,
     /// When this state was stored. It does not know the alerts that were published after that time.
     pub(super) stored_ms: u64,
-    /// The exceptions to `stored_ms`: later periods in which an observer started with this state
-    /// and raised alerts before it could read the stream, as when the broker was down. This state
-    /// does know the alerts of these periods.
+    /// Periods after `stored_ms` whose alerts this state does know. In each, an observer had
+    /// started with this state, and raised alerts before it could read the stream, as when the
+    /// broker was down. It could not advance `stored_ms`, as the stream may still have had alerts
+    /// of another process.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) unconnected: Vec<Range<u64>>,
     /// If this state was outdated: the times of the samples that the other process has already
@@ -75,8 +76,8 @@ pub(in crate::alerts) struct Fleet {
     /// The *pipeline alert*. It is raised instead of an offline alert for each host while no
     /// samples arrive from any host.
     pub(super) pipeline: AlertSlot,
-    /// Whether the pipeline alert is published. With its rule disabled, it is raised without
-    /// messages.
+    /// Whether the pipeline alert is published. If its rule is disabled, it is still raised
+    /// internally to suppress the offline alerts, but no message is sent.
     #[serde(rename = "is_pipeline_told")]
     pub(super) is_pipeline_published: bool,
     /// Whether the pipeline alert is about the observer's own connection to the broker.
@@ -89,7 +90,8 @@ pub(in crate::alerts) struct Fleet {
     /// The time of the newest message among the *adopted* alerts, which were taken over from an
     /// earlier process.
     pub(super) adopted_ms: u64,
-    /// Alerts whose last message is older than this belong to a lost state, and were not adopted.
+    /// How far back the engine knows alerts. An alert whose last message is older than this was
+    /// raised by an earlier process whose state is lost, and was not adopted.
     pub(super) known_since_ms: u64,
     /// Since when the broker connection for events is up.
     #[serde(skip)]
@@ -97,8 +99,8 @@ pub(in crate::alerts) struct Fleet {
     /// Whether the broker refuses the observer's messages, and so probably the hosts' samples too.
     #[serde(skip)]
     pub(super) is_broker_failing: bool,
-    /// How many hosts should be sending. They are only counted while nothing is received; otherwise
-    /// this is `usize::MAX`.
+    /// How many hosts should be sending. Counting takes a pass over all hosts, so it is only done
+    /// while nothing is received; otherwise this is `usize::MAX`.
     #[serde(skip)]
     pub(super) live: usize,
     /// The outage of each *parent* (a host or check that others depend on) that was down in the
@@ -111,6 +113,7 @@ pub(in crate::alerts) struct Fleet {
 /// The shortest delay of any sample in the current time window, and in the one before.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct ShortestDelays {
+    /// The number of the current window: the time divided by [`DELAY_WINDOW_MS`].
     window: u64,
     #[serde(rename = "now_ms")]
     current_ms: Option<u64>,
@@ -180,8 +183,9 @@ impl Fleet {
 
     pub(super) fn tick(&mut self, now_ms: u64) {
         let paused_ms = now_ms.saturating_sub(std::mem::replace(&mut self.ticked_ms, now_ms));
-        // The observer never counts as catching up for two ticks in a row, so that a slow hub still
-        // notices offline hosts.
+        // No host is reported as offline while the observer is catching up. On a slow hub every
+        // tick may come late, so that never holds for two ticks in a row. Otherwise such a hub
+        // would never notice an offline host.
         self.is_catching_up = paused_ms >= PAUSED_MS && !self.is_catching_up;
         if paused_ms > ABSENT_MS {
             self.listening_since_ms = now_ms;
@@ -202,8 +206,8 @@ impl Fleet {
     }
 
     /// Records the delay of one sample. Returns the shortest recent delay of any sample, which is
-    /// the delay that all hosts share. That is large after a downtime of the analyzers, for
-    /// example.
+    /// the delay that all hosts share. The shared delay is large after a downtime of the analyzers,
+    /// for example.
     pub(super) fn usual_delay_ms(&mut self, delay_ms: u64, now_ms: u64) -> u64 {
         let delays = &mut self.delays;
         let window = now_ms / DELAY_WINDOW_MS;

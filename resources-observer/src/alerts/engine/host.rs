@@ -12,6 +12,7 @@
 //!
 //! The remaining modules each evaluate one kind of rule. `resource` has CPU, memory, swap and
 //! disks, `fields` all other metrics of a sample, and `lists` the containers, services and drives.
+//! A *list* is the part of a sample in which one collector reports such things.
 
 mod cause;
 mod clock;
@@ -56,8 +57,8 @@ use self::unusual::{Unusual, Values, compares_occasional};
 use super::sample::ReceivedSample;
 use super::step::Step;
 
-/// *Trends* are the rules `filling` and `unusual`. They are evaluated only this often, as their
-/// state is usually not in the CPU's cache.
+/// *Trends* are the rules `filling` and `unusual`. They are evaluated only this often, because
+/// reading their state usually misses the CPU's cache, which is too slow to do for every sample.
 const TRENDS_EVERY_S: u32 = 10;
 
 /// The stored state of one host. Times are by the observer's clock unless a field says otherwise.
@@ -73,7 +74,8 @@ pub(in crate::alerts) struct Host {
     /// When the host must next be evaluated even if no sample arrives.
     #[serde(skip)]
     pub(super) due_ms: u64,
-    /// When the next event is overdue, or 0 if the rules for events may have changed.
+    /// When the next of the events that rules require from the host, such as the end of a backup,
+    /// becomes overdue. It is 0 if those rules may have changed.
     #[serde(skip)]
     pub(super) events_due_ms: u64,
     /// The time of the last sample by which trends were evaluated, in seconds.
@@ -82,8 +84,8 @@ pub(in crate::alerts) struct Host {
     /// Whether the host's rules have been reported to the dashboard.
     #[serde(skip)]
     pub(super) is_reported: bool,
-    /// Whether the rules may be the wrong ones: the host has adopted alerts, and has not sent its
-    /// labels since.
+    /// Whether the host has adopted alerts, and has not sent its labels since. Labels select rules,
+    /// so `rules` may be the wrong ones until then.
     #[serde(skip)]
     pub(super) awaits_labels: bool,
     /// Whether a metric was unusual when trends were last evaluated.
@@ -123,11 +125,11 @@ pub(in crate::alerts) struct Host {
     delay_ms: Option<i64>,
     /// Since when the delay has been known.
     delay_since_ms: u64,
-    /// The interval that its samples state.
+    /// The time between two samples, as the samples themselves state it.
     interval_ms: Option<NonZeroU64>,
-    /// How long the tracker may hold a sample back to send it in a batch, in seconds. It is one
-    /// byte so that it fits into the padding of this struct, which is enough as a tracker waits for
-    /// at most a minute.
+    /// How long the tracker may hold a sample back to send it in a batch, in seconds. One byte is
+    /// enough, as a tracker waits for at most a minute, and it fits into the padding of this
+    /// struct.
     #[serde(skip_serializing_if = "is_default")]
     wait_s: u8,
     /// The recent time between samples, if they state no interval, or 0 while that is unknown.
@@ -223,7 +225,9 @@ impl Host {
         let timing = self.record_times(sample, has_booted || was_stopped, fleet, context.now_ms);
         self.record_lists(analysis, lists, Order::Newest, context.now_ms);
 
-        // The last sample of a run only repeats the one before it, to say that the tracker stops.
+        // A tracker says that it stops by repeating its previous sample, so that sample has no new
+        // values. And a sample that an earlier observer has evaluated must not raise its alerts
+        // again.
         if analysis.stopping || sample.was_evaluated {
             return;
         }
@@ -277,8 +281,8 @@ impl Host {
             if analysis.timestamp_ms <= self.timestamp_ms {
                 return;
             }
-            // The host has no tracker. These times keep it from counting as removed, or being
-            // forgotten.
+            // The host has no tracker. Resetting `timestamp_ms` keeps it from counting as removed,
+            // and a recent `received_ms` keeps it from being forgotten.
             (self.timestamp_ms, self.received_ms) = (0, context.now_ms);
         }
         if sample.was_evaluated {
@@ -347,7 +351,7 @@ impl Host {
             }
         }
         // A sample with custom metrics, processes or lists is evaluated even if trends are not due,
-        // as those may arrive only once an hour.
+        // as such a sample may arrive only once an hour, and its values would otherwise be missed.
         let has_occasional =
             !analysis.figures.is_empty() || !analysis.processes.is_empty() || !lists.is_empty();
         if is_due || (has_occasional && compares_occasional(rules)) {
@@ -429,7 +433,8 @@ impl Host {
         }
     }
 
-    /// Skips `by_ms` in which the observer was down, or by which its clock jumped.
+    /// Shifts the times of lists from scripts by `by_ms`, so that a downtime of the observer or a
+    /// jump of its clock does not age them.
     fn shift_script_lists(&mut self, by_ms: i64) {
         if self.has_script_lists() {
             self.lists.shift(by_ms);

@@ -17,14 +17,16 @@ use crate::defaults::{MAX_HOSTS, RENAMED_RULES_MS};
 
 #[derive(Debug, Default)]
 pub(super) struct Hosts {
-    /// The hosts are boxed, as a third of a hash table is empty.
+    /// The hosts are boxed to save memory: about a third of a hash table's slots are empty, and
+    /// each would otherwise be as large as a `Host`.
     pub(super) by_name: HashMap<HostName, Box<Host>>,
     shared_rules: SharedRules,
     /// The hosts that changed since they were stored.
     changed: Vec<HostName>,
     /// Whether any host may have rules that were not reported to the dashboard.
     has_unreported: bool,
-    /// Hosts with a new display name. They are reported first, as a large fleet takes a while.
+    /// Hosts with a new display name. They are reported first, as reporting all hosts of a large
+    /// fleet takes a while.
     retitled: HashSet<HostName>,
     /// How many samples were dropped because the table was full.
     dropped: u64,
@@ -59,7 +61,8 @@ pub(in crate::alerts) struct Reported {
 }
 
 impl Hosts {
-    /// A table with the hosts that must send events, as those may have no tracker.
+    /// Creates the table. Hosts from which a rule requires events are added at once, as they may
+    /// have no tracker, and so no sample would ever add them.
     pub(super) fn new(rules: &Rules) -> Self {
         let mut hosts = Self { has_unreported: true, ..Self::default() };
         hosts.add_hosts_with_events(rules);
@@ -150,7 +153,8 @@ impl Hosts {
             mark_changed(&mut self.changed, name, host);
             if matches!(arrival, Arrival::Late | Arrival::OtherRun { .. }) {
                 host.record_other_lists(analysis, lists, arrival, step.now_ms);
-                // A backlog says nothing about the present: newer samples may be waiting behind it.
+                // An old sample does not show that the broker and the analyzer are up to date, as
+                // newer samples may still be waiting behind it. So an old sample returns `None`.
                 return (arrival == Arrival::OtherRun { is_newest: true })
                     .then_some(Source::OtherRun);
             }
@@ -169,7 +173,8 @@ impl Hosts {
         Some(source)
     }
 
-    /// Records that the host `name` sent `event` at `sent_ms`. Returns whether it was expected.
+    /// Records that the host `name` sent `event` at `sent_ms`. Returns whether a rule waits for
+    /// this event from this host.
     pub(super) fn receive_event(
         &mut self,
         name: &HostName,
@@ -367,8 +372,8 @@ fn mark_changed(changed: &mut Vec<HostName>, name: &HostName, host: &mut Host) {
     }
 }
 
-/// While the labels of `host` are unknown, a rule may only seem to be off. Its alerts then end as
-/// forgotten, not as if their rule had been removed.
+/// Labels select rules, so while the labels of `host` are unknown, a rule may only seem to be
+/// disabled. The alerts that end in that time get the reason `Forgotten` instead of `RuleRemoved`.
 fn correct_end_reasons(host: &Host, alerts: &mut [AlertMessage]) {
     for alert in alerts.iter_mut().filter(|_| host.awaits_labels) {
         if alert.reason == Some(EndReason::RuleRemoved) {

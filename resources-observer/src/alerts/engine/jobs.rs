@@ -1,4 +1,7 @@
 //! Tracks all jobs, raises their alerts, and reports their status to the dashboard.
+//!
+//! Jobs ping the web server, which publishes each ping. It also publishes regular *heartbeats*,
+//! which show that no ping has arrived in the meantime. `job` decides when one job is late or down.
 
 mod job;
 
@@ -71,7 +74,8 @@ impl Jobs {
         self.reports.push(JobsMessage::new(names, now_ms));
     }
 
-    /// Processes a ping, or a heartbeat of the web server. Either advances the time of all jobs.
+    /// Processes a ping, or a heartbeat of the web server. Either shows that all pings up to its
+    /// time are known, so every job is examined for runs that have become overdue by then.
     pub(super) fn receive_ping(
         &mut self,
         message: PingMessage,
@@ -93,8 +97,8 @@ impl Jobs {
                 let is_end = matches!(ping.signal, Signal::Success | Signal::Failure(_));
                 job.receive(ping, at_ms, &rule.runs, &mut runs);
                 has_changed = true;
-                // Update the alert at once. By the next tick, a success in the same backlog could
-                // have hidden a failure.
+                // Update the alert now instead of at the next tick. In a backlog, a failure may be
+                // followed at once by a success, and the tick would see only the success.
                 if is_end {
                     update_alert(
                         job,
@@ -115,8 +119,9 @@ impl Jobs {
     pub(super) fn evaluate(&mut self, step: &mut Step<'_>) {
         self.evaluate_web_server(step);
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
-        // Old messages mean either a backlog, or a web server whose clock is behind. They only
-        // count as a backlog while they arrive without the pause between two heartbeats.
+        // Messages with old timestamps mean either a backlog, or a web server whose clock is
+        // behind. A backlog arrives without pauses. So a backlog is only assumed if the last
+        // message came less than half a heartbeat interval ago.
         let is_reading = self.has_backlog && now_ms < self.heard_ms + HEARTBEAT_MS / 2;
         let has_all_pings = step.fleet.has_all_events(now_ms) && !is_reading;
         let context = &mut step.context(&CHECKS_HOST);
@@ -135,7 +140,8 @@ impl Jobs {
         }
     }
 
-    /// Raises an alert if no web server sends heartbeats, as no job can become late without them.
+    /// Raises an alert if no web server sends heartbeats. Only the web server's messages make a job
+    /// overdue, so a missed run would otherwise go unnoticed.
     fn evaluate_web_server(&mut self, step: &mut Step<'_>) {
         let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
         let (subject, now_ms) = (Subject::of(AlertMessage::HUB_PINGS), context.now_ms);
@@ -173,8 +179,8 @@ impl Jobs {
         None
     }
 
-    /// Drops the alerts for whose id `has_changed` is true. This state is then out of date, as a
-    /// backup is, and another process has changed those alerts since.
+    /// Drops the alerts that another process has changed since this state was stored, as after a
+    /// restore from a backup. `has_changed` says so for the id of an alert.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         self.all.values_mut().for_each(|job| _ = job.alert.forget_outdated(has_changed));
     }
@@ -238,8 +244,8 @@ fn update_alert(
         Verdict::Up => alert.recover(now_ms, false, &condition, context),
         Verdict::Down => {
             condition.subject.note = state.cause.as_deref();
-            // With a higher severity, a late job that then fails notifies again, with its exit
-            // status.
+            // An alert notifies again when its severity rises. A failure ranks above a late run, so
+            // that a late job that then fails notifies again, with its exit status.
             condition.subject.severity = f64::from(state.outcome == Some(RunOutcome::Failure));
             condition.subject.log_lines = Some(log_lines);
             alert.fail(now_ms, now_ms.saturating_sub(state.since_ms), &condition, context);
@@ -248,9 +254,11 @@ fn update_alert(
             let mut item = AlertItem::default();
             item.problem = Some("has an unconfirmed run".into());
             let (note, item, level) = (state.cause.as_deref(), Some(&item), Some(Level::Medium));
-            // With a lower severity, a run that then turns out to be late notifies again.
+            // An unconfirmed run ranks below a late one, so that the alert notifies again if a run
+            // then turns out to be late.
             let subject = Subject { note, item, level, severity: -1.0, ..condition.subject };
-            // The job is not known to be down, so this does not count as a long outage.
+            // The duration is given as 0, so that the alert never counts as a long outage. The job
+            // is not known to be down.
             alert.fail(now_ms, 0, &ConditionRule { subject, ..condition }, context);
         }
         _ => {}

@@ -13,8 +13,10 @@ use resources_model::jobs::{JobStatus, RunOutcome};
 use super::Engine;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
 
-/// A process that is killed loses at most this much of its state. If the state is older than the
-/// stream by more than this, the later process may also have received expected events.
+/// After an ordinary crash, the stored state is at most this much older than the last message in
+/// the stream. If it is older still, a later process has run, and may have received events that
+/// rules wait for, such as the end of a backup. The broker does not deliver those events again, so
+/// the engine skips that time instead of reporting them as missing.
 const ROUTINE_LOSS_MS: u64 = MINUTE_MS;
 
 /// The messages that an observer published after the state was stored.
@@ -26,6 +28,7 @@ pub(in crate::alerts) struct LaterMessages {
     pub(in crate::alerts) last_alert_ms: u64,
     /// The time of the last message of any kind.
     pub(in crate::alerts) last_ms: u64,
+    /// The hosts that were removed or renamed.
     pub(in crate::alerts) removals: Vec<Removal>,
     /// The last status of each job, with the outcome of its last run.
     pub(in crate::alerts) jobs: BTreeMap<Box<str>, (JobStatus, Option<RunOutcome>)>,
@@ -46,7 +49,8 @@ impl LaterMessages {
             self.mark_evaluated_samples(engine);
             self.forget_changed_alerts(engine);
         }
-        // Removals come first, as a host may have returned since, with new alerts.
+        // Apply the removals before adopting alerts. A removed host may have been added again
+        // since, and its new alerts must not be cleared by the removal.
         for removal in &self.removals {
             engine.evaluate_removal(removal, now_ms, alerts);
         }
@@ -60,7 +64,10 @@ impl LaterMessages {
     /// Records which samples the later process has evaluated, so that they raise no alert again.
     fn mark_evaluated_samples(&self, Engine { fleet, hosts, .. }: &mut Engine) {
         let stored_ms = fleet.last_stored_ms();
-        // If the observer had a backlog, its position in the stream is older than its state.
+        // Reading resumes after the last sample that this state has seen. If the observer had a
+        // backlog, that sample (`known_until_ms`) was taken long before the state was stored
+        // (`stored_ms`). So the range begins at the earlier of the two times, with an hour's
+        // margin.
         let known_ms = Some(fleet.known_until_ms).filter(|ms| *ms > 0).unwrap_or(stored_ms);
         fleet.evaluated = known_ms.min(stored_ms).saturating_sub(HOUR_MS)..self.last_alert_ms + 1;
         let offsets =

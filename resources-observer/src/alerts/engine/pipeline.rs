@@ -2,7 +2,8 @@
 //!
 //! The *pipeline* is the path of the samples: the broker, the analyzer, and the observer's *link*,
 //! which is its connection to the broker. The alert's state is part of the [`Fleet`]. While the
-//! alert is raised, no host is reported as offline.
+//! alert is raised, no host is reported as offline. A host is *late* if its next sample should have
+//! arrived, but it does not count as offline yet.
 
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, Subject};
@@ -11,7 +12,8 @@ use super::fleet::Fleet;
 use super::hosts::{Hosts, Source};
 use super::step::{HUB_HOST, Step};
 
-/// Hosts are only counted once nothing has been received for this long.
+/// Late hosts are only counted once nothing has been received for this long, as that takes a pass
+/// over all hosts.
 const STALLED_MS: u64 = 5_000;
 
 /// The broker is probed once nothing has been received for this long, which is before any host can
@@ -32,9 +34,10 @@ pub(super) fn suspects_broker(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> bool
 /// Records whether the broker refuses messages, as under a disk or memory alarm.
 pub(super) fn set_broker_failing(is_failing: bool, hosts: &Hosts, fleet: &mut Fleet, now_ms: u64) {
     let has_recovered = std::mem::replace(&mut fleet.is_broker_failing, is_failing) && !is_failing;
-    // After the broker has recovered, hosts get their full time to send again. If no pipeline alert
-    // was raised, they get that time only once until the next sample arrives. Otherwise a broker
-    // that often fails for a moment would hide a dead host.
+    // Setting `listening_since_ms` restarts the time after which hosts count as offline, so that
+    // they can send again after the broker has recovered. Without a pipeline alert, that is done
+    // only once until the next sample arrives. Otherwise a broker that often fails for a moment
+    // would hide a dead host.
     let is_first = fleet.listening_since_ms <= fleet.received_ms;
     if has_recovered
         && (fleet.pipeline.is_raised() || (is_first && suspects_broker(hosts, fleet, now_ms)))
@@ -106,7 +109,8 @@ fn end_without_samples(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> Option<EndR
     if fleet.is_pipeline_of_link {
         Some(EndReason::Recovered)
     } else if expected.next().is_some() || fleet.received_ms == 0 {
-        // Either quiet hours have begun, or the alert was adopted and no host is known yet.
+        // Either quiet hours have begun, or the alert was taken over from an earlier process and no
+        // host is known yet.
         None
     } else if hosts.values().any(|host| host.is_live()) {
         Some(EndReason::RuleRemoved)

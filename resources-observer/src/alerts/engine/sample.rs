@@ -14,12 +14,13 @@ pub(super) struct ReceivedSample<'a> {
     pub(super) lists: &'a [List],
     /// The longest time for which its sender holds a sample back to fill a batch.
     pub(super) wait_ms: u32,
-    /// Whether its message also has a newer sample. If so, it was held back for the batch, and its
-    /// delay must not be used to estimate the host's clock.
+    /// Whether its message also has a newer sample. If so, this sample was held back for the batch,
+    /// and its delay must not be used to estimate the host's clock.
     pub(super) is_earlier: bool,
     /// How much older it is than the newest sample of its message.
     pub(super) age_ms: u64,
-    /// Whether an earlier process has already evaluated it and published its alerts.
+    /// Whether an earlier observer process has already evaluated it and published its alerts. Such
+    /// samples are read again after the state was restored from a backup.
     pub(super) was_evaluated: bool,
 }
 

@@ -1,9 +1,9 @@
-//! Turns file systems and sensors that have stopped responding into lists like those of collectors,
-//! with an unknown item for each. They then raise the same alert as unknown containers or drives
-//! do.
+//! Makes file systems and sensors that have stopped responding raise the same alert as containers
+//! or drives whose state is unknown. Collectors report those as the *items* of a *list*, so this
+//! module adds such a list to the sample, with an unknown item for each file system or sensor.
 //!
-//! Such a list is only created while it has items. So when samples no longer renew it, it has
-//! ended, and does not count as stale.
+//! The list is only added while it has items. So if it is missing from later samples, nothing hangs
+//! any more. A collector's list would count as stale instead.
 
 use resources_core::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
 use resources_rules::defaults::UNREADABLE_KINDS;

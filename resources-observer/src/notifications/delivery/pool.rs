@@ -20,11 +20,14 @@ pub(crate) struct DeliveryPool<T> {
     transport: T,
     /// One for each receiver, in the order of the configuration.
     workers: Vec<WorkerHandle>,
+    /// The number of the worker that was started last. Numbers identify workers, and are not
+    /// reused.
     last_number: u64,
     mode: Mode,
     bus: Bus,
-    /// The service's runtime, on which the workers run. The notifier's own thread cannot run them,
-    /// as it has no network access and may block.
+    /// The service's main runtime, on which the workers run. The notifier's thread has a runtime
+    /// too, but that one has no I/O driver for sockets, and it blocks while the database is
+    /// written.
     runtime: Handle,
     events: mpsc::Sender<(u64, DeliveryEvent)>,
     failures: mpsc::Sender<Failure>,
@@ -38,8 +41,12 @@ struct WorkerHandle {
 }
 
 impl<T: Transport> DeliveryPool<T> {
-    /// Creates a pool without workers. If a worker panics, that is sent to `failures`, because its
-    /// notifications would wait until a new process sends them.
+    /// Creates a pool without workers. Workers send their results to `events`, each with the
+    /// worker's number.
+    ///
+    /// If a worker panics, a failure is sent to `failures`, which stops the service. Workers are
+    /// not restarted, so that receiver would otherwise get no more notifications. The next process
+    /// sends them from the database.
     pub(crate) fn new(
         transport: T,
         mode: Mode,

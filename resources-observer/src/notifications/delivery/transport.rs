@@ -8,7 +8,7 @@ use crate::notifications::notification::Notification;
 use crate::notifications::sender::{SendError, Sender, Sent};
 
 pub(crate) trait Transport: Clone + Send + Sync + 'static {
-    /// The time for the text of a notification, which says when it is sent late.
+    /// The current time. The text of a notification needs it to say how late it is sent.
     fn now_ms(&self) -> u64;
 
     /// See [`Sender::send`].

@@ -9,7 +9,8 @@ use tokio::time::Instant;
 
 use crate::now::Now;
 
-/// The longest wait for the broker. If it is down, people must be notified of that.
+/// The longest wait for the connection to the broker. After that, notifications are sent anyway, as
+/// people must learn that the broker is down.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The older messages have been read when none has arrived for this long.
@@ -44,8 +45,9 @@ impl Startup {
     pub(super) fn time_of(&mut self, delivery: &Delivery, now: Now) -> Option<u64> {
         self.waits_until(now)?;
         let sent_ms = delivery.timestamp_ms.filter(|ms| *ms < self.started.ms)?;
-        // The timestamp is in whole seconds, so the end of that second is used. The time never goes
-        // back, although a message that had to wait for the broker may be out of order.
+        // The timestamp is in whole seconds, so the end of that second is used. A message that had
+        // to wait for the broker may have an older timestamp than the one before it, so the maximum
+        // keeps the time from going back.
         self.past = Now { ms: self.past.ms.max(sent_ms + 999), ..now };
         Some(self.past.ms)
     }

@@ -27,8 +27,8 @@ pub(crate) struct ListedAlert {
     /// so that the alert itself stays open.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) stays_open: bool,
-    /// The host's name when the alert was raised, if it was renamed since and Alertmanager needs
-    /// that.
+    /// The host's name when the alert was raised, if it was renamed since. Alertmanager identifies
+    /// the alert by that name, so it is only kept if there is such a channel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) first_host: Option<HostName>,
     /// Whether the problem has ended while the notification was being sent.
@@ -69,8 +69,8 @@ impl ListedAlert {
         delivery
     }
 
-    /// Whether the message says that something is wrong now. A restart does not, as the host is
-    /// back.
+    /// Whether the message says that something is wrong now. An alert about a restart does not, as
+    /// the host is back.
     pub(super) fn is_current_problem(&self) -> bool {
         let alert = &self.alert;
         alert.state == AlertState::Raised
@@ -127,7 +127,7 @@ impl Severity {
             | (_, AlertKind::Silent | AlertKind::Stopped) => Self::Blackout,
             (AlertSubject::Certificate(_) | AlertSubject::HubCertificate, _)
             | (_, AlertKind::Filling) => Self::Warning,
-            // A failure with a level is a warning.
+            // Among these kinds, only a warning has a `level`. A real failure has none.
             (_, kind) if is_outage(kind) => alert.level.map_or(Self::Failure, |_| Self::Warning),
             (_, AlertKind::Level) => Self::Threshold,
             _ => Self::Notice,

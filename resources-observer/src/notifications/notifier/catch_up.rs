@@ -4,8 +4,8 @@
 //! Another process has run since the state was stored, and its own state is lost. Reading the
 //! stream again fills the *outboxes*, the queues of the receivers, with alerts that this other
 //! process has already delivered. Its heartbeats are in the same stream, and list those deliveries.
-//! This module takes the delivered messages out of the outboxes again, so that nobody gets them
-//! twice.
+//! This module *adopts* those deliveries: it takes the delivered messages out of the outboxes
+//! again, so that nobody gets them twice.
 
 use resources_core::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
 
@@ -25,9 +25,9 @@ const MAX_EARLY_DELIVERIES: usize = 256;
 #[derive(Debug)]
 pub(super) struct CatchUp {
     last_attempt_ms: u64,
-    /// Deliveries whose record comes before their alert in the stream. That happens when publishing
-    /// an alert takes long: the notifier then gets it straight from the engine, and may report its
-    /// delivery first.
+    /// Deliveries that a heartbeat reports before their alert appears in the stream. That happens
+    /// when publishing an alert takes long: the notifier then gets it straight from the engine, and
+    /// may report its delivery first.
     early_deliveries: Vec<AlertDelivery>,
 }
 
@@ -53,8 +53,9 @@ impl CatchUp {
         let last_attempt_ms = self.last_attempt_ms;
         let is_missing = |at_ms: u64| last_attempt_ms < at_ms && at_ms < started_ms;
         for delivery in &heartbeat.deliveries {
-            // A delivery names only its channel. If that is a failing email channel with several
-            // addresses, the delivery is ignored, as one address may still be waiting.
+            // A delivery names its channel, but not the email address. If the channel has several
+            // addresses and is failing, one of them may not have got the message, so the delivery
+            // is ignored.
             let is_failing = |reported: &ChannelStatus| {
                 reported.name == delivery.channel && !Status::from_heartbeat(reported).works()
             };
@@ -141,8 +142,10 @@ fn record_as_sent(
 
 /// Queues the end of an alert that was escalated to `receiver`, and is already over.
 ///
-/// If the broker was down, the record of an escalation comes after the end of its alert in the
-/// stream. The receiver is then owed that end, unless a later record shows that it was delivered.
+/// If the broker was down, the heartbeat that reports an escalation comes after the alert's end in
+/// the stream. When that end was read, the receiver was not known to have the alert, so the end was
+/// not queued for it. It is queued now, and taken out again if a later heartbeat shows that it was
+/// delivered.
 fn add_end_of_escalation(
     delivery: &AlertDelivery,
     receiver: usize,

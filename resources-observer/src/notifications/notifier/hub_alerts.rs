@@ -1,9 +1,9 @@
 //! Raises and clears the alerts about the hub itself, which the engine cannot raise.
 //!
-//! They cover a channel that keeps failing, a broker that is down while the engine expects no
-//! samples and so does not notice, a full disk, a damaged database and an expiring certificate. The
-//! methods here return the messages. The notifier notifies of them at once, and publishes them when
-//! it can.
+//! They cover a channel that keeps failing, a full disk, a damaged database, an expiring
+//! certificate and a broker that is down. The engine reports a broker's outage too, but only while
+//! it expects samples from some host. The methods here return the messages. The notifier notifies
+//! of them at once, and publishes them when it can.
 
 use resources_core::contract::{
     Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
@@ -19,7 +19,8 @@ use crate::broker::BrokerState;
 use crate::notifications::config::Config;
 use crate::notifications::triage::{Episodes, Triage};
 
-/// The prefix of the ids of these alerts. The engine adopts no alert with such an id.
+/// The prefix of the ids of these alerts. When the engine takes over alerts from the stream after a
+/// start, it skips those with such an id.
 const ID_PREFIX: &str = "reactions-";
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -95,8 +96,8 @@ impl HubAlerts {
     }
 
     /// Raises a `pipeline` alert, which says that no samples can arrive, when the broker has had a
-    /// problem for `hold_ms` and the engine has not raised such an alert itself. Clears it when the
-    /// broker works again.
+    /// problem for `hold_ms` and the engine has not raised such an alert itself. `hold_ms` is
+    /// `None` if no alert may be raised. Clears the alert when the broker works again.
     pub(super) fn evaluate_broker(
         &mut self,
         state: BrokerState,
@@ -109,8 +110,9 @@ impl HubAlerts {
         let before = self.broker_problem.take();
         match state {
             BrokerState::Problem(cause) => {
-                // The hold time starts anew while the engine has its own alert, which may end
-                // before all connections to the broker are up again.
+                // The hold time starts anew while the engine has its own alert. That alert may end
+                // before all connections to the broker are up again, and this one must not be
+                // raised at that moment.
                 let is_reported = episodes.raised_of(&hub_host()).any(|alert| is_pipeline(&alert));
                 let before = before.filter(|_| !is_reported);
                 let since_ms = before.map_or(now_ms, |(since_ms, _)| now_ms.min(since_ms));

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::notifications::triage::Episodes;
 
-/// The most messages that wait for the broker. Beyond that the oldest is dropped. People have been
-/// notified of it anyway.
+/// The most messages that wait for the broker. Beyond that the oldest is dropped. Only the
+/// dashboard misses it, as notifications do not wait for this queue.
 const MAX_UNPUBLISHED: usize = 256;
 
 /// The most ends that are kept for republishing. Beyond that the oldest is dropped.
@@ -80,8 +80,9 @@ impl PublishQueue {
             self.recent_ends.push_front(alert.clone());
             self.has_changes = true;
         }
-        // If an update has overtaken a republished copy, the alert is published once more: the
-        // dashboard has ignored that update, as it did not know the alert yet.
+        // The engine may have published an update of this alert before our copy reached the stream.
+        // The dashboard has ignored that update, as it did not know the alert yet. So the alert is
+        // published once more, in its current version.
         let is_newer =
             |current: &AlertMessage| current.progress().revision > alert.progress().revision;
         if self.awaited_copies.contains(&alert.id)

@@ -7,7 +7,9 @@
 //!
 //! An alert's *beginning* is the first message by which the receiver learns of it, and its *end* is
 //! the message that clears it. An active alert is *due* if its beginning must still be added to the
-//! receiver's outbox.
+//! receiver's *outbox*, the queue of what waits to be sent to it. An *outage* here means that a
+//! notification kept failing with temporary errors, as when the receiver is unreachable. A
+//! *refusal* is a permanent error.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
@@ -48,7 +50,8 @@ pub(super) struct ReceiverState {
 /// sent after a start anyway.
 #[derive(Debug, Default)]
 struct Resend {
-    /// Whether no alert is known to be due for the receiver, which saves a search of all episodes.
+    /// Whether no alert is known to be due for the receiver, which saves a search of all active
+    /// alerts.
     is_up_to_date: bool,
     /// After an outage, due alerts wait until this time.
     paused_until_ms: u64,
@@ -57,9 +60,9 @@ struct Resend {
     refused: Option<Pause>,
     /// How often that pause has elapsed since the receiver last had no refused alerts.
     rounds: usize,
-    /// The ids of refused alerts whose content is the likely cause, as the receiver has accepted
-    /// other alerts. A further success does not send them again, and a further refusal does not
-    /// mark the receiver as failing.
+    /// The ids of alerts that were probably refused for their content, as the receiver has accepted
+    /// other alerts. Unlike other refused alerts, they are not sent again after the receiver's next
+    /// success. If they are refused again, the receiver does not count as failing.
     suspects: HashSet<Box<str>>,
 }
 
@@ -72,6 +75,7 @@ struct Refresh {
     remaining: Vec<Box<str>>,
 }
 
+/// A wait of `length_ms` that began at `from_ms`.
 #[derive(Debug, Clone, Copy, Default)]
 struct Pause {
     from_ms: u64,
@@ -128,8 +132,9 @@ impl ReceiverState {
         }
         let mut due = episodes.due(key, capacity, silences, now_ms);
         resend.is_up_to_date = due.len() < capacity;
-        // Rotate the list in each round. The delivery worker gives up on a notification after two
-        // refused alerts in a row, so the same two alerts must not always come first.
+        // Start two alerts further on each time the refused alerts are tried again. The delivery
+        // worker gives up on a notification after two refused alerts in a row, so the same two
+        // alerts must not always come first.
         let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
         due.rotate_left(first);
         let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(MAX_PAUSE_MS);

@@ -24,7 +24,8 @@ const MAX_UNREPORTED: usize = 10_000;
 /// The most deliveries in one heartbeat, which also needs space for the rules of checks.
 const MAX_REPORTED: usize = 100;
 
-/// A receiver's row in the database. It is generic so that it can be written from references.
+/// A receiver's row in the database. It is generic so that it can be serialized from references,
+/// without cloning the outbox.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct StoredReceiver<O = Outbox, S = Status> {
     #[serde(flatten)]
@@ -122,7 +123,8 @@ impl Receivers {
                 );
             }
             if !self.config.receivers.iter().any(|receiver| receiver.key == key) {
-                // If a receiver with this key is added again, it must be sent these alerts.
+                // The receiver was removed, with its outbox. Mark the alerts in it as unsent, so
+                // that the receiver gets them if it is added again.
                 for group in outbox.unsettled() {
                     episodes.record_undelivered(&key, group, |_| true, Beginning::Due);
                 }
@@ -216,7 +218,8 @@ impl Receivers {
     }
 
     /// Since when a channel keeps failing. One failing receiver is enough, as somebody is not
-    /// notified then. An unused channel never counts as failing, as it could never recover.
+    /// notified then. A channel that no route uses never counts as failing: it is sent nothing, so
+    /// no success could ever end that status.
     pub(super) fn failing_since_ms(&self, channel: usize) -> Option<u64> {
         let failing = self.of_channel(channel).filter_map(|state| state.status.failing_since_ms());
         failing.min().filter(|_| self.config.is_used(channel))

@@ -81,7 +81,8 @@ impl<'a> Router<'a> {
                 }
                 let name = &self.config.channels[receiver.channel].name;
                 // Version 1 of the database format recorded only the channels that are sent the
-                // end, so the beginning is inferred from those.
+                // end. A channel among those has the beginning. A channel that is never sent ends
+                // left no record, and is assumed to have the beginning too.
                 let was_notified = episode.end_channels.contains_key(name)
                     || episode.beginnings.is_empty() && !end_channels.contains_key(name);
                 let has_alert = upgraded.contains(&index) && was_notified;
@@ -138,8 +139,8 @@ impl<'a> Router<'a> {
     }
 
     /// Makes sure that somebody learns that the channel `failing` fails. Unless `targets` has a
-    /// working channel from the operator's rules file (not from the dashboard), this adds every
-    /// channel that people read.
+    /// working channel from the hand-written rules file (not from the dashboard), this adds the
+    /// channels that people read, as *fallbacks*.
     fn add_fallbacks(&self, targets: &mut Vec<Target>, failing: &str) {
         let Config { channels, routes, .. } = self.config;
         let mut working = targets.iter().map(|target| target.channel).filter(|&channel| {
@@ -147,7 +148,8 @@ impl<'a> Router<'a> {
                 && self.receivers.failing_since_ms(channel).is_none()
         });
         let reaches_anybody = working.clone().next().is_some();
-        // A route from the dashboard must not keep this alert from the operator's channels.
+        // A working channel from the dashboard is not enough. Otherwise a route that is added in
+        // the dashboard could keep this alert from the channels of the rules file.
         if working.any(|channel| !channels[channel].is_from_dashboard) {
             return;
         }
@@ -172,7 +174,8 @@ impl<'a> Router<'a> {
         let Config { channels, routes, .. } = self.config;
         let mut found = end_targets(routes, alert, notified);
         if failing_channel(alert).is_some() {
-            // No route leads to the fallbacks, but they need the end too.
+            // The fallback channels got this alert without a route, so `end_targets` does not find
+            // them. They need the end too.
             let routed = targets(routes, alert, None);
             found.extend(notified.iter().filter(|target| !routed.contains(target)));
         }

@@ -106,8 +106,9 @@ impl Store {
     /// Opens and reads the database. If it is empty, `now_ms` becomes the time of the first start.
     pub(super) fn open(location: &Location, now_ms: u64) -> Result<(Self, Restored), OpenError> {
         let (state, restored) = State::open(location, FORMAT, &[], |connection| {
-            // Each commit waits for the disk. Otherwise a power cut could lose a notification that
-            // was already sent, and its alerts would be sent again in a different one.
+            // Each commit waits for the disk. Otherwise a power cut could lose the record of a
+            // notification that was already sent. Its alerts would then be sent again, possibly
+            // under a different id, so that receivers could not drop the duplicate.
             connection.pragma_update(None, "synchronous", "FULL")?;
             restore(connection, now_ms)
         })?;

@@ -12,7 +12,8 @@ use crate::notifications::notification::Notification;
 use crate::notifications::summary::Ledger;
 use crate::notifications::triage::Triage;
 
-/// No summary is sent for this long after a start, so that checks can report their certificates.
+/// No summary is sent for this long after a start. A summary lists expiring certificates, which are
+/// not known until the checks have sent their results again.
 const START_DELAY_MS: u64 = 30_000;
 
 #[derive(Debug, Default, Serialize, Deserialize)]

@@ -1,4 +1,6 @@
 //! Sends a notification as an email, separately to each recipient.
+//!
+//! `smtp` decides which of the server's errors are worth a retry, and `oauth` gets access tokens.
 
 mod oauth;
 mod smtp;
@@ -195,8 +197,9 @@ impl Email {
                 }
                 let (causes, hint) =
                     (&error.cause, self.server.tls_mode_hint().unwrap_or_default());
-                // A channel's only recipient is retried even after a permanent error, as somebody
-                // will fix the account.
+                // If the channel has only one recipient, even a permanent error is retried, as
+                // somebody will probably fix the account. The exception is a refused message that
+                // can still be split into smaller ones.
                 let can_be_split =
                     error.retry == Retry::WithFewerAlerts && notification.alerts.len() > 1;
                 let retry =

@@ -1,5 +1,9 @@
 //! Makes HTTP requests for webhooks, for services such as ntfy and for the heartbeat URL, and turns
 //! the responses into results without secrets.
+//!
+//! This is where a response's status decides about a retry: see `HttpResponse::retry`, which also
+//! reads `Retry-After`. A service such as Discord can add its own rules in `preset/response.rs`.
+//! `delivery` then makes the retries, and sets the waits between them.
 
 use std::fmt;
 use std::time::Duration;
@@ -50,7 +54,10 @@ pub(super) struct HttpResponse {
 }
 
 impl HttpResponse {
-    /// Whether and when to retry, by the rules that hold for any web server.
+    /// Whether and when to retry after this unsuccessful response, by the rules that hold for any
+    /// web server. A status that may be about the body's content or size leads to smaller
+    /// notifications. One that says that this kind of request is never accepted is final. Any other
+    /// is retried, after the wait that the server asks for, if any.
     pub(super) fn retry(&self) -> Retry {
         match self.status.as_u16() {
             400 | 413 | 414 | 422 => Retry::WithFewerAlerts,

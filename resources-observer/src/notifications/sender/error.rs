@@ -122,8 +122,9 @@ impl FailureKind {
 
     /// The failure and its remedy, without any text from the server's response or certificate.
     ///
-    /// An admin of the dashboard chooses which URL the hub calls. If errors quoted the response,
-    /// the admin could read every server that the hub can reach.
+    /// This text is used for channels from the dashboard, whose admin chooses which URL the hub
+    /// calls. If errors quoted the response, the admin could read every server that the hub can
+    /// reach.
     pub(crate) fn short_reason(self) -> String {
         let reason = match self {
             Self::HttpStatus(status) => return describe_http_status(status),

@@ -49,7 +49,8 @@ impl TryFrom<String> for VariableName {
 
     fn try_from(name: String) -> Result<Self, Self::Error> {
         if name.is_empty() || name.contains(['=', '\0']) {
-            // The error does not repeat the name, as people write `"NAME=secret"` there.
+            // The error does not repeat the name, as people mistakenly write `"NAME=secret"` as the
+            // name.
             return Err("this is not the name of an environment variable; write env.NAME = \"…\"");
         }
         Ok(Self(name))
@@ -98,7 +99,8 @@ impl Exec {
         let variables = variables(notification).into_iter().chain(configured);
         let (printed, outcome) = self.program.run(body.as_bytes(), variables).await;
         let program = self.program();
-        // The output is not shown if the program was given log lines, as it may print them.
+        // The output is neither logged nor quoted in the error if the program was given log lines.
+        // It may print them, and they may hold secrets.
         let shown =
             |bytes| if notification.has_log_lines() { String::new() } else { self.masked(bytes) };
         let (output, errors) = (shown(&printed.output), shown(&printed.errors));

@@ -57,8 +57,8 @@ impl TryFrom<String> for SettableHeader {
                 Err(format!("the header {name} is set by the notification channel itself"))
             }
             Ok(name) => Ok(Self(name)),
-            // The error does not repeat the name, as people write `"Authorization: Bearer …"`
-            // there.
+            // The error does not repeat the name, as people mistakenly write a whole header with
+            // its secret, such as `"Authorization: Bearer …"`, as the name.
             Err(_) => Err("this is no name of a header; write headers.NAME = \"…\"".to_owned()),
         }
     }

@@ -2,6 +2,7 @@
 //!
 //! A *preset* is the type of channel for one such service. This module has what all presets share.
 //! `services` has one file for each preset, and `service` defines what such a file must contain.
+//! `response` decides whether a failed request is retried.
 
 mod copied;
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! Loads and renders the MiniJinja templates of channels, which put a notification's fields into a
 //! text.
+//!
+//! `limits` and `meter` restrict the memory and the time that a template may use.
 
 mod limits;
 mod meter;
@@ -111,8 +113,9 @@ impl Template {
             .map_err(|reason| SpannedError::of(source, reason))
     }
 
-    /// Like [`read`](Self::read), but the template may write `secrets.NAME` for one of `named`, and
-    /// `env.NAME` for an environment variable. Adds every secret that it may contain to `secrets`.
+    /// Like [`read`](Self::read), but the template may use `secrets.NAME` for one of `named`, and
+    /// `env.NAME` for an environment variable. Adds every secret that its output may contain to
+    /// `secrets`, so that the caller can mask them.
     pub(super) fn read_with_secrets(
         source: &Spanned<String>,
         escaping: Escaping,

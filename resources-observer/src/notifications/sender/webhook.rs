@@ -1,4 +1,7 @@
 //! Sends a notification to a webhook, as JSON or rendered by a template, and optionally signs it.
+//!
+//! The response's status decides whether a failed request is retried: see `HttpResponse::retry` in
+//! `endpoint.rs`. `delivery` makes the retries.
 
 use std::collections::BTreeMap;
 
@@ -32,6 +35,7 @@ pub(super) struct WebhookTable {
     /// The secrets that the template can write, by name.
     #[serde(default)]
     secrets: BTreeMap<String, Hidden>,
+    /// The key with which requests are signed.
     secret: Option<Hidden>,
     timeout: Option<Timeout>,
     proxy: Option<Spanned<HttpUrl>>,

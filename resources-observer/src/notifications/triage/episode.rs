@@ -50,6 +50,8 @@ pub(crate) struct Episode {
     /// notified or held back by a silence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) worse_revision: Option<u64>,
+    /// Whether the problem got worse during a silence, so that a notification is due when the
+    /// silence ends.
     #[serde(rename = "has_held_news", default, skip_serializing_if = "is_default")]
     pub(super) worsened_in_silence: bool,
     /// Since when the alert waits for an acknowledgement; `None` means since it was raised.
@@ -144,7 +146,8 @@ impl Episode {
         }
         let mut end = self.current().clone();
         (end.state, end.repeat) = (AlertState::Cleared, None);
-        // If the time stayed in `recurrence`, the text would say that all outages are over.
+        // Move the end time out of `recurrence`. If it stayed there, the text would say that all
+        // outages are over, not just this one.
         end.ended_ms = end.progress.as_mut()?.recurrence.as_mut()?.ended_ms.take();
         let mut ended = self.clone().ended(end, trace);
         ended.beginnings.0.retain(|(receiver, _)| announced.contains(receiver));
@@ -181,7 +184,8 @@ pub(super) enum Notified {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Beginning {
-    /// It is in the outbox's group with this number, which is waiting, in flight or delivered.
+    /// It was added to the receiver's outbox, in the group of alerts with this number. That group
+    /// is waiting, being sent, or delivered.
     #[serde(rename = "in")]
     InGroup(u64),
     /// It must still be added to the outbox, which was full or could not deliver it.

@@ -124,7 +124,8 @@ impl Episodes {
         }
     }
 
-    /// Records that `receiver` is sent the alert `id`, if that alert is about a current outage.
+    /// Records that `receiver` is sent the alert `id`, if that alert says that something is down
+    /// now. The receiver is then also notified when this outage ends, even if the alert stays open.
     pub(crate) fn record_announcement(&mut self, id: &str, receiver: &str) {
         if let Some(episode) = self.active.get_mut(id)
             && is_outage(episode.raised.kind)

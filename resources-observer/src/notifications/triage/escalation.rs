@@ -12,8 +12,8 @@ use crate::defaults::ESCALATION_GRACE_MS;
 
 #[derive(Debug, Default)]
 pub(super) struct Escalation {
-    /// The alert that ended last, if another alert replaces it. The new alert continues its wait
-    /// for an acknowledgement.
+    /// The alert that ended last, if another alert replaces it. The time for which it has waited
+    /// for an acknowledgement also counts for the new alert.
     replaced: Option<Episode>,
     due_ms: Option<u64>,
 }
@@ -45,8 +45,8 @@ impl Escalation {
 
     /// Returns the alerts that have now waited for one of `waits_ms`, the `after` of the routes.
     ///
-    /// A problem from before `started_ms` may have ended while no observer ran, so the engine gets
-    /// a grace period to clear it.
+    /// A problem from before `started_ms` may have ended while no observer ran, so it is not
+    /// escalated until the engine has had `ESCALATION_GRACE_MS` to clear its alert.
     pub(super) fn escalate(
         &mut self,
         episodes: &mut Episodes,

@@ -46,8 +46,9 @@ impl Incidents {
             return Vec::new();
         }
         let mut resolved = self.take_resolved(&end.host, end, reason, episodes);
-        // The hub's alert that no samples arrive may have been replaced by this offline alert,
-        // which happens when only one host is left. Its incident is then resolved too.
+        // When only one host is left, the hub's alert that no samples arrive is replaced by that
+        // host's offline alert. So the end of an offline alert also resolves the incident of the
+        // hub's alert.
         if end.kind.slot() == AlertKind::Silent {
             resolved.extend(self.take_resolved(&hub_host(), end, reason, episodes));
         }

@@ -31,7 +31,8 @@ impl Reboots {
         now_ms: u64,
     ) -> Option<u64> {
         let wait = self.restarted_ms.map(|ms| ms..ms + REBOOT_WAIT_MS)?;
-        // A check that first fails after the restart, perhaps of another host, notifies at once.
+        // Only a check whose alert was raised before the restart was reported holds notifications
+        // back. One that first fails later may belong to another host, and notifies at once.
         let is_starting = |episode: &Episode| {
             episode.waiting_since_ms <= Some(wait.start) && self.has_failed_with(episode.current())
         };
@@ -71,8 +72,8 @@ fn failed_checks<'a>(
     checks.filter(|it| is_about_check(&it.raised) && it.announced.contains(receiver))
 }
 
-/// Whether `alert` is about a check that repeats by itself. A job is not such a check, as it passes
-/// again only with its next run.
+/// Whether `alert` is about a real check. The alerts of jobs have the same form, but are excluded:
+/// a job does not pass again soon after a reboot, but only with its next run.
 fn is_about_check(alert: &Alert) -> bool {
     matches!(AlertSubject::of(alert), AlertSubject::Check(name) if !name.starts_with(PREFIX))
 }

@@ -1,9 +1,9 @@
 //! Says which alerts are silenced, and when the notifications that a silence held back are due.
 //!
-//! The model's [`SilenceSet`] holds the silences. This module adds what only notifications need:
-//! the end of each occurrence is reported once, and a silence follows its host through a rename. A
-//! repeating silence is a *series*, and each period in which a silence is active is an
-//! *occurrence*.
+//! [`SilenceSet`], from `resources-model`, holds the silences. This module adds what only
+//! notifications need: the end of each occurrence is reported once, and a silence follows its host
+//! through a rename. A repeating silence is a *series*, and each period in which a silence is
+//! active is an *occurrence*.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

@@ -28,7 +28,8 @@ pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> 
         Some(LocalResult { name: check_name, check, reading })
     });
     let readings = results.clone().map(|result| result.reading);
-    // This comes first, as checks of the location's local services pass without a network.
+    // Test this before looking for a check that passes. A check of a service on the location itself
+    // passes even without a network, so it must not clear the alert.
     if location.reach == Some(Reach::Disconnected) {
         return assess_disconnected(name, location, readings, graph);
     }
@@ -36,9 +37,10 @@ pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> 
         return Assessment::Over;
     }
     if location.reach == Some(Reach::Works) {
-        // No check passes here, and fewer than two have a result. If the location runs fewer than
-        // two checks, it can never be shown to be cut off, so the alert ends. Otherwise the checks
-        // without a result may still fail.
+        // As no check passes here, `Reach::Works` means that fewer than two checks have a result,
+        // and it takes two failures to show that a location is cut off. If the location runs fewer
+        // than two checks, that can never happen, so the alert ends. Otherwise the checks without a
+        // result may still fail.
         let is_gone = location.listed.is_some_and(|count| count < 2);
         return if is_gone { Assessment::End(EndReason::Gone) } else { Assessment::Unknown };
     }
@@ -120,8 +122,8 @@ fn assess_disconnected<'a>(
 }
 
 /// Removes those passing results of other locations from `tally` that do not prove that the target
-/// was reachable during `failure`. That is so if the other location has not run the check since the
-/// failure began, or if its check only began to pass after the failure was read.
+/// was reachable during `failure`. A result proves nothing if the other location has not run the
+/// check since the failure began, or if its check only began to pass after the failure was read.
 fn after_failure<'a>(tally: Tally<'a>, failure: &Reading, now_ms: u64) -> Tally<'a> {
     let is_patient = now_ms < failure.since_ms + CHECK_RESULT_WAIT_MS;
     tally.without(|other, vote| {

@@ -25,8 +25,9 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
         format!("{cause} from {}", join_names(locations, ", ", MAX_LOCATIONS_CHARS))
     });
     let causes = join_names(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
-    // Locations that last passed before the outage are listed separately. Showing their result as
-    // current would suggest a network problem.
+    // Locations that have not run the check since the outage began are listed separately. Saying
+    // that the check passes there would suggest a network problem, although the target may be down
+    // for everybody.
     let failed_ms = tally.failed_ms().unwrap_or(0) + CLOCK_MARGIN_MS;
     let passing = |is_current: bool| -> Vec<&str> {
         let passing = tally.votes.iter().filter(|(.., vote)| *vote == Vote::Up);

@@ -45,8 +45,8 @@ pub(crate) struct Check {
 /// The result of a check in the newest list of one location. Times are by the observer's clock.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Reading {
-    /// The sequence number of that list, counted for each location, or 0 for a reading from the
-    /// stored state.
+    /// The sequence number of the list that had this result, counted for each location. It is 0 for
+    /// a reading that was restored from the stored state.
     #[serde(skip)]
     pub(crate) list: u64,
     /// `None` while the location has no result yet, or none since its return from an outage.
@@ -57,8 +57,8 @@ pub(crate) struct Reading {
     #[serde(skip)]
     pub(crate) old_failure: Option<Vote>,
     /// Whether the check could not run twice in a row because the location had no network
-    /// connection. An attempt from before the location returned from an outage does not count as
-    /// the second.
+    /// connection. It is false if the latest attempt was made before the location returned from an
+    /// outage.
     #[serde(skip)]
     pub(crate) is_disconnected: bool,
     /// Until when a missing vote is awaited.
@@ -76,7 +76,8 @@ pub(crate) struct Reading {
     pub(crate) period_ms: u64,
     #[serde(skip)]
     pub(crate) cause: Option<Box<str>>,
-    /// Whether it has failed fewer times in a row than the check's `failures` setting requires.
+    /// Whether the check has failed fewer times in a row than the check's `failures` setting
+    /// requires.
     #[serde(skip)]
     pub(crate) is_pending: bool,
     /// Roughly how long the required number of failures takes.
@@ -91,6 +92,7 @@ pub(crate) struct Reading {
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Certificate {
+    /// How much of its lifetime is left.
     pub(crate) left: Expiry,
     /// Whether the newest result includes the certificate.
     pub(crate) is_current: bool,
@@ -160,8 +162,9 @@ impl Check {
         if known.list > 0 && known.vote.is_none() {
             reading.awaited_until_ms = known.awaited_until_ms;
         }
-        // A difference of under a second is not a new result. Each list repeats the last result,
-        // whose time varies a little with the estimated clock offset.
+        // Each list repeats the last result until the check runs again. Its `read_ms` still varies
+        // a little, as it is converted with an estimated clock offset. So a difference of under a
+        // second is not a new result.
         reading.period_ms = match reading.read_ms.saturating_sub(known.read_ms) {
             period_ms @ SECOND_MS.. if known.list > 0 => period_ms,
             _ => known.period_ms,
@@ -193,7 +196,8 @@ impl Check {
         self.readings.values().map(|it| it.hold_ms).fold(self.rule.hold_ms, u64::max)
     }
 
-    /// Whether there is nothing to store.
+    /// Whether neither of its two alerts is open or about to be raised, so that there is nothing to
+    /// store.
     pub(crate) fn is_idle(&self) -> bool {
         self.down.is_idle() && self.certificate.is_idle()
     }

@@ -3,6 +3,9 @@
 //!
 //! A location sends the results of all its checks as one *list* in its samples. While it is
 //! reporting, it has a *vote* on whether each of those checks is down.
+//!
+//! The *delay* of a list is the observer's time at its arrival minus the location's time when it
+//! was sent. The usual delay serves as the estimate of the clock offset.
 
 use resources_core::checks::Reach;
 use resources_core::contract::List;
@@ -32,7 +35,9 @@ pub(crate) struct Delivery {
     pub(crate) waited_ms: u64,
     /// How much later than its period the next list may arrive.
     pub(crate) slack_ms: u64,
+    /// Since when the observer has been able to receive samples.
     pub(crate) listening_since_ms: u64,
+    /// When the list was received, by the observer's clock.
     pub(crate) now_ms: u64,
 }
 
@@ -50,9 +55,9 @@ pub(crate) enum LocationStatus {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Location {
-    /// The observer's clock minus the location's. This is kept separately from the similar
-    /// `Host::delay_ms`, which is measured anew after a downtime of the observer, and is then
-    /// distorted by the backlog.
+    /// The observer's clock minus the location's. `Host::delay_ms` is similar, but cannot be used
+    /// instead: it is measured anew after a downtime of the observer, when the samples come from a
+    /// backlog and so look as if the clock were behind.
     offset_ms: i64,
     /// The age at which its list is stale, or 0 before the first list.
     pub(crate) stale_after_ms: u64,
@@ -68,10 +73,13 @@ pub(crate) struct Location {
     /// incomplete for another reason.
     #[serde(skip)]
     pub(crate) listed: Option<usize>,
+    /// What its newest list says about its network connection.
     #[serde(skip)]
     pub(crate) reach: Option<Reach>,
+    /// Whether it has said that it no longer runs checks.
     #[serde(skip)]
     pub(crate) has_ended: bool,
+    /// Whether its newest list has an error instead of results.
     #[serde(skip)]
     has_error: bool,
     /// Set while its lists arrive with an unusual delay.
@@ -112,7 +120,8 @@ impl Location {
         its_ms.saturating_add_signed(self.offset_ms)
     }
 
-    /// Records that `list` has arrived. Returns whether the location has thereby regained its vote.
+    /// Records that `list` has arrived. `resumed_ms` is since when the observer has been able to
+    /// receive samples. Returns whether the location has thereby regained its vote.
     pub(crate) fn record(&mut self, list: &List, delivery: Delivery, resumed_ms: u64) -> bool {
         let Delivery { sampled_ms, waited_ms, slack_ms, now_ms, .. } = delivery;
         let passed_ms = now_ms.saturating_sub(self.received_ms);

@@ -1,4 +1,5 @@
-//! Lists the hosts and checks that depend on a parent in the note of the parent's alert.
+//! Extends the *note* of a parent's alert, which is its explanatory text, with the hosts and checks
+//! that depend on that parent.
 //!
 //! A *parent* is what a rule names in `depends_on`. Its *members* are the single host or check that
 //! it names, or all hosts with its labels.

@@ -36,8 +36,8 @@ pub(in super::super) struct Graph<'a> {
 }
 
 impl<'a> Graph<'a> {
-    /// When the last parent of `node` returned from an outage, or 0 if none had one. `None` while a
-    /// parent may be the reason why `node` has been failing since `failed_ms`.
+    /// The latest time at which any parent of `node` returned from an outage, or 0 if none had one.
+    /// `None` while a parent may be the reason why `node` has been failing since `failed_ms`.
     pub(in super::super) fn parents_returned_ms(
         &self,
         node: Node<'_>,
@@ -59,8 +59,8 @@ impl<'a> Graph<'a> {
         Some(returned_ms)
     }
 
-    /// Which alerts of the host `name` its parents suppress. After they return, the host has some
-    /// time to reconnect.
+    /// Decides which alerts of the host `name` are suppressed by its parents. They stay suppressed
+    /// for a while after the parents have returned, so that the host can reconnect.
     pub(in super::super) fn suppressed_alerts(&self, name: &HostName) -> Suppressed {
         let Some(host) = self.hosts.get(name) else { return Suppressed::default() };
         let is_suppressed = |failed_ms: u64| {
@@ -98,7 +98,7 @@ impl<'a> Graph<'a> {
             return (now_ms.saturating_sub(last.alerted_ms) < DAY_MS).then_some(last);
         }
         // In a chain, only the topmost parent has an alert, and the parents below it return later.
-        // So their outage continues for a while after that alert has ended.
+        // So a parent that is still failing counts as down for a while after that alert has ended.
         let continues = is_failing && now_ms < last.alerted_ms + CHAIN_RETURN_WAIT_MS;
         Some(Outage { ended_ms: (!continues).then_some(now_ms), ..last })
     }

@@ -1,5 +1,5 @@
-//! Adds the probable cause to an alert about a resource: the busiest processes or items, or how
-//! fast a disk grows.
+//! Adds the probable cause to an alert about a resource: the busiest processes or *items*
+//! (containers, services and the like), or how fast a disk grows.
 
 use std::cmp::Reverse;
 
@@ -22,7 +22,8 @@ const MIN_MEMORY_DIVISOR: u64 = 50;
 /// The longest process name, in bytes. Linux allows 15, but other senders have no limit.
 const NAME_BYTES: usize = 64;
 
-/// Keeps the busiest processes while an alert may need them, as most samples list no processes.
+/// Keeps the busiest processes while an alert may be raised soon. Most samples list no processes,
+/// so the sample that raises the alert probably cannot name them.
 pub(super) fn remember_processes(host: &mut Host, analysis: &Analysis) {
     if analysis.processes.is_empty() {
         return;

@@ -35,7 +35,7 @@ pub(super) struct Timing {
 }
 
 impl Host {
-    /// Records when the newest sample was taken and received, and when the next one is promised. If
+    /// Records when the newest sample was taken and received, and the interval that it states. If
     /// the host or its tracker `has_restarted`, the host's clock may have been changed, so the
     /// delay is measured anew.
     pub(super) fn record_times(
@@ -69,8 +69,9 @@ impl Host {
         let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
-        // A long wait between two samples is skipped. Otherwise two delayed samples with an outage
-        // between them would be enough to pass the hold time of the clock alert.
+        // A long wait between two samples does not count towards the hold time of the clock alert.
+        // Otherwise two delayed samples with an outage between them would be enough to raise that
+        // alert.
         self.clock.shift((waited_ms - passed_ms).cast_signed());
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
@@ -87,8 +88,8 @@ impl Host {
         true
     }
 
-    /// Whether the newest sample was taken after `time_ms`. A clock that is ahead does not make it
-    /// newer.
+    /// Whether the newest sample was taken after `time_ms`. If the host's clock is ahead, the
+    /// sample's time is corrected first.
     pub(in super::super) fn is_newer_than(&self, time_ms: u64) -> bool {
         let ahead_ms = self.delay_ms.unwrap_or_default().min(0).unsigned_abs();
         self.timestamp_ms.saturating_sub(ahead_ms) > time_ms
@@ -195,8 +196,9 @@ impl Host {
     pub(in super::super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         self.problems.resume(downtime_ms, now_ms);
         self.shift_script_lists(downtime_ms.cast_signed());
-        // An offline host keeps its delay. Both the delay and the start of the outage were measured
-        // by the clock before the jump, so they still fit each other.
+        // The delay is measured anew, as the observer's clock may have jumped. But an offline host
+        // keeps its delay, which `record_delay` needs to compare a sample's time with the start of
+        // the outage. Both were measured before the jump, so that comparison still works.
         if !self.offline.is_met {
             self.delay_ms = None;
             self.offline.shift(downtime_ms.cast_signed());

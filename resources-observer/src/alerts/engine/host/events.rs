@@ -1,5 +1,6 @@
-//! Raises an alert when an event that a host must send regularly is missing, such as the end of a
-//! backup. Times are by the observer's clock.
+//! Raises an alert when an *expected event* is missing. That is an event, such as the end of a
+//! backup, that a rule requires a host to send regularly: either within a *period* after the
+//! previous one, or at the times of a *schedule*. Times are by the observer's clock.
 
 use compact_str::CompactString;
 use resources_core::contract::{AlertKind, EndReason};
@@ -14,8 +15,8 @@ const PREFIX: &str = "event:";
 /// How often an overdue event is evaluated, to repeat its alert or to raise it after quiet hours.
 const RECHECK_EVERY_MS: u64 = 1_000;
 
-/// The maximum number of expected events that [`Events::skip_until`] steps through one by one.
-/// Beyond that, their exact times do not matter.
+/// The maximum number of due times of one event that [`Events::skip_until`] steps through one by
+/// one. Beyond that, it jumps to the end.
 const MAX_SKIPPED: usize = 100;
 
 /// After a rename, how long an event is kept while the rules do not yet expect it from the new
@@ -44,8 +45,8 @@ struct ExpectedEvent {
     kept_until_ms: Option<u64>,
 }
 
-/// The schedule by which an event is expected. Times before `since_ms` are not expected, so a new
-/// or changed schedule raises no alert about the past.
+/// The schedule by which an event is expected. The event is not expected at scheduled times before
+/// `since_ms`, so a new or changed schedule raises no alert about the past.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct StoredSchedule {
     /// Identifies the schedule, to notice that it has changed: the rule's `timing_key`, followed by
@@ -69,8 +70,9 @@ impl ExpectedEvent {
         if key.as_ref() == self.schedule.as_ref().map(|schedule| &schedule.key) {
             return false;
         }
-        // An event that is already missing keeps its start time, so that it stays missing if it is
-        // overdue by the new schedule too.
+        // A new schedule normally counts from now. For an event that is already missing it counts
+        // from the same time as before, so that the event stays missing if it is overdue by the new
+        // schedule too.
         let since_ms = match (self.missing.is_raised(), &self.schedule) {
             (true, Some(before)) => before.since_ms,
             (true, None) => self.last_ms,
@@ -196,7 +198,8 @@ impl Events {
             *last_ms = last_ms.saturating_sub(back_ms).min(now_ms);
             missing.handle_clock_set_back(now_ms);
             let due_ms = match schedule {
-                // Only an event or another schedule clears the alert, whatever the clock says.
+                // A raised alert stays overdue even if the clock is set back. Only the event's
+                // arrival or a changed schedule clears it.
                 Some(_) if missing.is_raised() => 0,
                 Some(schedule) => {
                     schedule.since_ms = schedule.since_ms.min(now_ms);
@@ -206,10 +209,11 @@ impl Events {
             };
             next_ms = next_ms.min(due_ms.max(now_ms + RECHECK_EVERY_MS));
             let subject = Subject::of(resource);
-            // `last_ms` stops at 0 if the clock was set back to 1970. The event is then still
-            // overdue.
+            // If the clock was set back to 1970, `last_ms` would have to be negative, but stops at
+            // 0. `due_ms` then lies in the future, although the event is still overdue.
             if now_ms < due_ms && *last_ms > 0 {
-                // The event has not arrived, so its rule must have been changed to allow more time.
+                // The event is no longer overdue. If it had arrived, `receive` would have cleared
+                // the alert, so its rule must have been changed to allow more time.
                 if missing.is_raised() {
                     missing.clear(subject, EndReason::RuleRemoved, context);
                 }
@@ -264,8 +268,8 @@ impl Events {
         self.0 = all.into();
     }
 
-    /// Drops the alerts for whose id `has_changed` is true. This state is then out of date, as a
-    /// backup is, and another process has changed those alerts since.
+    /// Drops the alerts that another process has changed since this state was stored, as after a
+    /// restore from a backup. `has_changed` says so for the id of an alert.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         self.0.iter_mut().for_each(|event| _ = event.missing.forget_outdated(has_changed));
     }

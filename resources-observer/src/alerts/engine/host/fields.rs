@@ -1,5 +1,8 @@
 //! Evaluates the thresholds of the metrics in a sample's fields, such as load, temperatures and
 //! custom metrics. The module `resource` evaluates CPU, memory, swap and disk usage.
+//!
+//! A metric only has a state, which is called a [`Problem`], while it is beyond its threshold or
+//! recently was.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -74,9 +77,9 @@ impl<'a> Fields<'a> {
         self.analyses().flat_map(|it| &it.temperatures).any(|sensor| *sensor.label == *label)
     }
 
-    /// Collects the readings of the metric families that have a threshold. Each family has a
-    /// precomputed *safe range* of values that raise no alert, so most values need no lookup of
-    /// their rule.
+    /// Collects the readings of each *family* of metrics, such as all temperatures, that has a
+    /// threshold. Each family has a precomputed *safe range* of values that raise no alert, so most
+    /// values need no lookup of their rule.
     fn read(&self, sample: &Sample<'a>, problems: &Problems, readings: &mut Vec<Reading<'a>>) {
         for (family, safe) in &self.rules.metrics.families {
             if family.item.is_none() && family.kind == HOTTEST.kind {
@@ -189,8 +192,9 @@ impl<'a> Fields<'a> {
         let Some(rule) = problem.rule(None, rules) else {
             return problem.end(EndReason::RuleRemoved, context);
         };
-        // The last value of a custom metric counts until its next one. And a script's sample says
-        // nothing about other metrics.
+        // In two cases a missing metric is not gone. A custom metric is only in its script's
+        // samples, and its last value counts until the next one. And a script's sample has no other
+        // metrics.
         if is_custom_metric(&problem.name) || analysis.has_only_custom_metrics() {
             return;
         }

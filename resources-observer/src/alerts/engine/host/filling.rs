@@ -107,8 +107,9 @@ impl Filling {
         );
     }
 
-    /// See [`Condition::shift`]. After a long gap the points are not moved, so the next sample
-    /// drops them.
+    /// Shifts all times by `by_ms`, so that a gap without samples does not count; see
+    /// [`Condition::shift`]. After a gap longer than [`MAX_GAP_S`] the points keep their times, so
+    /// that the next sample drops them as too old.
     pub(super) fn shift(&mut self, by_ms: i64) {
         self.condition.shift(by_ms);
         let Ok(by_s) = i32::try_from(by_ms / 1_000) else { return };
@@ -150,8 +151,8 @@ impl Filling {
 
 /// The fraction of the disk that is filled per hour, or `None` with fewer than four points.
 ///
-/// It is the median of the rates in three equal spans. So a single clean-up or large file changes
-/// nothing, but a job that writes once in each span counts.
+/// It is the median of the rates in three equal spans. A single clean-up or large file affects only
+/// one span, and so does not change the result. A job that writes in each span does.
 fn growth_rate(points: &[Point]) -> Option<f64> {
     let last = points.len().checked_sub(1)?;
     let span = Some(last / 3).filter(|span| *span > 0)?;

@@ -12,9 +12,11 @@ use super::resource::Resource;
 use super::{Host, non_zero, resource_index};
 
 impl Host {
-    /// Adopts `alert`, which an earlier engine raised.
+    /// Takes over `alert`, which an earlier observer process raised. `raised` is its state in the
+    /// form that the engine keeps.
     pub(in super::super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, now_ms: u64) {
-        // However old the alert is, the host gets its full time to send from now on.
+        // Count the host as just seen, so that it is not reported as offline or forgotten before it
+        // has had time to send, however old the alert is.
         self.received_ms = now_ms;
         self.due_ms = 0;
         match (alert.kind, &alert.resource) {
@@ -122,8 +124,8 @@ impl Host {
         self.is_removed() && self.timestamp_ms == time_ms
     }
 
-    /// Forgets everything but the expected events: a missing backup must still raise its alert when
-    /// the tracker has long been dead.
+    /// Forgets everything but the events that rules require from the host: a missing backup must
+    /// still raise its alert when the tracker has long been dead.
     pub(in super::super) fn forget_tracker(&mut self) {
         let events = std::mem::take(&mut self.events);
         *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };

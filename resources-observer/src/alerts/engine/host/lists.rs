@@ -1,9 +1,12 @@
-//! Evaluates the lists of a host, such as its containers: the states and metrics of their items,
-//! and whether each list is still readable.
+//! Evaluates the lists of a host: the states and metrics of their items, and whether each list is
+//! still readable. A *list* is what one collector reports, such as all containers, and an *item* is
+//! one of them. A list is *stale* if the next one is long overdue, and *unknown* if it is stale or
+//! has an error.
 //!
-//! A list may arrive only once a day, so it is not evaluated on arrival. Instead each [`Problem`]
-//! keeps what the newest list says about it, and every sample of the host evaluates that until the
-//! list is stale. So a hold time can elapse between two lists, and healthy items need no memory.
+//! Only an unhealthy item, metric or list has a state, which is called a [`Problem`]. When a list
+//! arrives, each problem keeps what the list says about it. Every later sample of the host
+//! evaluates that again, until the list is stale. So a hold time can elapse between two lists,
+//! which may be a day apart.
 
 mod evaluation;
 mod watched;
@@ -34,7 +37,7 @@ struct LatestList {
     kind: Box<str>,
     /// When its sample was taken.
     sampled_ms: u64,
-    /// When it becomes stale, by the clock that times the host's conditions.
+    /// When it becomes stale, by the same clock as [`Origin::at_ms`].
     stale_ms: u64,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     error: Option<Box<str>>,
@@ -54,11 +57,14 @@ struct LatestList {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Origin<'a> {
     pub(super) order: Order,
+    /// When the sample was taken, by its sender's clock. This decides which list is the newest.
     pub(super) sampled_ms: u64,
-    /// The time of the sample by the clock that times the host's conditions.
+    /// The time from which the lists age. It is by the tracker's clock, or by the observer's if the
+    /// host has no tracker. So it differs from `sampled_ms` for a script's sample.
     pub(super) at_ms: u64,
     /// How much later than its period the next list may arrive, as it has to wait for a sample.
     pub(super) slack_ms: u64,
+    /// Identifies the tracker process that sent the sample.
     pub(super) run: u64,
     /// The host's *twins*, which are other hosts that send under the same name. Like `run`, each
     /// number identifies a tracker process.
@@ -103,8 +109,8 @@ impl LatestList {
     fn status(&self, at_ms: u64) -> Status<'_> {
         match &self.error {
             _ if self.ended => Status::Absent,
-            // The list of hanging disks or sensors is only sent while it has items, so it never
-            // becomes stale.
+            // The list of hanging disks or sensors only exists while it has items. If it stops
+            // arriving, nothing hangs any more, so it does not count as stale.
             _ if at_ms > self.stale_ms && unreadable::is_kind(&self.kind) => Status::Known,
             _ if at_ms > self.stale_ms => Status::Stale,
             Some(error) => Status::Error(error),

@@ -3,7 +3,7 @@
 //!
 //! A host is *absent* if it is offline or stopped. Before it is offline it is *late*, after three
 //! intervals without a sample. A *parent* is a host or check that it depends on, according to
-//! `depends_on`.
+//! `depends_on`. A *tick* is the evaluation that happens once a second, without a sample.
 
 use resources_core::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -56,8 +56,8 @@ impl Host {
         let uptimes = self.uptime_seconds.zip(analysis.uptime_seconds);
         let has_booted = uptimes.is_some_and(|(before, now)| now < before);
         let restarted_ms = match arrival {
-            // The same tracker can see a reboot: it may outlive the system that it watches, as in a
-            // container.
+            // The uptime can drop although the tracker was not restarted, as a tracker in a
+            // container may outlive the system that it watches.
             Arrival::Next => has_booted.then_some(analysis.timestamp_ms),
             // A tracker that was stopped on purpose is expected to start again.
             Arrival::NewRun { since_ms } if has_booted || self.stopped_ms.is_none() => {
@@ -97,8 +97,9 @@ impl Host {
             end,
             ..ConditionRule::at_once(AlertKind::Restarted, &self.rules)
         };
-        // Only a new restart raises it again, even if the observer's clock was set back since it
-        // ended.
+        // If the observer's clock is set back, `restarted_until_ms` may lie in the future again.
+        // That must not raise an alert that has ended, so either the restart must be new or the
+        // alert must still be active.
         let is_recent =
             now_ms < self.restarted_until_ms && (since_ms.is_some() || self.restarted.is_met);
         self.restarted.evaluate(is_recent, now_ms, &rule, context);
@@ -116,8 +117,9 @@ impl Host {
             && !is_lost
     }
 
-    /// Ends the offline and stopped alerts with a sample that was taken at `taken_ms`, by the
-    /// observer's clock.
+    /// Ends the offline and stopped alerts, now that a sample has arrived that was taken at
+    /// `taken_ms`, by the observer's clock. If `is_back` is false, the sample is from before the
+    /// host went offline, and the offline alert stays.
     pub(super) fn end_absence(
         &mut self,
         is_back: bool,
@@ -127,7 +129,8 @@ impl Host {
         if self.offline.is_idle() && self.stopped.is_empty() {
             return;
         }
-        // After a boot the clock may be wrong, so a time before the alert is not used as its end.
+        // The alert normally ends at the time of the sample. But the host's clock may be wrong
+        // after a boot, so that time is not used if it lies before the alert.
         let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
         let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
         if is_back && !self.offline.is_idle() {
@@ -142,8 +145,9 @@ impl Host {
     fn evaluate_offline(&mut self, presence: Presence, context: &mut AlertContext<'_>) {
         let offline = &self.rules.offline;
         if !self.has_offline_rule() {
-            // Forget the measured offset of the host's clock. It was only kept, even across a clock
-            // jump, to notice the end of this absence.
+            // Measure the offset of the host's clock anew. While the host is offline, the old
+            // offset is kept even across a clock jump, to tell whether a sample is from after the
+            // outage. That is no longer needed.
             self.delay_ms.take_if(|_| self.offline.is_met);
             self.offline.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
@@ -254,7 +258,8 @@ impl Host {
         self.plan(fleet, context.now_ms);
     }
 
-    /// Evaluates the expected events. Returns whether their set or their schedules have changed.
+    /// Evaluates the events that rules require from the host. Returns whether their set or their
+    /// schedules have changed.
     fn evaluate_events(
         &mut self,
         is_suppressed: bool,
@@ -269,7 +274,9 @@ impl Host {
         let has_changed = self.events.apply_rules(&self.rules, context);
         let would_have_arrived = fleet.has_all_events(context.now_ms) && !is_suppressed;
         let due_ms = self.events.evaluate(would_have_arrived, &self.rules, context);
-        // While suppressed, this remains the time at which the event became overdue.
+        // While the alert is suppressed, `events_due_ms` is not advanced. It stays the time at
+        // which the event became overdue, which the next tick compares with the outages of the
+        // parents.
         self.events_due_ms = if is_suppressed { due_ms.min(self.events_due_ms) } else { due_ms };
         has_changed
     }
@@ -291,8 +298,8 @@ impl Host {
         self.run == 0 && !self.is_removed() && !self.rules.events.is_empty()
     }
 
-    /// Evaluates everything that changes with time alone. Returns whether the state changed in a
-    /// way that no alert shows.
+    /// Evaluates everything that changes with time alone. Returns whether the state must be stored
+    /// even if no alert has followed.
     pub(in super::super) fn tick(
         &mut self,
         suppressed: Suppressed,
@@ -321,7 +328,9 @@ impl Host {
 
     /// Ends the alert `restarted` without a sample, if no sample or other alert will end it.
     fn expire_restart(&mut self, fleet: &Fleet, context: &mut AlertContext<'_>) {
-        // Only a sample shows that recurring restarts have ended.
+        // After repeated restarts, the alert is *dormant*: it stays open in case the host restarts
+        // again. Only a sample shows that the host has stayed up, so a dormant alert is left alone
+        // while the host is sending.
         let is_dormant = self.restarted.alert.is_open()
             && !self.restarted.alert.is_raised()
             && !self.is_gone(context.now_ms);
@@ -421,9 +430,9 @@ impl Host {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.offline_after_ms(0)
     }
 
-    /// Whether the host is offline, and neither the broker nor the analyzer can be the cause. That
-    /// is so if other hosts have delivered samples that were taken long enough after this host's
-    /// last sample, or if this is the only host and the broker works.
+    /// Whether the host is offline, and neither the broker nor the analyzer can be the cause. They
+    /// are ruled out if other hosts have delivered samples that were taken long enough after this
+    /// host's last sample, or if this is the only host and the broker works.
     fn is_offline(&self, fleet: &Fleet, now_ms: u64) -> bool {
         let is_only_cause = fleet.live <= 1 && !fleet.is_broker_failing;
         let known_until_ms = if is_only_cause { now_ms } else { fleet.known_until_ms };
@@ -441,8 +450,8 @@ impl Host {
         self.offline.is_met.then_some(self.offline.since_ms).or(stopped_ms)
     }
 
-    /// The latest time at which the host may have failed, if it sends nothing and has no alert for
-    /// that.
+    /// If the host is late or absent and has no alert for that yet: the latest time at which it may
+    /// have failed, which is when its next sample was due.
     pub(in super::super) fn failed_ms(&self, fleet: &Fleet, now_ms: u64) -> Option<u64> {
         let period_ms = self.interval_or(0).saturating_add(self.wait_ms());
         let is_away = self.absent_since_ms().is_some() || self.is_late(fleet, now_ms);

@@ -56,8 +56,8 @@ pub(super) struct Problem {
     pub(super) item: Option<Box<AlertItem>>,
 }
 
-/// The kind of thing that has the problem. The name does not tell, as an item's name may contain
-/// colons.
+/// The kind of thing that has the problem. This cannot be derived from the problem's `name`, as an
+/// item's name may contain colons.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum About {
@@ -207,7 +207,7 @@ impl Problems {
     }
 
     /// The problem of `name`, which is added if it is new. If the table is full, a problem that is
-    /// over is evicted. Returns `None` if there is no such problem.
+    /// over is evicted. Returns `None` if the table is full and no problem is over.
     pub(super) fn get_or_add(
         &mut self,
         about: About,
@@ -241,7 +241,8 @@ impl Problems {
             _ => About::Column,
         };
         if let Some(problem) = self.get_or_add(about, name) {
-            // However old the alert is, its list has a week from now on to arrive.
+            // A problem from a list is forgotten a week after `sampled_ms` if no such list arrives.
+            // That week starts now, however old the alert is.
             problem.sampled_ms = if about == About::Field { raised.message_ms } else { now_ms };
             problem.is_warning = about == About::Item && alert.level == Some(Level::Medium);
             problem.condition.adopt(raised);
@@ -371,7 +372,8 @@ impl Problem {
         name.item.filter(|_| name.kind == SERVICE)
     }
 
-    /// Its rule, if that can raise an alert. The thresholds of a metric are converted to `unit`.
+    /// The problem's rule; `None` if it has none or the rule is disabled. The thresholds of a
+    /// metric are converted to `unit`.
     pub(super) fn rule(&self, unit: Option<&str>, rules: &HostRules) -> Option<ThresholdRule> {
         let name = self.parts();
         match self.about {
@@ -382,7 +384,8 @@ impl Problem {
         }
     }
 
-    /// Whether `item` is missing, and an operator has dismissed that.
+    /// Whether `item` has disappeared from the host, as a removed drive does, and an operator has
+    /// dismissed the alert about that.
     pub(super) fn is_dismissed(&self, item: Option<&AlertItem>, rules: &HostRules) -> bool {
         item.is_some_and(|item| item.missing) && rules.dismissed.contains_key(&self.name)
     }

@@ -26,7 +26,7 @@ impl Resource {
         Self { name: name.into(), too_high: Condition::default(), filling: None }
     }
 
-    /// Evaluates the resource's `usage` in `analysis`. That is `None` if the sample lacks the
+    /// Evaluates the resource's `usage` in `analysis`. `usage` is `None` if the sample lacks the
     /// resource, as after a disk was unmounted.
     pub(super) fn evaluate(
         &mut self,

@@ -136,8 +136,9 @@ impl Host {
         let since_ms = other.alone_since_ms.map_or(sampled_ms, |since_ms| since_ms.min(sampled_ms));
         let has_interval = analysis.interval_ms.is_some_and(|interval| interval > 0);
         let has_ended = self.seems_to_have_ended(sample, known.is_none(), is_twin, step);
-        // Subtract the time for which the tracker holds samples back for a batch. This run's oldest
-        // sample may have been taken before the current run sent its last message.
+        // `alone_ms` is how long this run has sent while the current run has not. The time for
+        // which the tracker holds samples back for a batch is subtracted, as the oldest sample in a
+        // batch may have been taken before the current run sent its last message.
         let alone_ms = (sampled_ms - since_ms).saturating_sub(sample.wait_ms.into());
         if !self.is_replaced(has_ended, has_interval, alone_ms) {
             self.remember(OtherRun { alone_since_ms: Some(since_ms), ..other });
@@ -165,8 +166,9 @@ impl Host {
         step: &Step<'_>,
     ) -> bool {
         let (analysis, sampled_ms) = (sample.analysis, sample.analysis.timestamp_ms);
-        // After an outage, a new run's first sample arrives before the buffered samples of the run
-        // that ended.
+        // The tracker may have been restarted during an outage. The new run's first sample then
+        // arrives before the buffered samples of the old run, so nothing has yet said that the old
+        // run has ended.
         let ended_in_outage = is_new_run
             && self.is_gone(step.now_ms)
             && sampled_ms.saturating_sub(self.timestamp_ms) >= self.late_after_ms();
@@ -181,15 +183,16 @@ impl Host {
         let is_other_host = is_twin
             || ran_before
             || uptimes.is_some_and(|(current, other)| current.excludes(other));
-        // There are two more cases in which the run counts as ended, unless the sample is from
-        // another host. A run with only one sample may have crashed at its start. And if the
-        // observer is reading samples again after its state was restored from a backup, it no
-        // longer knows that the run was stopped or late.
+        // The current run also counts as ended in two more cases, unless the sample is from another
+        // host. First, the run has sent only one sample, so it may have crashed at its start.
+        // Second, the observer is reading samples again after its state was restored from a backup.
+        // It then no longer knows that the run was stopped or late.
         (!self.is_run_established || sample.was_evaluated) && !is_other_host
     }
 
-    /// Whether a sample comes after the one numbered `newest` in its run. Samples without a run are
-    /// numbered by their time, and that clock may have been set back while nothing arrived.
+    /// Whether the sample numbered `sequence` comes after the one numbered `newest` in its run.
+    /// Samples without a `run` field are numbered by their time. Once the host has long sent
+    /// nothing, any such sample counts as newer, as its clock may have been set back meanwhile.
     fn is_after(&self, newest: u64, run: u64, sequence: u64, now_ms: u64) -> bool {
         sequence > newest || (run == UNNAMED && self.is_gone(now_ms))
     }

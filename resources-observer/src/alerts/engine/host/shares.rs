@@ -1,5 +1,5 @@
 //! Finds the items, such as containers, that use most of a host's CPU and memory. An alert names
-//! them as its cause.
+//! them as its cause. A *share* is how much one item uses.
 //!
 //! Collectors report their items in lists, which most samples do not include. So the few largest
 //! values of each list are kept until the next list arrives.

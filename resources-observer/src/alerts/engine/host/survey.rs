@@ -1,7 +1,7 @@
 //! Finds out what the patterns in the rules match on a host, so that the dashboard can point out a
 //! rule that matches nothing. The result goes into the host's *report*, the message that describes
-//! its rules. That takes a pass over all of the host's metrics, so it is done once a minute, and
-//! only if its rules have patterns.
+//! the host's rules. This search, the *survey*, takes a pass over all of the host's metrics, so it
+//! is done once a minute, and only if its rules have patterns.
 
 use std::collections::BTreeMap;
 
@@ -22,12 +22,14 @@ const OVER_CAPACITY_FOR_MS: u64 = HOUR_MS;
 #[derive(Debug, Clone)]
 pub(super) struct Survey {
     pub(super) findings: Findings,
+    /// When [`settle`](Self::settle) last drew its conclusions.
     settled_ms: u64,
     /// When a sample's metrics were last surveyed. Only some samples list processes, so there are
     /// two times: for a sample without processes, and for a sample with them.
     walked_ms: [u64; 2],
     /// When each kind of list was last surveyed.
     lists: BTreeMap<Box<str>, u64>,
+    /// When the host last had too many problems or lists.
     over_capacity_ms: u64,
 }
 

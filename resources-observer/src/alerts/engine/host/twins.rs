@@ -2,8 +2,9 @@
 //!
 //! A *run* is the life of one tracker process. Twins show as two runs whose samples arrive in
 //! turns, and whose timestamps advance at the pace of the observer's clock. A restart looks
-//! different, as the old run ends. So does a tracker that is sending its *spool*, the samples that
-//! it buffered during an outage: they arrive faster, and are from before the new run.
+//! different, as the old run ends. A restarted tracker may also still be sending its *spool*, the
+//! samples that the old run buffered during an outage. That looks different too: those samples
+//! arrive faster than they were taken, and are from before the new run.
 
 use std::borrow::Cow;
 
@@ -257,8 +258,9 @@ impl Run {
         } else {
             (another, one, self.first)
         };
-        // A spool may be replayed at exactly the pace at which it was written, so taking turns is
-        // no proof.
+        // Taking turns is no proof, as an old run's spool may be sent at exactly the pace at which
+        // it was written. So one more sign is needed: the runs overlap in time, their boot times
+        // exclude each other, or their hosts have different amounts of memory.
         let age_ms = later.sequence.unwrap_or(0).saturating_mul(later.interval_ms.unwrap_or(0));
         let started_ms = later.timestamp_ms.saturating_sub(age_ms).min(first.sampled_ms);
         let ran_together = earlier.timestamp_ms > started_ms;
@@ -295,8 +297,8 @@ fn facts(sample: &Analysis) -> String {
 }
 
 /// Merges `analysis` with the newest samples of its twins: the worse usage of each resource, and
-/// all failed services. A name has one alert for each resource, so a healthy twin must not hide a
-/// problem.
+/// all failed services. Twins share one alert for each resource, so the worse value is used.
+/// Otherwise a healthy twin would hide the other's problem.
 pub(super) fn worst<'a>(
     analysis: &'a Analysis,
     twins: Option<&Twins>,

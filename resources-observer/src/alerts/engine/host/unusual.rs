@@ -36,7 +36,8 @@ pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) metric: Box<str>,
     /// The new hour, counted from the Unix epoch by the host's clock.
     pub(in crate::alerts) hour: u64,
-    /// The hour that has ended, with its mean, and the lowest and highest average over minutes.
+    /// The hour that has ended, as `(hour, [mean, lowest, highest])`. The last two are the extremes
+    /// of the moving average over minutes.
     pub(in crate::alerts) ended: Option<(u64, [f32; 3])>,
     /// The rule's hold time in hours. That many of the latest hours are left out of the usual
     /// range. Otherwise an unusual value would become usual before its hold time has passed.
@@ -63,12 +64,12 @@ struct ComparedMetric {
     count: u16,
     /// The lowest and highest average over minutes in the current hour.
     extremes: [f32; 2],
-    /// The moving average for each of the [`TIMESCALES`]. An `f32` would lose the change of one
-    /// second.
+    /// The moving average for each of the [`TIMESCALES`]. These are `f64`s, as one second changes
+    /// an hourly average by too little for an `f32`.
     averages: Option<[f64; 2]>,
     bands: [Option<[f32; 2]>; 2],
-    /// The minute in which a raw value was last outside a band. It wraps around, so that it fits
-    /// into the padding beside `count`.
+    /// The minute, counted from the Unix epoch, in which a raw value was last outside a band. It
+    /// wraps around, as it is only a `u16` so that it fits into the padding beside `count`.
     #[serde(skip_serializing_if = "is_default")]
     outside_minute: u16,
     /// When it last raised an alert.
@@ -295,8 +296,9 @@ impl ComparedMetric {
             condition.evaluate_missing(EndReason::Forgotten, *sampled_ms, &rule, context);
             return;
         };
-        // If a metric has never changed, it is unknown which deviations are small, so it gets a
-        // longer hold time. Custom metrics arrive too rarely for that.
+        // A band without width means that the metric has never changed. Even the smallest deviation
+        // then counts as unusual, so the metric gets a longer hold time. Custom metrics do not, as
+        // they arrive too rarely.
         if band[0] >= band[1] && !is_custom_metric(name) {
             rule.hold_ms = rule.hold_ms.max(UNUSUAL_CONSTANT_HOLD_MS);
         }
@@ -307,8 +309,9 @@ impl ComparedMetric {
             *outside_minute = minute;
         }
         let inside_ms = u64::from(minute.wrapping_sub(*outside_minute)) * MINUTE_MS;
-        // An unusual average only counts if a raw value was also outside the band within `echo_ms`,
-        // as an average returns to a narrow band only hours after the raw values have.
+        // After a spike, an average may take hours to return to a narrow band, long after the raw
+        // values have. So an unusual average only counts if a raw value was also outside the band
+        // within the last `echo_ms`.
         let echo_ms =
             if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
         let is_met = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;

@@ -1,8 +1,8 @@
 //! The state of one job, which follows from its pings and from the time that passes without one.
 //!
-//! A job's time advances only with the web server's messages, which arrive in order. So a backlog
-//! gives the same verdicts as live messages, and no run is overdue while its ping may still be on
-//! the way.
+//! Whether a run is overdue is not decided by the observer's clock, but by the times in the web
+//! server's messages: pings and heartbeats, which arrive in order. So a backlog gives the same
+//! verdicts as live messages, and no run is overdue while its ping may still be on the way.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -41,7 +41,7 @@ pub(in crate::alerts) struct Job {
     succeeded_ms: Option<u64>,
     /// The runs that have started and not ended, oldest first.
     open: Vec<OpenRun>,
-    /// When each outage of the hub ended during which a run may have gone unnoticed. The set is
+    /// The end times of the hub's outages in which a run may have gone unnoticed. The set is
     /// emptied whenever a run ends.
     outages_ms: BTreeSet<u64>,
 }
@@ -49,6 +49,7 @@ pub(in crate::alerts) struct Job {
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct State {
     pub(super) verdict: Verdict,
+    /// Since when the job has had this verdict.
     pub(super) since_ms: u64,
     pub(super) cause: Option<Box<str>>,
     /// The outcome of the run because of which the job is down or unknown.
@@ -82,9 +83,9 @@ const NOT_RECEIVED: &str = "the hub could not receive pings when the last run wa
 
 /// The time window of the next run, after a run that ended at `ended_ms`.
 ///
-/// A period is only the longest allowed time between two runs, and the job may run more often. So
-/// the window opens early enough for the same gap as the one since the previous success, at
-/// `before_ms`.
+/// The window says from when on the next ping may come, and when it is expected at the latest. A
+/// job with a period may run more often than that period. So its window opens early enough for the
+/// job to keep its last pace: the time from the previous success, at `before_ms`, to `ended_ms`.
 fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Window {
     let mut window = rule.window_after(ended_ms);
     if !rule.has_schedule() {
@@ -179,7 +180,7 @@ impl Job {
         (self.window, self.planned_ms) = (rule.first_window(from_ms), from_ms);
     }
 
-    /// Restarts the wait for the next run if the clock was set back. Returns whether it was.
+    /// Restarts the wait for the next run if the clock was set back, and returns true in that case.
     pub(super) fn handle_clock_set_back(&mut self, rule: &EventRule, now_ms: u64) -> bool {
         let was_set_back = self.planned_ms > now_ms + JOB_CLOCK_ERROR_MS;
         if was_set_back {
@@ -209,8 +210,9 @@ impl Job {
         }
     }
 
-    /// Advances the job's time to `at_ms`, and adds overdue runs to `runs`. All pings since
-    /// `receiving_since_ms` are known. Returns whether anything changed.
+    /// Advances the job's time to `at_ms`, and adds overdue runs to `runs`. The web server has been
+    /// receiving pings without a break since `receiving_since_ms`, so only earlier ones may have
+    /// been missed. Returns whether anything changed.
     pub(super) fn pass_time(
         &mut self,
         at_ms: u64,
@@ -219,8 +221,8 @@ impl Job {
         runs: &mut Vec<JobRun>,
     ) -> bool {
         let mut has_changed = false;
-        // The loop ends: each pass marks a run as overdue, moves the window, or leaves the job
-        // down.
+        // The loop terminates, as each pass marks a run as overdue, moves the window, or leaves the
+        // job down.
         while let Some((due_ms, running)) = self.due(rule).filter(|(due_ms, _)| *due_ms < at_ms) {
             has_changed = true;
             let (run_ms, opened_ms, outcome) = match running.map(|at| &mut self.open[at]) {

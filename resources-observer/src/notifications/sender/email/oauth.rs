@@ -104,7 +104,7 @@ impl OAuth {
     async fn request(&self, now_ms: u64) -> Result<AccessToken, SendError> {
         let mut response = self.post(false).await?;
         // Providers take the secret either in the form or by Basic authentication, and do not say
-        // which.
+        // which. So if the form is refused, try Basic authentication.
         if response.status == StatusCode::UNAUTHORIZED || response.body.contains("invalid_client") {
             response =
                 self.post(true).await.ok().filter(|it| it.status.is_success()).unwrap_or(response);
@@ -112,7 +112,8 @@ impl OAuth {
         if !response.status.is_success() {
             return Err(self.endpoint.error_from(&response, response.retry()));
         }
-        // This response is never quoted, as it may hold a token under another name.
+        // The error does not quote this response, as it may hold a token under another name than
+        // `access_token`.
         access_token(&response.body, now_ms).ok_or_else(|| {
             let server = self.endpoint.server();
             let cause = format!("the response of {server} has no access_token; check token_url");
@@ -160,8 +161,8 @@ fn access_token(body: &str, now_ms: u64) -> Option<AccessToken> {
     let lifetime = &body["expires_in"];
     let lifetime_s = lifetime.as_u64().or_else(|| lifetime.as_str()?.parse().ok());
     let used_ms = lifetime_s.unwrap_or(USUAL_LIFETIME_S).saturating_mul(750);
-    // The period starts a second early, as other recipients, which waited for this request, have
-    // read the clock a little earlier.
+    // The period starts a second early. Other recipients that are waiting for this token may have
+    // read the clock just before `now_ms`, and must find the token usable too.
     let usable_ms = now_ms.saturating_sub(1_000)..now_ms.saturating_add(used_ms);
     Some(AccessToken { text, usable_ms })
 }

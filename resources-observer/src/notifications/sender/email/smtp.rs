@@ -1,4 +1,5 @@
-//! Hands one email to a mail server over SMTP, and classifies the server's errors.
+//! Hands one email to a mail server over SMTP, and decides which of the server's errors are worth a
+//! retry.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -93,7 +94,8 @@ impl Login {
         }
         let auth =
             Auth::new(Mechanism::Xoauth2, self.credentials.clone(), None).map_err(refused)?;
-        // Some servers refuse with a challenge, and give their reason after an empty line.
+        // Some servers refuse a token by sending a challenge (334), and only give their reason
+        // after the client has responded with an empty line.
         if connection.command(auth).await.map_err(refused)?.has_code(334) {
             connection.command("\r\n").await.map_err(refused)?;
         }
@@ -106,9 +108,9 @@ pub(super) struct Server {
     pub(super) name: String,
     port: u16,
     mode: TlsMode,
-    /// These TLS parameters accept any certificate, as long as the server has its private key,
-    /// because lettre cannot use our verifier. [`verify`](Self::verify) checks the certificate
-    /// before the credentials or the email are sent.
+    /// lettre cannot use our certificate verifier. So these TLS parameters accept any certificate,
+    /// as long as the server has its private key, and [`verify`](Self::verify) checks the
+    /// certificate before the credentials or the email are sent.
     parameters: TlsParameters,
     trust: Trust,
     hello: ClientId,
@@ -253,8 +255,8 @@ impl Server {
     }
 }
 
-/// Replaces a name without a domain, such as a container's, by an address. Strict servers refuse
-/// such a name in `EHLO`.
+/// This host's name for `EHLO`. Strict servers refuse a name without a domain, such as a
+/// container's, so such a name is replaced by an IP address.
 fn strict_id(id: ClientId) -> ClientId {
     match &id {
         ClientId::Domain(name) if !name.contains('.') => ClientId::Ipv4(Ipv4Addr::LOCALHOST),

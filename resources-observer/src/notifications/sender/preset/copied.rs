@@ -21,7 +21,8 @@ pub(super) fn base_url(mut url: Url, stripped_paths: &[&str], kept_segments: usi
     url
 }
 
-/// Whether the path `pattern` begins with `segments`.
+/// Whether the path `pattern` begins with `segments`. In the pattern, `*` matches any segment, and
+/// `bot*` the segment of a Telegram URL that has the token.
 fn begins(pattern: &str, segments: &[&str]) -> bool {
     let mut pattern = pattern.split('/');
     segments.iter().all(|segment| match pattern.next() {

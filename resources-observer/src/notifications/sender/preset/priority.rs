@@ -30,6 +30,7 @@ pub(super) struct Scale {
     /// The names of the priorities, in the order of their numbers. The first name stands for the
     /// start of `numbers`, or for 0 if there are no `numbers`.
     pub(super) words: &'static [&'static str],
+    /// Lists the valid values, for error messages.
     pub(super) allowed: &'static str,
 }
 

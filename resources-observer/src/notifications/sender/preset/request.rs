@@ -1,4 +1,5 @@
-//! Provides the types and helpers with which a preset builds its HTTP request. They do no I/O.
+//! Provides the types and helpers with which a *preset*, the channel type for a service such as
+//! ntfy, builds its HTTP request. They do no I/O.
 
 use reqwest::Method;
 use resources_core::contract::AlertKind;

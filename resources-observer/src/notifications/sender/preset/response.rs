@@ -1,5 +1,8 @@
 //! Classifies a service's response as a success or a failure, and works out when to call the
 //! service again.
+//!
+//! The general rules for each HTTP status are in `HttpResponse::retry`. This module adds the
+//! exceptions and pauses that each `Service` defines.
 
 use std::time::Duration;
 

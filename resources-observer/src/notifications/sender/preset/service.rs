@@ -22,6 +22,7 @@ type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, SpannedError>;
 
 /// The fixed properties of a service.
 pub(super) struct ServiceSpec {
+    /// Parses the service's own keys from a channel's table in the rules file.
     pub(super) read: Read,
     /// The service's URL. If there is no default, the key `url` is required.
     pub(super) default_url: Option<&'static str>,
@@ -31,7 +32,8 @@ pub(super) struct ServiceSpec {
     /// This many leading segments of the path are never stripped.
     pub(super) kept_segments: usize,
     pub(super) max_length: MaxLength,
-    /// The default rate. It must not exceed what the service accepts over a long time.
+    /// The default rate limit, in notifications per minute. It must not exceed what the service
+    /// accepts over a long time.
     pub(super) per_minute: usize,
     pub(super) max_parallel: usize,
     /// Whether the service has an incident for each alert, and so needs a request for each.
@@ -69,8 +71,9 @@ pub(super) trait Service: Send + Sync {
     /// Builds the request; `None` if the service is to be sent nothing.
     fn request(&self, input: RequestInput<'_>) -> Option<Request>;
 
-    /// The text, by default unescaped and without the link. A service with markup or mentions must
-    /// escape it. A single alert that is still too long is cut afterwards.
+    /// The notification's text, by default unescaped and without the link to the dashboard. A
+    /// service with markup or mentions must escape the text. If it exceeds `max_length`, the
+    /// notification is split, and the text of a single alert is truncated.
     fn text(&self, notification: &Notification) -> String {
         notification.lines(true).join("\n")
     }

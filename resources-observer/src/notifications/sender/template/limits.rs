@@ -35,8 +35,9 @@ pub(super) fn environment() -> Environment<'static> {
     environment
 }
 
-/// Rewrites `source` so that the compiler cannot fold a constant product such as `'x' * 99999999`,
-/// which it would do without any limit.
+/// Rewrites `source` so that MiniJinja's compiler cannot evaluate a constant product such as
+/// `'x' * 99999999`, which it would do without any limit. A filter is inserted before the `*`, so
+/// that the product is only computed at run time, where it is checked.
 pub(super) fn without_constant_products(source: &str) -> String {
     let (mut text, mut copied, mut may_be_constant) = (String::new(), 0, false);
     // Syntax errors are ignored here, as the parser reports them later.
@@ -134,7 +135,8 @@ fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
         I::Mul => (FACTORS, 2),
         I::StringConcat | I::In | I::CompareAndPreserve(_) => (OPERANDS, 2),
         I::PerformTest(_, Some(count @ 2..), _) => (OPERANDS, count),
-        // If there is no count, `UnpackLists` has already checked the arguments.
+        // A call without a count of arguments, as with `*args`, follows an `UnpackLists`, whose
+        // check above has already covered the arguments.
         I::ApplyFilter(_, count, _)
         | I::CallFunction(_, count)
         | I::CallMethod(_, count)

@@ -27,12 +27,13 @@ const MAX_RETAINED_BYTES: usize = 64 << 20;
 /// The assumed size of an item of a list or map, apart from its text.
 const ITEM_BYTES: usize = 16;
 
-/// The assumed size of each list or map that is created. Counting it also limits how deeply
-/// namespaces can be nested. [`walk`] alone cannot enforce that, as a namespace can be changed
-/// after it was stored in another.
+/// The assumed size of each list or map that is created. Counting it limits the number of objects,
+/// and so also how deeply Jinja's `namespace()` objects can be nested. [`walk`] alone cannot
+/// enforce that, as a namespace can be changed after it was stored in another.
 const OBJECT_BYTES: usize = 512;
 
-/// Shorter strings are not counted as retained, as the limit on steps bounds their number.
+/// Shorter strings do not count towards [`MAX_RETAINED_BYTES`], as the limit on the number of
+/// instructions already bounds how many there can be.
 const LONG_TEXT_BYTES: usize = 256;
 
 const MAX_DEPTH: usize = 64;
@@ -71,7 +72,8 @@ fn within(bytes: usize, limit: usize) -> Result<usize, Error> {
     if bytes > limit { Err(too_much()) } else { Ok(bytes) }
 }
 
-/// The CPU time of the current run, which has a thread of its own.
+/// The CPU time of the current thread. Each rendering has a thread of its own, so this is the time
+/// that the template has used.
 #[cfg(unix)]
 fn thread_cpu_time() -> Duration {
     use rustix::time::{ClockId, clock_gettime};
@@ -83,7 +85,7 @@ const fn thread_cpu_time() -> Duration {
     Duration::MAX
 }
 
-/// What one run of a template has used.
+/// What one rendering of a template has used.
 struct Meter {
     begun: Instant,
     written_bytes: usize,

@@ -1,5 +1,7 @@
 //! Evaluates the problem of one item, metric or list, by what the newest list says about it. A
 //! *list* is what one collector reports, such as all containers, and an *item* is one of them.
+//!
+//! The *clear hold* is how long a problem must be absent before its alert is cleared.
 
 use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -50,8 +52,10 @@ impl Evaluation<'_> {
             Observation::Omitted if age_ms < FORGET_AFTER_MS => {
                 problem.condition.mark_unknown(at_ms);
             }
-            // A missing item first counts as unknown for its whole clear hold, so that any earlier
-            // time in which it was unknown does not shorten the wait.
+            // The item has only just disappeared. `evaluate_missing` below ends the alert once the
+            // item has been unknown for the clear hold, and would also count the time in which it
+            // was unknown before it disappeared. So it is only called after the item itself has
+            // been gone for that long.
             Observation::Gone if age_ms < rule.clear_hold_ms => {
                 problem.condition.mark_unknown(at_ms);
             }
@@ -165,7 +169,8 @@ impl Evaluation<'_> {
             self.switch_warning_and_failure(problem, is_warning, rule, context);
             problem.item = item;
         }
-        // The severities of a warning and of a failure are not comparable.
+        // If the item now has a warning while its alert is about a failure, or the reverse, its
+        // severity is ignored, as it cannot be compared with the alert's.
         let severity = if is_warning == problem.is_warning { severity.into() } else { 0.0 };
         let uptime_s = self.sample.and_then(|sample| sample.uptime_seconds);
         let is_starting = uptime_s.is_some_and(|uptime_s| uptime_s < BOOT_WAIT_MS / 1_000)

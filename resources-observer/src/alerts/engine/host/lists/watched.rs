@@ -1,9 +1,9 @@
 //! Notices items of a list, such as containers or drives, that used to be readable and have become
 //! unknown.
 //!
-//! They share the alert of their list: when a container engine hangs, a hundred containers are one
-//! problem. An item that has never been readable, such as a virtual drive without SMART, raises no
-//! alert.
+//! An item is *watched* once it has had a known state. Watched items that become unknown share the
+//! alert of their list: when a container engine hangs, a hundred containers are one problem. An
+//! item that has never been readable, such as a virtual drive without SMART, raises no alert.
 
 use resources_core::checks::is_disconnected;
 use resources_core::contract::{AlertItem, Analysis, Item, ItemState, List};
@@ -26,9 +26,9 @@ const MAX_NAMES_CHARS: usize = 200;
 pub(super) struct Watched {
     /// Whether the list has ever been readable.
     pub(super) has_worked: bool,
-    /// The fingerprints of the listed items that have had a known state.
+    /// The hashed names of the watched items.
     items: ThinVec<u32>,
-    /// The fingerprints of the items that have become unknown since the last time when all were
+    /// The hashed names of the items that have become unknown since the last time when all were
     /// known, in that order. Each further item raises the severity, so that the alert notifies
     /// again.
     unknown: ThinVec<u32>,
@@ -60,8 +60,8 @@ impl Watched {
     }
 
     /// Handles that the tracker no longer reports any file system or sensor of this `kind` as
-    /// unreadable. That is a recovery, unless `sample` lacks one of those file systems, which was
-    /// then unmounted.
+    /// unreadable. That is a recovery, unless `sample` lacks one of those file systems. In that
+    /// case the file system was unmounted, and counts as gone.
     pub(super) fn end_unreadable(&mut self, kind: &str, sample: &Analysis) {
         let is_read = |key: &u32| sample.disks.iter().any(|disk| key_of(&disk.mount_point) == *key);
         let is_gone = kind == unreadable::DISKS && !self.items.iter().all(is_read);

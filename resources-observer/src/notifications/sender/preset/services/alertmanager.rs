@@ -57,13 +57,15 @@ impl Service for Alertmanager {
         Some(Request::json(join_path(url, &["api", "v2", "alerts"]), &json!([body])))
     }
 
-    /// Alertmanager gets a raised alert again and again, so the text must not say that it is late.
+    /// Leaves out the remark "sent … late". Alertmanager is sent each raised alert again every
+    /// minute, so every older alert would get that remark.
     fn text(&self, notification: &Notification) -> String {
         notification.lines(false).join("\n")
     }
 
-    /// Dates the end of an alert by Alertmanager's clock instead of ours, if its response shows
-    /// that it is so far behind that [`CLOCK_MARGIN_MS`] is too small.
+    /// Sends the end of an alert again, dated by Alertmanager's clock, if the response shows that
+    /// this clock is far behind ours. [`CLOCK_MARGIN_MS`] may then have been too small, so that the
+    /// alert was not resolved.
     fn correct_clock_skew(
         &self,
         sent: &Notification,

@@ -1,5 +1,5 @@
-//! Posts notifications to a Mattermost webhook. The text is sent as a code block, in which
-//! Mattermost ignores Markdown and mentions, as it has no plain text mode.
+//! Posts notifications to a Mattermost webhook. Mattermost has no plain text mode, so the text is
+//! sent as a code block, in which Markdown and mentions are ignored.
 
 use serde::Deserialize;
 use serde_json::json;

@@ -103,8 +103,8 @@ impl TryFrom<Value> for Topic {
 }
 
 impl Topic {
-    /// The `message_thread_id` of a request. The topic "General" is number 1, which Telegram
-    /// refuses there.
+    /// The `message_thread_id` of a request. It is left out for the topic "General", as Telegram
+    /// refuses that topic's number, 1.
     fn thread(self) -> Option<u64> {
         (self.0 > 1).then_some(self.0)
     }
