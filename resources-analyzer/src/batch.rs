@@ -19,8 +19,8 @@ use tokio::time::{Instant, sleep_until};
 use crate::config::Settings;
 
 /// A batch of futures, each of which publishes a message when it is first polled. The batch is due
-/// when it is full, or when the interval since the previous batch has passed. So an item after a
-/// quiet period does not wait, and a backlog is not slowed down.
+/// when it is full, or when the interval since the previous batch has passed. So a backlog is not
+/// slowed down, and an item that arrives after a quiet period does not wait.
 pub(crate) struct Batch<F: Future> {
     items: Vec<Item<F>>,
     capacity: usize,
@@ -36,8 +36,9 @@ struct Item<F: Future> {
 
 impl<F: Future + Unpin> Batch<F> {
     pub(crate) fn new(settings: &Settings, interval: Duration) -> Self {
-        // A batch takes at most a quarter of the prefetch and of the window of unconfirmed
-        // analyses, so that one batch can fill while others are in flight.
+        // `prefetch` limits the unacknowledged measures, and `window` the unconfirmed analyses. A
+        // batch takes at most a quarter of the smaller limit, so that one batch can fill while
+        // others are in flight.
         let capacity = usize::from(settings.prefetch.min(settings.window).get()).div_ceil(4);
         Self { items: Vec::with_capacity(capacity), capacity, interval, due_at: Instant::now() }
     }
@@ -51,8 +52,9 @@ impl<F: Future + Unpin> Batch<F> {
     }
 
     /// Adds an item. An urgent item is published now and alone, so that the broker and the readers
-    /// do not process the others first. It keeps its position in the order of acknowledgements. If
-    /// it would overtake a message of its own topic, the whole batch becomes due instead.
+    /// do not process the others first. It is still added to the batch, because measures must be
+    /// acknowledged in order. If an item with the same topic (the same host) is already waiting,
+    /// the urgent item must not overtake it, so the whole batch becomes due instead.
     pub(crate) fn push(&mut self, topic: Option<Topic>, mut publishing: F, is_urgent: bool) {
         let mut done = None;
         if is_urgent && self.items.iter().any(|item| item.topic == topic) {

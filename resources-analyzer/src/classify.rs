@@ -1,5 +1,5 @@
-//! Computes the levels of a measure from its host's thresholds. This module does no I/O and reads
-//! no clock.
+//! Computes the levels (LOW, MEDIUM or HIGH) of a measure, which is a tracker's sample, from its
+//! host's thresholds. This module does no I/O and reads no clock.
 
 use resources_core::contract::{
     Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
@@ -9,9 +9,10 @@ use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 
 /// Gives every resource of `measure` a level, according to its host's thresholds.
 ///
-/// A level is computed from the exact percentage, although `resources` has it rounded to 2
-/// decimals. A CPU with unknown usage is LOW and is not in `resources`. The result includes the
-/// thresholds only if the measure has the field `system`, which a tracker sends once a minute.
+/// A level is computed from the exact percentage, although the result's field `resources` has the
+/// percentage rounded to 2 decimals. A CPU with unknown usage is LOW, and is left out of that
+/// field. The result includes the thresholds only if the measure has the field `system`, which a
+/// tracker sends once a minute.
 pub fn classify(measure: &Measure, thresholds: &LevelRules) -> Levels {
     let has_label = |name: &str, value: &str| measure.labels.get(name) == Some(value);
     levels(measure, &thresholds.for_labelled(&measure.host, has_label), measure.system.is_some())

@@ -10,8 +10,9 @@ use resources_service::ShortHelp as _;
 
 use crate::config::AnalyzerArgs;
 
-/// The longest allowed batch interval. It is half of a tracker's shortest interval, so that another
-/// analyzer cannot publish a host's next sample first.
+/// The longest allowed batch interval: half of the shortest interval between a tracker's samples.
+/// If an analysis waited longer, another analyzer could publish the same host's next sample before
+/// it.
 const MAX_BATCH_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Classifies the resources in each sample as LOW, MEDIUM or HIGH.

@@ -14,9 +14,9 @@ const EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 /// Publishes `errors` regularly while there are any, and an empty list once they are fixed. This
 /// future never completes.
 ///
-/// `publisher` must create isolated publishers (`Bus::isolated_publisher`). The analyzer's
-/// credentials may lack the permission to publish these messages, and a refusal must not break the
-/// connection that publishes analyses.
+/// `publisher` must create publishers that have their own connection (`Bus::isolated_publisher`).
+/// The analyzer's credentials may lack the permission to publish these messages, and a refusal must
+/// not break the connection that publishes analyses.
 pub async fn report_config_errors(
     mut errors: watch::Receiver<Vec<ConfigError>>,
     publisher: impl Fn() -> Publisher,

@@ -13,8 +13,8 @@ use toml::{Spanned, Table};
 /// The maximum length of a note, in characters.
 const MAX_NOTE: usize = 1_000;
 
-/// The labels that the hub gives to hosts. Notes are only validated here, because the dashboard
-/// gets them from the published settings.
+/// The labels that the hub gives to hosts. Notes are validated but not kept, because the analyzer
+/// does not use them. The dashboard reads them from the settings directory (see `editing`).
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Hosts(BTreeMap<HostName, Labels>);
 

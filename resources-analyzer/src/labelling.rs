@@ -1,9 +1,11 @@
 //! Adds the labels that are set on the hub, in the hosts file or the dashboard, to the samples of
 //! hosts.
 //!
-//! Readers take labels and thresholds only from a sample that has the field `system`, which a
-//! tracker sends once a minute. To apply a change of settings sooner, the labeller remembers each
-//! host's last `system` and labels (its "facts"), and repeats them in the host's next sample.
+//! The readers of analyses, such as the observer and the web server, take a host's labels and
+//! thresholds only from a sample that has the field `system`. A tracker sends that field once a
+//! minute. To apply a change of settings sooner, the labeller remembers each host's last `system`
+//! and labels, which are called its *facts*. After a change it *repeats* them: it inserts them into
+//! the host's next sample.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +25,7 @@ type Fields = BTreeMap<String, Box<RawValue>>;
 /// The facts from a host's last sample with `system`.
 #[derive(Debug)]
 struct Facts {
+    /// The id that the tracker chose when it started.
     run: Option<Box<str>>,
     timestamp_ms: u64,
     system: System,
@@ -35,6 +38,7 @@ pub(crate) struct Labeller {
     hosts: Hosts,
     /// The facts of each host. This stays empty if the settings cannot change.
     known: BTreeMap<HostName, Facts>,
+    /// Whether thresholds or labels can be reloaded while the analyzer runs.
     can_change: bool,
     /// The hosts whose next sample must repeat their facts.
     outdated: BTreeSet<HostName>,
@@ -75,8 +79,9 @@ impl Labeller {
         let measure = received.measure();
         let is_repeated = self.remember_facts(measure);
         let added = self.hosts.labels(&measure.host);
-        // An older sample in the same message may have `system` too. It needs the hub's labels as
-        // well, or readers would remove them from the host.
+        // A message may also carry older samples, in its field `earlier`. If one of them has
+        // `system`, it needs the hub's labels too. Otherwise readers would conclude from it that
+        // the host has lost those labels.
         let has_earlier = added.is_some() && received.has_earlier();
         if !(is_repeated || has_earlier || added.is_some() && measure.system.is_some()) {
             return None;
@@ -96,19 +101,21 @@ impl Labeller {
         serde_json::to_vec(&fields).ok()
     }
 
-    /// Remembers the facts of `measure`. Returns whether the measure has none and must repeat the
-    /// remembered ones.
+    /// Remembers the facts of `measure`, if it has any. Returns whether the remembered facts must
+    /// be inserted into `measure`, because it has none and the host's settings have changed.
     fn remember_facts(&mut self, measure: &Measure) -> bool {
         let Measure { host, run, timestamp_ms, .. } = measure;
         let Some(system) = measure.system.as_ref().filter(|_| self.can_change) else {
-            // The facts do not apply to a script's sample, or to another run of the tracker.
+            // Insert the facts only into a later sample from the same tracker process, which has
+            // the same `run`. They may be wrong for a sample that a script sends under the host's
+            // name, or after the tracker has restarted.
             let is_next = |facts: &Facts| facts.run == *run && facts.timestamp_ms < *timestamp_ms;
             return self.outdated.contains(host)
                 && self.known.get(host).is_some_and(is_next)
                 && self.outdated.remove(host);
         };
         match self.known.get(host) {
-            // Ignore the facts of a late sample, as readers do.
+            // Ignore facts that are older than the remembered ones, as readers do.
             Some(facts) if facts.timestamp_ms > *timestamp_ms => return false,
             None if self.known.len() == MAX_HOSTS => {
                 self.known.clear();
@@ -138,7 +145,8 @@ fn add_labels(sample: &mut Fields, added: &Labels) -> Option<()> {
     set(sample, "labels", &joined(added, &tracker_labels))
 }
 
-/// Adds labels to each sample in `earlier`. An invalid entry is kept, so that readers count it.
+/// Adds labels to each sample in `earlier`. An invalid sample is passed on unchanged rather than
+/// dropped, so that readers can count it as invalid.
 fn with_labels(earlier: &RawValue, added: &Labels) -> Option<Vec<Box<RawValue>>> {
     let labelled = |sample: &RawValue| {
         let json = Some(sample.get()).filter(|json| json.contains("\"system\""))?;

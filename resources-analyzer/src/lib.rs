@@ -1,5 +1,6 @@
-//! Classifies measures. The analyzer receives each measure from the queue that all analyzers share,
-//! gives every resource a level, and publishes the result as an analysis.
+//! Classifies *measures*, the samples that trackers send. The analyzer receives each measure from
+//! the queue that all analyzers share, gives every resource a level (LOW, MEDIUM or HIGH), and
+//! publishes the result as an *analysis*.
 //!
 //! - [`classify()`] computes the levels of a measure. It is a pure function.
 //! - [`LevelRules`] are the thresholds of each host and resource.

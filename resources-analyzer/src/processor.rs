@@ -52,6 +52,7 @@ impl Processor {
     pub(crate) fn new(settings: &Settings, reloaded_rules: watch::Receiver<LevelRules>) -> Self {
         let mut reloaded_hosts = settings.hosts.clone();
         let hosts = reloaded_hosts.as_mut().map(|hosts| hosts.borrow_and_update().clone());
+        // `has_changed` fails if the channel has no sender, in which case no reload can come.
         let can_change = reloaded_hosts.is_some() || reloaded_rules.has_changed().is_ok();
         Self {
             rules: settings.rules.clone(),

@@ -84,7 +84,9 @@ pub async fn run_reloading(
     let mut ticked = 0;
 
     let ended = loop {
-        // Handle confirms first: they free the window, and their acknowledgements leave together.
+        // Handle confirms before new measures. Each confirm makes space in the `window` of
+        // unconfirmed analyses, and confirms that are handled in a row can share one
+        // acknowledgement.
         tokio::select! {
             biased;
             () = &mut stopped => break Ok(()),
@@ -152,7 +154,8 @@ async fn finish(
     measures: &mut Subscription,
     counts: &mut Counts,
 ) {
-    // Flush first, in case the wait for the confirms times out.
+    // Send the acknowledgements that are already due first, because the caller drops this future if
+    // the confirms take too long.
     measures.flush().await;
     while let Some(published) = in_flight.next().await {
         if acknowledge(published, measures, counts).await.is_err() {

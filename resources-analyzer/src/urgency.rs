@@ -13,7 +13,7 @@ const SLOTS: usize = 1 << 16;
 pub(crate) struct UrgencyDetector {
     /// For each slot, how many resources were HIGH in the host's last analysis.
     high: Box<[u8]>,
-    /// For each slot, a fingerprint of the states in the host's last list of checks.
+    /// For each slot, a fingerprint of the states of the checks that the host last reported.
     checks: Box<[u32]>,
 }
 
@@ -35,9 +35,10 @@ impl UrgencyDetector {
     }
 }
 
-/// A fingerprint of the states in the list of checks. The analyzer parses no lists, so this
-/// searches for the bytes that a tracker writes. A change in a list with different JSON formatting
-/// is missed. That only means that its analysis waits for the next batch.
+/// A fingerprint of the states of the checks in `body`; `None` if it has no checks. Check results
+/// are one of a sample's `lists`, which the analyzer does not parse. So this searches for the exact
+/// bytes that a tracker writes. If another sender formats its JSON differently, a change is missed,
+/// and the analysis merely waits for the next batch.
 fn states_of_checks(body: &[u8]) -> Option<u32> {
     const CHECKS: &str = r#"{"kind":"check""#;
     // `contains` is much faster than a search for the position, and most samples have no checks.

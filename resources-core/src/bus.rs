@@ -10,6 +10,9 @@
 //!
 //! Delivery is at least once. A confirmed message is in every queue that is bound to its key, and a
 //! delivery that was not acknowledged is delivered again.
+//!
+//! The module `session` decides when a link is retried. The module `topology` sets how much each
+//! queue holds, and for how long.
 
 mod access;
 mod amqp;
@@ -158,10 +161,13 @@ impl Bus {
         over_transport!(&self.0, bus => bus.link())
     }
 
-    /// Resolves with the reason when the broker refuses a link that was never up, for example
-    /// because of wrong credentials or a missing virtual host. Waiting would not help, so a service
-    /// should end. It does not resolve for a link that was added after all other links were up,
-    /// because such a link is retried.
+    /// Resolves with the broker's reason when the broker refuses a link at startup, for example
+    /// because of wrong credentials or a missing virtual host. Waiting would not help, so the
+    /// service should exit.
+    ///
+    /// A later refusal is retried instead, and does not resolve this future. A refusal counts as
+    /// later if the link has been up before, or if the link was added after all other links were
+    /// up.
     pub async fn refused(&self) -> String {
         let mut link = self.link();
         loop {

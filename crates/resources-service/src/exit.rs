@@ -35,9 +35,10 @@ impl Failure {
         Self::Failed(reason.to_string())
     }
 
-    /// The failure for a configured file that cannot be used because of `error`. A transient error,
-    /// such as a full disk, counts as a runtime failure, because systemd does not restart a service
-    /// after exit code 2.
+    /// The failure for a configured file that cannot be used because of `error`. Normally that is
+    /// an invalid setting (exit code 2), after which systemd does not restart the service. A
+    /// transient error, such as a full disk, counts as a runtime failure instead (exit code 1), so
+    /// that the service is restarted.
     pub fn caused_by(error: &(dyn Error + 'static), reason: impl ToString) -> Self {
         let mut causes = std::iter::successors(Some(error), |error| (*error).source());
         if causes.any(|cause| cause.downcast_ref().is_some_and(is_transient)) {
@@ -82,8 +83,9 @@ pub fn parse<T: Parser>() -> T {
             // Running the program without arguments shows its help too.
             let is_help = error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
             if is_help || !error.use_stderr() {
-                // Build the help from the complete command: `command` lacks the environment
-                // variables that were empty or corrected.
+                // Build the help from a fresh command. `with_clean_variables` has removed from
+                // `command` the environment variables that were empty or needed cleaning, so its
+                // help would not list them.
                 let help = whole().try_get_matches().err();
                 help.filter(|help| help.kind() == error.kind()).unwrap_or(error).exit();
             }

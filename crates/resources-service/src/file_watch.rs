@@ -12,7 +12,8 @@ use tokio::time::timeout;
 /// A file counts as settled when it has not changed for this long. Editors save in several steps.
 const SETTLED_AFTER: Duration = Duration::from_millis(300);
 
-/// The longer wait while a writer still has the file open, because half a file may be valid.
+/// The longer wait while a writer still has the file open. A half-written file may be valid by
+/// accident, and must not be loaded.
 const SETTLED_WHILE_OPEN_AFTER: Duration = Duration::from_secs(60);
 
 /// The maximum number of symbolic links in a path, as in Linux.
@@ -61,6 +62,7 @@ pub struct FileChanges {
     /// The files that were written to and are still open. The watch channel also signals every
     /// relevant change, even one that leaves this set as it is.
     unfinished: watch::Sender<BTreeSet<PathBuf>>,
+    /// A receiver of `unfinished` that marks which changes `settled` has already reported.
     seen: Option<watch::Receiver<BTreeSet<PathBuf>>>,
     watch: Option<FileWatch>,
 }

@@ -28,8 +28,9 @@ pub trait Format: Send + 'static {
     /// The parsed content of the file.
     type Settings: Send + Sync + 'static;
 
-    /// Identifies these settings for other programs, in [`ConfigError::settings`]. Set it, so
-    /// that [`NAME`](Self::NAME) can be reworded.
+    /// Identifies these settings for other programs, in [`ConfigError::settings`]. It defaults to
+    /// [`NAME`](Self::NAME). Set it explicitly, so that the name can be reworded without breaking
+    /// those programs.
     const ID: &'static str = Self::NAME;
 
     /// What messages for people call these settings, such as `rules`.
@@ -102,7 +103,7 @@ impl Source {
     /// If a required file cannot be used, and there is no copy of an earlier good one.
     pub fn watch<F: Format>(self, format: F) -> Result<watch::Receiver<F::Settings>, Failure> {
         let hangups = Hangups::new().map_err(Failure::failed)?;
-        // A pipe, as from `<(command)`, can be read only once.
+        // Don't watch a pipe, as from `<(command)`, because it can be read only once.
         if self.path.metadata().is_ok_and(|found| !found.is_file()) {
             return Ok(watch::channel(self.read(&format)?).1);
         }
@@ -204,7 +205,8 @@ struct Reloader<F> {
 impl<F: Format> Reloader<F> {
     fn start(&mut self) -> Result<F::Settings, Failure> {
         let copy = self.source.read_copy();
-        // A deleted file must not reset the settings to their defaults at a restart.
+        // If the copy has settings, make `load` report a missing file as an error. Otherwise a
+        // deleted file would reset the settings to their defaults at the next start.
         self.has_content = copy.as_deref().is_some_and(has_content);
         let failure = match self.load() {
             Ok(loaded_file) => return Ok(self.accept(loaded_file)),
@@ -249,7 +251,8 @@ impl<F: Format> Reloader<F> {
             };
             let loaded = self.load();
             sleep(EVENT_DELAY).await;
-            // The file may be half written. It is read again when its writer is done.
+            // If the file changed while it was read, it may have been half written. Discard the
+            // result; the file is read again when its writer is done.
             if self.changes.is_changing() {
                 continue;
             }

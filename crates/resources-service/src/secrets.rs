@@ -51,7 +51,8 @@ impl Secrets {
         let mut text = text.to_owned();
         for secret in &self.0 {
             let escaped = format!("{secret:?}");
-            // Match short credentials only before an `@`, or they would match inside other words.
+            // A short secret could occur by chance inside other words. So replace it only where an
+            // `@` follows, as it does after the credentials in a URL.
             let end = if secret.len() < MIN_PASSWORD_BYTES { "@" } else { "" };
             for form in [secret, &escaped[1..escaped.len() - 1]] {
                 text = text.replace(&format!("{form}{end}"), &format!("{MASK}{end}"));
@@ -149,9 +150,10 @@ fn is_like_path(value: &str) -> bool {
     !value.contains("://") && (begins_so || value.rsplit_once('.').is_some_and(is_extension))
 }
 
-/// The values on this process's command line and in its `RESOURCES_` environment variables. The
-/// broker's URL is excluded: its password is not misplaced, and is often an ordinary word such as
-/// `guest`.
+/// The values on this process's command line and in its `RESOURCES_` environment variables, to be
+/// searched for misplaced secrets. The broker's URL is excluded, because a password belongs there.
+/// That password is also often an ordinary word such as `guest`, which would then be masked in
+/// every message.
 pub(crate) fn given_values() -> Vec<String> {
     let mut values = Vec::new();
     let mut flag = String::new();
@@ -239,8 +241,9 @@ fn misplaced_secret(argument: &Arg, value: &str) -> Option<&'static str> {
              the URL to its own setting, such as --broker-url (RESOURCES_BROKER_URL)",
         );
     }
-    // Flags with these words name files that are only read, so a missing file is an error anyway.
-    // Other flags may name a file that the program has yet to create.
+    // A flag with one of these words in its name takes a file that is only read. That file does not
+    // exist, so the program would fail anyway, and rejecting the value does no harm. Other flags
+    // may name a file that the program has yet to create.
     let holds_secret = ["password", "token", "key", "url"].iter().any(|word| name.contains(word));
     let is_secret = value.contains("PRIVATE KEY-----")
         // People mistake `--users` for the flag that takes a user's token.

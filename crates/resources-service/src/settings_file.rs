@@ -43,7 +43,8 @@ impl SettingsFileError {
     pub fn new(path: &str, text: &str, subject: Option<&str>, error: &SpannedError) -> Self {
         let line = text::line_at(text.as_bytes(), error.at.unwrap_or(0));
         let written = text.lines().nth(line - 1).unwrap_or_default();
-        // Any quoted string on the line may be a secret under the wrong key.
+        // The reason may quote the line, and any string on that line may be a secret that was
+        // written under the wrong key. So hide those that look like secrets.
         let secrets = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2));
         let mut detail = secrets.hide(&error.reason);
         // Suggest another table header only if there is no `subject`. A subject shows that the
@@ -158,8 +159,9 @@ fn corrected_header(line: &str, reason: &str) -> Option<String> {
     if SerdeErrorKind::of(reason) != SerdeErrorKind::UnknownField {
         return None;
     }
-    // Names in these tables may contain dots, which need quotes. Try `host` last, because the other
-    // two tables can be nested in it.
+    // The name of an event, a custom metric (`figure`) or a host may contain dots, and then needs
+    // quotes in the header. Try `host` last, because the other two tables can be nested in a host's
+    // table.
     ["event", "figure", "host"].into_iter().find_map(|thing| {
         let table = if thing == "host" { "host.".to_owned() } else { format!("{thing}s.") };
         let (before, dotted) = name.split_at(name.find(&table)? + table.len());

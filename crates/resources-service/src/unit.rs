@@ -30,10 +30,12 @@ pub struct Unit {
     /// The unit's name, including `.service`.
     name: String,
     program: PathBuf,
+    /// The id of the main process; `None` if the service is not running.
     process: Option<u32>,
     files: Vec<PathBuf>,
     variables: BTreeMap<String, String>,
-    /// The file that each credential is copied from.
+    /// The source file of each credential, by name. A *credential* is a file that systemd copies
+    /// for the service (`LoadCredential=`).
     credentials: BTreeMap<String, PathBuf>,
 }
 
@@ -176,8 +178,8 @@ impl Unit {
     #[must_use]
     pub fn changed_since_start(&self) -> Vec<String> {
         let Some(running) = self.running() else { return Vec::new() };
-        // Count only `RESOURCES_` variables as removed, because the process also has variables that
-        // systemd added.
+        // A variable that the process has and the unit lacks was removed from the unit, or was
+        // added by systemd. To exclude systemd's, count only `RESOURCES_` variables.
         let removed = running.variables.keys().filter(|name| {
             name.starts_with("RESOURCES_") && !self.variables.contains_key(name.as_str())
         });
@@ -203,9 +205,10 @@ impl Unit {
         Ok(())
     }
 
-    /// Executes the current command again with the environment of `service`, in order to check the
-    /// service's settings. In the new process this returns the unit. On a host without the unit it
-    /// returns `None`.
+    /// Makes the current command use the environment of `service`, in order to check the service's
+    /// settings. It replaces this process with a new one that runs the same command in that
+    /// environment. The new process calls this function again, and there it returns the unit. On a
+    /// host without the unit it returns `None`.
     ///
     /// Set `has_explicit_file` if the user named a file to check. The user's environment is then
     /// kept, and the service's variables are only added to it, to supply secrets.
@@ -288,7 +291,8 @@ fn is_unreadable_for(process: u32, file: &Path) -> bool {
             mode => mode,
         };
         let needed = if found.is_dir() { 0o1 } else { 0o4 };
-        // An access control list may grant further permissions, as it does for credentials.
+        // An access control list may grant more than the mode does; systemd uses one for
+        // credentials. So a file that has such a list is not certainly unreadable.
         let list = rustix::fs::getxattr(&*seen, "system.posix_acl_access", &mut [0_u8; 0][..]);
         permissions & needed == 0 && list.is_err() && !users.contains(&0)
     })

@@ -11,7 +11,7 @@ use rusqlite::{Connection, OpenFlags};
 
 use crate::{Format, Location, OpenError, is_out_of_space};
 
-/// Every page is checked in files up to this size, which takes less than a second.
+/// In a file up to this size, every page is checked at startup, which takes less than a second.
 const FULL_CHECK_BYTES: u64 = 64 << 20;
 
 pub(crate) const MAGIC: &[u8] = b"SQLite format 3\0";
@@ -87,8 +87,8 @@ pub(crate) fn find_damage(
     let version: usize = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let scripts = &format.versions[..version.min(format.versions.len())];
     let found = columns(connection)?;
-    // A version with an empty script is obsolete. The next migration drops its tables, so they are
-    // not compared.
+    // If the file's version has an empty migration script, that version is obsolete: the next
+    // migration drops its tables, so they are not compared.
     if scripts.last().is_some_and(|script| !script.is_empty()) {
         let model = Connection::open_in_memory()?;
         model.execute_batch(&scripts.concat())?;

@@ -1,19 +1,21 @@
 //! A clock for retention, which protects stored data from a system clock that is set far ahead.
 //!
-//! It ignores any jump of the system clock of more than a day, and then catches up at twice the
-//! speed.
+//! The clock ignores any jump of the system clock of more than a day. If it is then behind the
+//! system clock, it runs at twice the normal speed until it has caught up.
 
 use serde::{Deserialize, Serialize};
 
-/// A longer step between two readings means that the system clock jumped, or that the service was
-/// down.
+/// The longest plausible time between two readings of the system clock. A longer one means that the
+/// system clock jumped, or that the service was down.
 const MAX_STEP_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// Follows the system clock, but not its jumps, so a clock that is set years ahead expires no data.
 ///
-/// A long downtime looks like a jump. A steady clock that is behind therefore runs at twice the
-/// speed until it has caught up. Store it with the data, so that the protection survives a restart.
-/// The caller passes in the system time.
+/// A long downtime looks like a jump, so it is ignored too and leaves this clock behind. That is
+/// why the clock runs at twice the speed until it has caught up.
+///
+/// Store the clock with the data, so that the protection survives a restart. The caller passes in
+/// the system time.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SteadyClock {
     /// The steady time; 0 before the first reading.
@@ -34,8 +36,8 @@ impl SteadyClock {
         if self.steady_ms == 0 {
             self.steady_ms = now_ms;
         } else if step_ms <= MAX_STEP_MS {
-            // The steady time never goes back, because a host without a clock battery boots
-            // in 1970.
+            // Never follow the system clock backwards. A host without a clock battery boots in
+            // 1970, and the steady time would need decades to catch up from there.
             self.steady_ms = self.steady_ms.max(now_ms.min(self.steady_ms + 2 * step_ms));
         }
         self.cap(now_ms)

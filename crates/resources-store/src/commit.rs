@@ -27,7 +27,8 @@ const REQUESTED: u64 = 2;
 /// How long a requester waits. A service that cannot write never responds.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The requester polls, because a service that exits releases its lock without an event.
+/// How often the requester checks the lock file. It polls instead of watching the file, because it
+/// must also notice that the service has exited, and releasing a lock causes no file event.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Asks the service that has this database open to commit, and waits until it has. Returns at once
@@ -99,8 +100,9 @@ impl CommitRequests {
             Some((lock, watch.ok()?))
         });
         let requests = Self { watched, changed };
-        // Mark the lock file as idle, which shows that this service accepts requests. A request
-        // that is already waiting can be confirmed, as nothing is uncommitted yet.
+        // `confirm` sets the lock file's length to `IDLE`, which shows that this service accepts
+        // requests. It also confirms any request that is already waiting. That is correct, because
+        // the service has written nothing yet.
         requests.confirm();
         requests
     }

@@ -15,8 +15,9 @@ use crate::commit::{COMMIT_INTERVAL, request_commit};
 /// closes the file.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Whether the file begins with SQLite's header. No connection of this process may have the file
-/// open, because closing the file would release that connection's locks.
+/// Whether the file begins with SQLite's header. Do not call this while a SQLite connection of this
+/// process has the file open. This function opens and closes the file, and on POSIX systems that
+/// releases all of the process's locks on it.
 pub fn is_database(path: &Path) -> bool {
     let mut head = [0; MAGIC.len()];
     File::open(path).and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == MAGIC

@@ -80,8 +80,9 @@ impl Database {
             connection.pragma_update(None, "journal_mode", "WAL")?;
             connection.pragma_update(None, "journal_size_limit", log_bytes)?;
             connection.pragma_update(None, "wal_autocheckpoint", log_bytes / page_bytes)?;
-            // A power cut may undo the last transactions. Each is undone as a whole, with its
-            // stream position, so the lost messages are read again.
+            // With `NORMAL`, a power cut may undo the last transactions. That loses no data: each
+            // transaction also stores the position in the broker's stream, so the service reads the
+            // same messages again.
             connection.pragma_update(None, "synchronous", "NORMAL")?;
         }
         Ok(connection)
@@ -148,9 +149,10 @@ fn check_and_lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
         std::fs::create_dir_all(dir)
             .map_err(|source| OpenError::Io { path: dir.to_owned(), source })?;
     }
-    // Check the header before locking, so that no lock file is created beside a foreign file. If a
-    // lock file exists, the database is ours, but its header may be incomplete because another
-    // process is creating it.
+    // Check the header before locking, so that no lock file is created beside another program's
+    // file. Ignore an error here if a lock file exists. The database is then ours, and its header
+    // may only be incomplete because another process is creating it. The header is checked again
+    // once the lock is held.
     if let Err(error) = check_header(path, format)
         && !lock_path(path).exists()
     {
@@ -197,8 +199,8 @@ pub(crate) fn lock_path(database: &Path) -> PathBuf {
     with_suffix(database, ".lock")
 }
 
-/// Locks a separate file beside the database. Opening and closing the database file itself would
-/// release SQLite's own POSIX locks.
+/// Locks the database, by locking a separate file beside it. The database file itself cannot be
+/// used for that, because closing any handle to it would release SQLite's own POSIX locks.
 pub(crate) fn lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
     let lock_path = lock_path(path);
     FileLock::take(&lock_path).map_err(|error| match error {

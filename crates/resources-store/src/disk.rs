@@ -37,7 +37,7 @@ pub struct Disk {
     pub total_bytes: u64,
     /// The bytes that a user other than root may still write; 0 when no inode is left.
     pub free_bytes: u64,
-    /// See [`broker_limit`].
+    /// The free space below which the broker stops accepting messages, or 0; see [`broker_limit`].
     pub broker_limit: u64,
 }
 
@@ -63,13 +63,14 @@ impl Disk {
         None
     }
 
-    /// The operator is warned while fewer bytes are free.
+    /// The free space below which the operator is warned.
     pub fn low_bytes(&self) -> u64 {
         self.broker_limit + GB.min(self.total_bytes / 5)
     }
 
-    /// History is evicted while fewer bytes are free. That happens after the warning and, on a disk
-    /// of a usual size, before the broker blocks publishers.
+    /// The free space below which old history is deleted. It is lower than `low_bytes`, so the
+    /// warning comes first. On a disk of a usual size it is higher than the broker's limit, so
+    /// space is freed before the broker blocks publishers.
     pub fn eviction_bytes(&self) -> u64 {
         (self.broker_limit + 250 * MB).min(self.total_bytes / 8)
     }

@@ -2,8 +2,9 @@
 
 use resources_core::bus::Position;
 
-/// Whether the broker lost the stream and created it again after the `last` message. That is the
-/// case if the next message's `offset` is not higher.
+/// Whether the broker lost the stream and created it again after the message `last` was read.
+/// `offset` is that of the next message. Offsets only grow within one stream, so the stream is new
+/// if `offset` is not higher than that of `last`.
 pub fn is_new_stream(last: Option<Position>, offset: Option<u64>) -> bool {
     last.zip(offset).is_some_and(|(last, offset)| offset <= last.offset)
 }

@@ -29,8 +29,8 @@ pub struct DatabaseKind {
     pub name: &'static str,
     /// The database's schema.
     pub format: &'static Format,
-    /// The tables to save; `None` for all. A table that is not listed begins empty in the new file,
-    /// because it would be useless with rows missing.
+    /// The tables whose readable rows are copied to the new file; `None` for all. Leave out a table
+    /// that would be useless with rows missing. It then begins empty.
     pub tables: Option<&'static [&'static str]>,
     /// Reads everything that the service reads when it starts, to find values that cannot be
     /// decoded.

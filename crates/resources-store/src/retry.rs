@@ -7,8 +7,8 @@ use resources_core::bus::Backoff;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
-/// The next batch is collected for this many times as long as writing the last batch took.
-const OPEN_PER_WRITE: u32 = 10;
+/// The ratio of the time for collecting a batch to the time that writing the previous batch took.
+const COLLECT_TO_WRITE_RATIO: u32 = 10;
 
 /// The service was stopped before the database accepted a write. The missing data is read from the
 /// stream at the next start.
@@ -33,9 +33,10 @@ pub async fn retry<T>(
 }
 
 /// How long to collect the next batch, given that writing the last one took `last_write`. The
-/// result leaves most of the time to other work.
+/// result is ten times as long, within `bounds`, so that writing takes only a small share of the
+/// time.
 pub fn batch_time(last_write: Duration, bounds: &RangeInclusive<Duration>) -> Duration {
-    (last_write * OPEN_PER_WRITE).clamp(*bounds.start(), *bounds.end())
+    (last_write * COLLECT_TO_WRITE_RATIO).clamp(*bounds.start(), *bounds.end())
 }
 
 #[cfg(test)]

@@ -154,7 +154,9 @@ impl Copier<'_> {
         }
     }
 
-    /// The key of a readable row after the damage that follows `last`.
+    /// The key of a readable row after the damage that follows `last`. It is found by looking up
+    /// ever larger keys until a lookup succeeds. In a key of several columns, the last column is
+    /// increased first.
     fn find_after_gap(&self, last: Option<&Key>) -> Option<Key> {
         let start = [Value::Null];
         let last = last.map_or(&start[..], Vec::as_slice);

@@ -30,8 +30,8 @@ pub struct SharedFormat {
 /// creates the file, it is given to the owner of its directory.
 ///
 /// There is no write-ahead log: each commit changes the file itself, so a watch on the file sees
-/// it. Do not open the file by other means until every connection is closed, because closing it
-/// again would release SQLite's locks.
+/// it. Do not open the file by other means while this process has a connection to it. On POSIX
+/// systems, closing that other handle would release SQLite's locks.
 ///
 /// # Errors
 /// See [`OpenError`].

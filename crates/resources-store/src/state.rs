@@ -51,7 +51,8 @@ pub struct State {
     large: &'static [&'static str],
     /// Why the state is in memory; `None` while the file is used.
     displaced: Option<FallbackReason>,
-    /// Whether the copy in memory has all rows of the file. An incomplete copy must not be written
+    /// Whether all rows of the file could be copied into memory, apart from the `large` tables.
+    /// Writing the state back replaces the file's rows, so an incomplete copy must not be written
     /// back.
     is_complete: bool,
     /// When to try the file again; `None` before the first attempt.
@@ -60,7 +61,8 @@ pub struct State {
 
 impl State {
     /// Opens the database and reads it with `restore`. When its content is damaged, `restore` is
-    /// called again with an empty database.
+    /// called again with an empty database. `large` names the tables that are too large to copy
+    /// into memory during a fallback.
     ///
     /// # Errors
     /// See [`OpenError`]. Damage and a full or failing disk are not errors: the state is then kept
@@ -224,8 +226,8 @@ impl State {
     }
 }
 
-/// Opens a file of a known version for reading, on a disk where SQLite cannot create the index of
-/// the write-ahead log.
+/// Opens a file for reading on a disk that accepts no writes, where SQLite cannot create the index
+/// file of the write-ahead log. Returns `None` if that fails, or if a newer version wrote the file.
 fn open_without_writing(path: &Path, format: &Format) -> Option<Connection> {
     let connection = open_unchanged(path).ok()?;
     // In this mode SQLite keeps that index in memory.

@@ -98,7 +98,8 @@ impl StreamReader {
 /// When `read` ends, the channel closes, and this function returns once the worker has stored the
 /// rest and ended.
 ///
-/// Cancels `stop` when `read` ends, so that no worker keeps waiting for a full disk.
+/// Cancels `stop` when `read` ends. Otherwise a worker that keeps retrying a write, as on a full
+/// disk, would never end.
 ///
 /// # Errors
 /// The error of `read`, or a failure when the worker panics.

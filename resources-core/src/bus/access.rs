@@ -24,7 +24,8 @@ impl Access {
     }
 
     /// Connects to the broker, through the WebSocket relay of a hub's web server if the URL names
-    /// one (`via`). Otherwise it connects directly; see [`reach_hosts`] for `node`.
+    /// one (`via`), and otherwise directly. For a direct connection, `node` holds the address of
+    /// the previous connection and is set to the new one; see [`reach_hosts`].
     pub(super) async fn connect_tcp(
         &self,
         node: &mut Option<SocketAddr>,

@@ -11,7 +11,8 @@ use super::host::Host;
 use super::via::Via;
 use crate::text::clean;
 
-/// A dead peer is detected within twice this time. RabbitMQ recommends 5–20 s.
+/// The default interval of AMQP heartbeats. A dead peer is detected within twice this time.
+/// RabbitMQ recommends 5–20 s.
 const DEFAULT_HEARTBEAT_SECONDS: u16 = 10;
 
 /// The default and minimum size of an AMQP frame. lapin allocates two buffers of 32 frames each, so
@@ -126,7 +127,8 @@ impl BrokerUrl {
         }
         match url.scheme() {
             "memory" => Ok(Self::Memory),
-            // `user:secret@host` parses with the user as scheme.
+            // Don't quote the scheme here: in `user:secret@host`, the parser takes the user name
+            // for the scheme.
             _ if !text.contains("://") => Err(malformed("it has no scheme")),
             other => invalid(format!(
                 "unknown scheme {other:?}; use amqp://, amqps://, nats://, tls:// or memory:"

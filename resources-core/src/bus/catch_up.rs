@@ -13,19 +13,25 @@ const QUIET: Duration = Duration::from_secs(1);
 /// The maximum time for catching up.
 const MAX_DURATION: Duration = Duration::from_secs(30);
 
-/// A message published at most this long before the start, in milliseconds, counts as new.
+/// A message counts as new if it was published at most this many milliseconds before catching up
+/// began.
 const NEW_MS: u64 = 2_000;
 
 /// Detects when a reader that started at the beginning of a stream has read its old messages.
 ///
-/// The broker does not say where a stream ends. So catching up ends with the first message that was
-/// published after the start, or up to 2 s before it. It also ends when nothing arrives for 1 s,
-/// and in any case after 30 s, because the clocks of publishers may be behind.
+/// The broker does not say where a stream ends. So catching up ends with the first new message: one
+/// that was published after [`start`](Self::start), or up to 2 s before it. It also ends when
+/// nothing arrives for 1 s. In any case it ends after 30 s, because new messages look old if their
+/// publishers' clocks are behind.
 #[derive(Debug)]
 pub struct CatchUp {
+    /// When catching up began, in milliseconds since the Unix epoch.
     started_ms: u64,
+    /// How long a pause between two messages must be to end catching up.
     quiet_time: Duration,
+    /// When catching up ends if no further message arrives.
     quiet_at: Instant,
+    /// When catching up ends even if messages keep arriving.
     times_out_at: Instant,
 }
 

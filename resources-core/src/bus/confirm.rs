@@ -3,8 +3,8 @@
 
 use crate::contract::Topic;
 
-/// The maximum number of unconfirmed messages. A larger window raises throughput only up to about
-/// 1,000, and lowers it beyond that.
+/// The maximum number of unconfirmed messages, which is called the *window*. Throughput rises with
+/// the window up to about 1,000 messages, and falls beyond that.
 pub(super) const WINDOW: u32 = 512;
 
 /// Why a message was not published, classified by what the caller can do about it.
@@ -22,10 +22,11 @@ pub enum PublishError {
     /// leader, as happens briefly after the loss of a node and while most nodes are down.
     #[error("the broker did not accept the message: its queue has no leader now, or is full")]
     NotAccepted,
-    /// The broker refused the message, with this reason: the user has no permission for its key.
-    /// Only an [isolated publisher](super::Bus::isolated_publisher) reports that. For other
-    /// publishers the link breaks. Over NATS every publisher also reports a reserved key, and a
-    /// message above the server's size limit.
+    /// The broker refused the message, with this reason. Usually the user has no permission for the
+    /// routing key. Only an [isolated publisher](super::Bus::isolated_publisher) gets this error
+    /// for a missing permission; for other publishers the link breaks instead. Over NATS, every
+    /// publisher also gets this error for a reserved key, and for a message above the server's size
+    /// limit.
     #[error("refused: {0}")]
     Refused(String),
     /// The bus was closed; it will not come back.

@@ -27,7 +27,9 @@ impl From<SessionError> for InspectError {
 /// The information that a broker gives before authentication.
 #[derive(Debug)]
 pub(super) struct Greeting {
-    /// An error if no greeting followed the TLS handshake, as happens without a client certificate.
+    /// The broker's software; `None` if it does not say. This is an error if the broker sent
+    /// nothing after the TLS handshake, as happens when it requires a client certificate and got
+    /// none.
     pub(super) product: Result<Option<Product>, SessionError>,
     /// The broker's certificate as DER; `None` without TLS.
     pub(super) certificate: Option<Vec<u8>>,
@@ -42,7 +44,7 @@ pub struct Product {
     pub version: String,
 }
 
-/// A part of the topology.
+/// A part of the *topology*: the exchanges, queues and streams that the services declare.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Part {
     /// The exchange every message is published to.

@@ -32,9 +32,10 @@ impl Host {
     }
 
     /// The addresses to pass to a client library that resolves names itself. This is normally just
-    /// the name and port. In a static binary, however, the library would miss names that only the
-    /// system's `getent` knows, so the name is resolved here. If that lookup fails, the library
-    /// gets the name and reports the error itself.
+    /// the name and port. In a static (musl) binary, however, the library cannot resolve some
+    /// names, such as those of mDNS. So there the name is resolved here, by `lookup`, which also
+    /// asks the system's `getent`. If that fails, the library gets the name and reports the error
+    /// itself.
     pub(super) async fn for_library(&self) -> Vec<String> {
         if cfg!(target_env = "musl")
             && let Ok(Ok(addresses)) = timeout(TCP_TIMEOUT, self.addresses()).await
@@ -52,10 +53,12 @@ impl fmt::Display for Host {
     }
 }
 
-/// Connects to the first node that responds, with a timeout for each so that all are tried. `node`
-/// holds the address of the previous connection, so that the other nodes are tried first, and is
-/// set to the new address. The error lists the nodes' reasons without their addresses, so that it
-/// is the same after each attempt.
+/// Connects to the first node that responds. A *node* is one address of one of the `hosts`. Each
+/// node has its own timeout, so that all are tried.
+///
+/// `node` holds the address of the previous connection, so that the other nodes are tried first,
+/// and is set to the new address. The error lists why the nodes failed. It omits their addresses,
+/// so that its text is the same after each attempt.
 pub(super) async fn reach_hosts<'a>(
     hosts: &'a [Host],
     node: &mut Option<SocketAddr>,

@@ -97,7 +97,8 @@ impl Inspector {
         Self::unreachable_hosts(config).await
     }
 
-    /// Every part of the topology, compared with what the services declare. NATS has no exchanges.
+    /// Every exchange, queue and stream (together, the *topology*), compared with what the services
+    /// declare. NATS has no exchanges.
     ///
     /// # Errors
     /// When the connection breaks.
@@ -143,7 +144,8 @@ impl Inspector {
     }
 
     /// Whether this user may publish to the exchange. Permissions for individual routing keys are
-    /// not checked. NATS has no other permissions, so there the result is always `Granted`.
+    /// not checked. Those are the only kind that NATS has, so over NATS the result is always
+    /// `Granted`.
     ///
     /// # Errors
     /// When the connection breaks.

@@ -76,9 +76,9 @@ pub(super) fn refused_key_reason(user: Option<&str>, key: &str, subject: &str) -
     remedy::join(&cause, &format!("allow this user to publish to `{subject}`"))
 }
 
-/// The wording of a message about a refused routing key: `BEFORE_KEY 'key' REFUSED BEFORE_USER
-/// 'user'`. The key and the user are read from that message, because [`LinkState`] has no fields
-/// for them, and adding fields would break its public API.
+/// The wording of an error about a refused routing key, in three pieces: `<before_key> 'KEY'
+/// <refused> <before_user> 'USER'`. The key and the user have to be parsed from that text, because
+/// [`LinkState`] has no fields for them, and adding fields would break its public API.
 struct KeyRefusal {
     before_key: &'static str,
     refused: &'static str,
@@ -131,8 +131,8 @@ impl Link {
 pub(super) struct LinkBoard {
     links: Mutex<Vec<Arc<watch::Sender<Link>>>>,
     worst: watch::Sender<Link>,
-    /// Whether all links were ever up at the same time. A link added later does not count until it
-    /// is up or fails.
+    /// Whether all links were ever up at the same time. From then on, `worst` ignores a new link
+    /// while that link makes its first connection.
     was_up: AtomicBool,
 }
 
@@ -142,8 +142,8 @@ impl LinkBoard {
         Self { links: Mutex::default(), worst, was_up: AtomicBool::new(false) }
     }
 
-    /// A board that behaves as if the bus had already been up, so that its links are retried even
-    /// after a refusal.
+    /// A board for links whose states must not affect the state of the bus. A link that is refused
+    /// before it was ever up is retried only if `was_up` is set, so this board starts with it set.
     pub(super) fn isolated() -> Self {
         Self { was_up: AtomicBool::new(true), ..Self::new() }
     }

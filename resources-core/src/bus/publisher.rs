@@ -11,8 +11,8 @@ use crate::telemetry::{Span, metrics};
 
 /// Publishes messages and waits for the broker to confirm each.
 ///
-/// Cloning is cheap; all clones share one link (a connection that is made again after an error) and
-/// one window of unconfirmed messages.
+/// Cloning is cheap. All clones share one link (a connection that is made again after an error),
+/// and one *window*: the limit on how many messages may be unconfirmed at a time.
 #[derive(Debug, Clone)]
 pub struct Publisher(pub(super) Transport<amqp::Publisher, nats::Publisher, memory::Publisher>);
 
@@ -127,7 +127,7 @@ where
     let mut backoff = Backoff::default();
     loop {
         match attempt().await {
-            // The next attempt waits for the link by itself.
+            // No backoff is needed: the next attempt itself waits until the link is up again.
             Err(PublishError::LinkDown) => {}
             Err(PublishError::NotAccepted) => tokio::time::sleep(backoff.next_wait()).await,
             settled => return settled,

@@ -1,9 +1,10 @@
 //! Reaches the broker through the relay of a hub's web server: a WebSocket over HTTPS, with the
 //! broker's own TLS inside.
 //!
-//! lapin and async-nats accept only TCP connections, so each tunnel listens on a loopback port and
-//! accepts one connection. That connection carries end-to-end TLS. So another local program that
-//! connects to the port first gains no credentials and reads nothing.
+//! The broker's client libraries, lapin and async-nats, cannot use a WebSocket. So a *tunnel*
+//! listens on a loopback port, accepts one TCP connection from the library, and forwards it into
+//! the WebSocket. Another local program could connect to that port first. It would gain no
+//! credentials and read nothing, because the library and the broker use TLS from end to end.
 
 mod frames;
 mod http;

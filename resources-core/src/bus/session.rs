@@ -6,9 +6,10 @@
 //! during an outage, and old acknowledgements may apply to new messages. Here every error ends the
 //! session, and immediately fails everything in flight.
 //!
-//! The wait before the next session is random: at most 0.1 s at first, and at most 3 s later. In a
-//! cluster the next session uses the next node. Credentials that are refused at startup end the
-//! program, because somebody has to fix them. A later refusal is retried after at most 30 s.
+//! The wait before the next session is random. Its upper bound starts at 0.1 s and doubles up to
+//! 3 s. In a cluster the next session uses the next node. Credentials that are refused at startup
+//! end the program, because somebody has to fix them. A later refusal is retried after at most
+//! 30 s.
 
 mod outage_log;
 
@@ -36,7 +37,8 @@ use crate::telemetry::metrics::{self, LinkMetrics};
 /// A session that was up for this long counts as healthy, and resets the backoff.
 const HEALTHY_AFTER: Duration = Duration::from_secs(10);
 
-/// The longest wait while the broker refuses us. Somebody has to change something first.
+/// The longest wait before the next attempt after a refusal. It is long because a refusal usually
+/// lasts until somebody changes a setting.
 const MAX_WAIT_REFUSED: Duration = Duration::from_secs(30);
 
 /// How long closing one connection may take.
@@ -192,7 +194,7 @@ impl<C: Connector> Links<C> {
             bus_was_up,
             ever_up: AtomicBool::new(false),
             up_since: Mutex::new(None),
-            is_unconfirmed: AtomicBool::new(false),
+            delays_up_log: AtomicBool::new(false),
         };
         let (connector, board) = (Arc::clone(&self.connector), Arc::clone(&self.board));
         let bus_closing = self.closing.clone();
@@ -233,10 +235,10 @@ pub(super) struct LinkStatus {
     ever_up: AtomicBool,
     /// Since when messages can flow over the current session.
     up_since: Mutex<Option<Instant>>,
-    /// Whether the previous session broke because a message was refused. The current session may
-    /// break at the same message, so "link is up" is not logged until the session has lasted for a
-    /// while.
-    is_unconfirmed: AtomicBool,
+    /// Whether the log line "link is up" is held back until the session has lasted for a while.
+    /// That is done if the previous session broke because a message was refused, since the current
+    /// session may break at the same message.
+    delays_up_log: AtomicBool,
 }
 
 impl LinkStatus {
@@ -247,7 +249,7 @@ impl LinkStatus {
         }
         *lock(&self.up_since) = Some(Instant::now());
         self.show(LinkState::Up);
-        if !self.is_unconfirmed.load(Ordering::Relaxed) {
+        if !self.delays_up_log.load(Ordering::Relaxed) {
             self.log_up();
         }
     }
@@ -274,12 +276,12 @@ impl LinkStatus {
         }
     }
 
-    /// If the log line "link is up" was held back (see `is_unconfirmed`), writes it once the
-    /// session has lasted long enough to count as healthy. This future never completes.
+    /// If the log line "link is up" was held back (see `delays_up_log`), writes it once the session
+    /// has lasted long enough to count as healthy. This future never completes.
     async fn log_up_when_it_lasts(&self) -> Infallible {
-        if self.is_unconfirmed.load(Ordering::Relaxed) {
+        if self.delays_up_log.load(Ordering::Relaxed) {
             sleep(HEALTHY_AFTER).await;
-            self.is_unconfirmed.store(false, Ordering::Relaxed);
+            self.delays_up_log.store(false, Ordering::Relaxed);
             let is_up = lock(&self.up_since).is_some();
             if is_up {
                 self.log_up();
@@ -322,7 +324,7 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
             SessionError::Unreachable(reason) => (reason, false),
             SessionError::Refused(reason) => (reason, true),
         };
-        link.is_unconfirmed.store(is_refused && up_time.is_some(), Ordering::Relaxed);
+        link.delays_up_log.store(is_refused && up_time.is_some(), Ordering::Relaxed);
         link.log_down(&reason, is_refused, healthy_for);
         if is_refused && !link.retries_when_refused() {
             link.show(LinkState::Refused { reason });

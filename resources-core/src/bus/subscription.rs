@@ -23,6 +23,7 @@ pub struct Subscription {
     patterns: Vec<Pattern>,
     /// The receipts of skipped messages that must still be acknowledged; at most the prefetch.
     skipped: Vec<Receipt>,
+    /// Whether the warning about a skipped message has been logged.
     has_skipped: bool,
 }
 
@@ -67,10 +68,11 @@ impl Subscription {
         }
     }
 
-    /// Counts a message, and skips it if no pattern matches its routing key. Such a message arrives
-    /// when its sender names a matching key in the header CC or BCC. RabbitMQ before 4.0.3 checks
-    /// no permission for the keys in those headers, so a tracker's credentials can put messages
-    /// into any queue.
+    /// Counts a message in the metrics, and skips it if no pattern matches its routing key.
+    ///
+    /// Such a message can arrive because RabbitMQ also routes by the keys in the headers `CC` and
+    /// `BCC`. Before version 4.0.3 it checks no permission for those keys, so anyone with a
+    /// tracker's credentials can put messages into any queue.
     fn matching(&mut self, delivery: Delivery) -> Option<Delivery> {
         let topic = &delivery.topic;
         metrics::bus().received(topic, delivery.redelivered);

@@ -2,6 +2,10 @@
 //!
 //! Every service declares all of them, so the start order does not matter. The only exception is
 //! the queue of a named listener, which that listener declares.
+//!
+//! A *named listener* is a subscription to patterns whose messages are kept while it is not
+//! running. *Measures* are the samples that trackers send, and *analyses* are samples with their
+//! levels.
 
 use std::time::Duration;
 
@@ -156,9 +160,9 @@ pub(crate) const ALERTS_SEGMENT_BYTES: i64 = 16 << 20;
 /// The size limit of the rejected queue, beyond which its oldest messages are dropped.
 pub(crate) const REJECTED_MAX_BYTES: i64 = 64 << 20;
 
-/// How often a rejected message is delivered before the broker drops it. It is practically
-/// unlimited, because listing the queue receives and requeues its messages. Newer brokers have a
-/// low default.
+/// How often a rejected message is delivered before the broker drops it. Listing the rejected queue
+/// delivers its messages and requeues them, so this limit must be practically infinite. It is set
+/// explicitly because newer brokers have a low default.
 pub(crate) const REJECTED_DELIVERY_LIMIT: i64 = 1_000_000;
 
 /// The size limit of a named listener's queue, beyond which its oldest messages move to the

@@ -13,7 +13,8 @@ use super::host::Host;
 /// The path of the relay, below the dashboard's path.
 pub const RELAY_PATH: &str = "/relay";
 
-/// Headers that the request for a WebSocket has already, or that would give it a body.
+/// The headers that users may not set. The request for a WebSocket either has them already, or
+/// would get a body through them.
 const RESERVED_HEADERS: [&str; 6] =
     ["host", "upgrade", "connection", "origin", "content-length", "transfer-encoding"];
 
@@ -37,7 +38,9 @@ impl Via {
     /// characters that need no escaping in a URL's query or in shell quotes.
     ///
     /// # Errors
-    /// Shows an example. It does not quote the text, which may contain a password.
+    /// If `text` is not an `https` URL, or has credentials, a query or other special characters.
+    /// The error message shows an example of a valid URL. It does not quote `text`, which may
+    /// contain a password.
     pub fn parse(text: &str) -> Result<Self, String> {
         let is_plain = |text: &str| {
             text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._~/:[]".contains(&byte))
@@ -84,7 +87,9 @@ impl Via {
     /// The headers in the file at `path`, each as `Name: value`.
     ///
     /// # Errors
-    /// Names the file and the line, but no value: these are secrets.
+    /// If the file cannot be read, or has a line that is not an allowed header. The error message
+    /// names the file and the line. It never quotes a header's value, because the values are
+    /// secrets.
     pub fn read_headers(path: &std::path::Path) -> Result<Vec<String>, String> {
         let lines = read_text(path).map_err(|error| error.to_string());
         let lines = lines.and_then(|text| header_lines(&text));

@@ -69,7 +69,8 @@ pub(super) fn keep_file(
                 Ok(()) = config_errors.changed() => {}
                 () = tokio::time::sleep(REFRESH) => {}
             }
-            // Clone the state, so that no state change waits for the disk.
+            // Clone the state instead of borrowing it during the write. A borrow would block every
+            // update of the state until the disk is done.
             let now = link.borrow_and_update().clone();
             let written = write(&path, &now);
             if let (Err(error), true) = (&written, was_written) {

@@ -47,8 +47,8 @@ impl RejectionLog {
 
     /// Logs that `delivery` was rejected, or only counts it if its sender already has such a line.
     ///
-    /// A delivery without a trace gets one here, so that the log line and the rejected message have
-    /// the same id.
+    /// A delivery without a trace gets one here, so that the log line and the message in the
+    /// rejected queue have the same trace id.
     pub fn record(&mut self, delivery: &mut Delivery, rejection: &Rejection, now: Instant) {
         let trace = *delivery.trace.get_or_insert_with(TraceParent::begin);
         if self.is_first(&delivery.topic, rejection.kind(), now) {

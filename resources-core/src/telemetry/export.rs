@@ -28,8 +28,9 @@ use crate::contract::TraceParent;
 
 static EXPORTER: OnceLock<Exporter> = OnceLock::new();
 
-/// The maximum number of queued spans, unless `OTEL_BSP_MAX_QUEUE_SIZE` is set. It equals the SDK's
-/// capacity. We enforce it ourselves because the SDK does not report what it drops.
+/// The maximum number of queued spans, unless `OTEL_BSP_MAX_QUEUE_SIZE` is set. It equals the
+/// capacity of the OpenTelemetry SDK's queue. We drop further spans before they reach the SDK, so
+/// that we can count them; the SDK would drop them without reporting it.
 const MAX_WAITING: usize = 2_048;
 
 /// The exporter, when spans are exported.

@@ -16,8 +16,8 @@ use crate::text::{clean, parse_listen_address, parse_percentage};
 /// precedence.
 const STANDARD_ENDPOINT: &str = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-/// The default share of new traces that are sampled. At one sample a second, that is about one
-/// trace in two minutes.
+/// The default share of new traces that are recorded. Each sample of a host begins a trace, so at
+/// one sample a second, about one trace in two minutes is recorded.
 const SAMPLING_RATIO: f64 = 0.01;
 
 /// What this program reports about itself, and where.

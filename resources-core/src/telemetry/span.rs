@@ -1,4 +1,5 @@
-//! Records the steps of a trace as spans, if the trace is sampled and this process exports spans.
+//! Records spans, if their trace is sampled (chosen for recording) and this process exports spans.
+//! A *step* is one span of a trace, and a `TraceParent` identifies it.
 //!
 //! Names and attributes follow OpenTelemetry's conventions for messaging and RabbitMQ:
 //! <https://opentelemetry.io/docs/specs/semconv/messaging/rabbitmq/>. A span's name has the kind of
@@ -37,9 +38,9 @@ pub fn begin_trace() -> TraceParent {
     }
 }
 
-/// The trace context for a message that follows from `step`. This is normally a new step. If the
-/// trace is sampled but this process exports no spans, it is `step` itself, so that the trace has
-/// no gap.
+/// The trace context for a message that follows from `step`. This is normally a new child step. If
+/// the trace is sampled but this process exports no spans, it is `step` itself. A new step would
+/// never be exported, so the receivers' spans would have a missing parent.
 #[must_use]
 pub fn next_of(step: TraceParent) -> TraceParent {
     if step.is_sampled() && exporter().is_none() { step } else { step.next_step() }
@@ -130,9 +131,9 @@ impl Span {
         });
     }
 
-    /// Ends an attempt to publish a message. A successful attempt is recorded as the message's own
-    /// step, which is the parent of its receivers' steps. A failed attempt is a sibling of that
-    /// step.
+    /// Ends an attempt to publish a message. A successful attempt is recorded with the span id that
+    /// the message carries, so it is the parent of the receivers' spans. A failed attempt gets
+    /// another id with the same parent, because the message may be published again.
     pub(crate) fn end_send(self, message: MessageInfo<'_>, failure: Option<&str>) {
         let step = if failure.is_none() { self.trace } else { self.trace.beside() };
         self.end_publish("send", |exchanges| &exchanges.messages, step, message, failure);

@@ -4,8 +4,8 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
-/// These ports are below the system's ephemeral range, so a free port stays free until its program
-/// listens, and while that program restarts.
+/// These ports are below the range from which the system assigns ports by itself. So a free port
+/// stays free until its program listens, and while that program restarts.
 const PORTS: Range<u16> = 20_000..32_000;
 
 /// How many ports a process reserves at once.
@@ -29,8 +29,9 @@ impl Reserved {
             if let Some(port) = self.unused.find(|port| listen(*port).is_some()) {
                 return port;
             }
-            // Try blocks in random order. A test process that has just ended frees its block,
-            // although the programs that it started may still use the ports.
+            // Try blocks in random order, to make it unlikely that a block is reused at once. A
+            // test process that has just ended frees its block, although the programs that it
+            // started may still use the ports.
             let mut blocks: Vec<u16> = PORTS.step_by(BLOCK.into()).collect();
             fastrand::shuffle(&mut blocks);
             let claim = |first| Some((first, listen(first)?));

@@ -54,7 +54,8 @@ impl Server {
     /// Sends a signal that ends the server, if it runs; its data stays.
     pub(super) fn end_by(&mut self, signal: &str) {
         let Some(mut guard) = self.guard.take() else { return };
-        // Kill the guard first, or it would remove the data.
+        // Kill the guard (the script `GUARD`) first. If it were only dropped, its standard input
+        // would close and it would remove the data.
         guard.kill().expect("killing the guard");
         guard.wait().expect("waiting for the guard");
         self.signal(signal);

@@ -1,4 +1,5 @@
-//! Reads and formats the dashboard's settings file, and applies edits to its table.
+//! Reads and formats the dashboard's settings file, which stores the changes made in the dashboard,
+//! and applies edits to the file's content (its *table*).
 
 use std::path::Path;
 

@@ -1,4 +1,8 @@
 //! Defines the trait that makes a settings format editable in the dashboard.
+//!
+//! Editable settings come from two TOML files. The *operator's table* is the content of the file
+//! that is written by hand. The *dashboard's table* is the content of the file that stores the
+//! changes made in the dashboard.
 
 use futures_util::future::BoxFuture;
 use toml::{Table, Value};
@@ -17,8 +21,8 @@ pub type Trial = BoxFuture<'static, Result<String, String>>;
 pub struct Hint {
     /// The text to show, such as `https://example.com/…`.
     pub text: String,
-    /// Whether a part of the secret is replaced by a mark such as `…`. In the checks file, a hint
-    /// that is not masked is the complete value.
+    /// Whether `text` has a mark such as `…` in place of a part of the secret. For a check, `false`
+    /// means that `text` is the complete value.
     pub is_masked: bool,
 }
 
@@ -77,8 +81,8 @@ pub trait Editable: Format + Sync {
         Vec::new()
     }
 
-    /// Writes the values that the service's flags override into the operator's table, so that the
-    /// dashboard shows them.
+    /// Writes the values of the service's flags into the operator's table, where they replace the
+    /// file's values. The dashboard then shows the values that are in effect.
     fn add_flags(&self, _operator: &mut Table) {}
 
     /// Whether the value at `path` decides where, or how securely, the secrets in its table and its

@@ -28,7 +28,8 @@ use crate::{Failure, FileChanges, ListedError};
 /// The maximum number of concurrent trials, such as test notifications. Further requests fail.
 const TRIALS_AT_A_TIME: usize = 4;
 
-/// This file is locked during a change, because several analyzers may share a directory.
+/// This file is locked during a change, because several instances of a service, such as analyzers,
+/// may share the settings directory.
 const LOCK_FILE: &str = ".changing";
 
 /// Loads the settings of both files, and spawns the task that keeps them current.
@@ -93,12 +94,15 @@ struct Editor<F> {
     dir: PathBuf,
     /// The dashboard's file.
     file: PathBuf,
+    /// The path of the operator's file; `None` if the service has none.
     operator_path: Option<String>,
     operator: OperatorFile,
     /// The active version of the dashboard's table. It differs from the file while the file has an
     /// error.
     active: Value,
+    /// Watches the dashboard's file.
     changes: FileChanges,
+    /// The current error in the dashboard's file, if any.
     listed_error: ListedError,
     warnings: Vec<String>,
     /// `None` if the directory is read-only.
@@ -137,8 +141,9 @@ impl<F: Editable> Editor<F> {
         }
     }
 
-    /// Loads the settings of both files. While the dashboard's file has an error, as much of it as
-    /// possible stays active: a typo must neither stop notifications nor block the operator's file.
+    /// Loads the settings of both files. While the dashboard's file has an error, as much of that
+    /// file as possible stays active. A typo in it must neither stop notifications nor keep changes
+    /// of the operator's file from taking effect.
     fn load(&mut self) -> Option<F::Settings> {
         if let Err(error) = self.changes.watch(std::slice::from_ref(&self.file)) {
             tracing::debug!("cannot watch {}: {error}", self.file.display());
@@ -234,8 +239,9 @@ impl<F: Editable> Editor<F> {
         Some(dashboard)
     }
 
-    /// The index of the list entry in `dashboard` that caused an error at `path`. The index in that
-    /// path refers to the joined list, so it may include the operator's entries.
+    /// The index of the list entry in `dashboard` that caused an error at `path`. The index in
+    /// `path` refers to the joined list, in which the operator's entries may come before the
+    /// dashboard's. So both possible indexes are tried, with and without that offset.
     fn wrong_entry(&self, dashboard: &Value, path: &[String]) -> Option<usize> {
         let [key, number, ..] = path else { return None };
         let (list, number) = (dashboard[key].as_array()?, number.parse::<usize>().ok()?);
@@ -369,8 +375,9 @@ impl<F: Editable> Editor<F> {
             let after = draft::edited::<F>(&dashboard, edits)?;
             let is_tested_entry =
                 |(path, _): &(Vec<String>, Value)| path.iter().any(|key| key == name);
-            // Don't drop a conflicting entry here, or the trial would test the operator's entry of
-            // the same name.
+            // `join_edited` leaves out the entries that conflict with the operator's file. If the
+            // entry to test is one of them, the trial would test the operator's entry of the same
+            // name instead. So use `join` in that case, which reports the conflict.
             let is_left_out = self.operator.conflicts::<F>(&after).iter().any(is_tested_entry);
             let settings =
                 if is_left_out { self.join(&after) } else { self.join_edited(&dashboard, &after) }?;

@@ -1,10 +1,10 @@
 //! Carries requests from a client (the web server) to a service, and the responses, through a
 //! shared directory. Neither side needs the other's address, and neither polls.
 //!
-//! A request is the file `.ask-ID`. Whoever removes that file owns the request: either a service,
-//! which then handles it, or the client, which gives up. The response is the file `.answer-ID`. A
-//! service holds a shared lock on `.desk` while it accepts requests, and publishes its state in
-//! `.state`.
+//! A request is the file `.ask-ID`. A service claims the request by removing that file, and the
+//! client withdraws it in the same way, so only one of them can succeed. The response is the file
+//! `.answer-ID`. A service holds a shared lock on `.desk` while it accepts requests, and publishes
+//! its state in `.state`.
 
 use std::fs::{self, File, TryLockError};
 use std::io;
@@ -28,7 +28,8 @@ const STATE_FILE: &str = ".state";
 /// No client still waits for a request or a response of this age, so its file is removed.
 const ABANDONED_AFTER: Duration = Duration::from_secs(120);
 
-/// The delay before restoring removed files, so that a tool that empties the directory can finish.
+/// The delay before a service creates its lock file and its state file again after they were
+/// removed. It lets a tool that empties the directory finish first.
 const RESTORE_AFTER: Duration = Duration::from_secs(1);
 
 /// Why a request got no response.
@@ -71,7 +72,8 @@ impl Changes {
 
 /// Whether a service is accepting requests in `dir`.
 pub fn is_accepting_requests(dir: &Path) -> bool {
-    // Probe one at a time, or one caller would mistake another caller's lock for a service's.
+    // The test takes the lock for a moment. So run one test at a time, or a caller could mistake
+    // another caller's lock for a service's.
     static PROBING: Mutex<()> = Mutex::new(());
     let _alone = PROBING.lock().unwrap_or_else(PoisonError::into_inner);
     let Ok(lock_file) = files::open(&dir.join(LOCK_FILE)) else { return false };
@@ -209,8 +211,8 @@ impl RequestDirectory {
         }
     }
 
-    /// Whether the lock file still exists. Restoring the directory from git or with rsync removes
-    /// or replaces it.
+    /// Whether the lock file that this service has open is still in the directory. Restoring the
+    /// directory from git or with rsync removes or replaces it.
     #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix removes open files"))]
     fn is_intact(&self, opened: &OpenDirectory) -> bool {
         #[cfg(unix)]

@@ -1,5 +1,6 @@
-//! Joins the operator's file and the dashboard's table into one TOML text, and parses it with the
-//! format's own parser. Also finds the dashboard's entries that conflict with the operator's file.
+//! Joins the operator's file (the settings that are written by hand) and the dashboard's table (the
+//! settings that were changed in the dashboard) into one TOML text, and parses it with the format's
+//! own parser. Also finds the dashboard's entries that conflict with the operator's file.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -45,7 +46,8 @@ impl OperatorFile {
         self.text.parse().unwrap_or_default()
     }
 
-    /// The operator's table, with the values that the service's flags override.
+    /// The operator's table, in which the service's flags have replaced the values that they
+    /// override.
     pub(super) fn table<F: Editable>(&self, format: &F) -> Value {
         let mut table = self.toml();
         format.add_flags(&mut table);
@@ -110,8 +112,9 @@ pub(super) fn without<F: Editable>(
     if removed == tree::empty() {
         return Ok(rest);
     }
-    // To remove the dependent entries, pretend that the operator's file defines the removed names.
-    // `remove_conflicts` then drops the entries that refer to them.
+    // `remove_conflicts` drops the entries whose names the operator's file defines too, and the
+    // entries that refer to those. So to remove the dependent entries, call it with a pretended
+    // operator's table that defines the removed names.
     remove_conflicts::<F>(&tree::to_toml(&removed)?, &rest)
 }
 

@@ -1,5 +1,6 @@
-//! Records the changes to the dashboard's table, to detect conflicts and to undo changes. For
-//! undoing, the log contains the former values, including secrets.
+//! Records the changes to the dashboard's table (the settings that were changed in the dashboard),
+//! to detect conflicts and to undo changes. For undoing, the log contains the former values,
+//! including secrets. The id of the latest change is the table's *revision*.
 
 use std::io;
 use std::path::Path;
@@ -92,8 +93,9 @@ impl Log {
         mut paths: Vec<Vec<String>>,
         after: &Value,
     ) -> Change {
-        // Record only the outermost paths, once each. Otherwise a small request could store a large
-        // value many times.
+        // Record only the outermost paths, once each. The log stores the whole value at each path,
+        // so a small request with repeated or nested paths could otherwise store a large value many
+        // times.
         paths.sort();
         paths.dedup_by(|inner, outer| inner.starts_with(outer));
         let table = after.as_object().cloned().unwrap_or_default();
@@ -117,8 +119,9 @@ impl Log {
         change
     }
 
-    /// Records manual edits of the file, whose table is now `dashboard`, so that an open form does
-    /// not overwrite them. Returns whether there were any.
+    /// Records manual edits of the file, whose table is now `dashboard`, as a change. A form that
+    /// was opened before those edits then gets a conflict instead of overwriting them. Returns
+    /// whether there were any.
     pub(super) fn catch_up(&mut self, dashboard: &Value) -> bool {
         let changed = diff(&Value::Object(self.table.clone()), dashboard, Depth::Entries);
         let paths: Vec<_> = changed.into_iter().map(|changed| changed.path).collect();

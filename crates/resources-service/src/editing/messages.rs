@@ -1,4 +1,7 @@
 //! Defines the messages about settings that the web server exchanges with the services.
+//!
+//! Each part of the settings has two files. The *operator's file* is written by hand, and the
+//! *dashboard's file* stores the changes made in the dashboard. A file's content is its *table*.
 
 use std::fmt;
 use std::path::Path;
@@ -106,7 +109,8 @@ pub enum Request {
     Change {
         /// The name of the user.
         by: String,
-        /// The revision on which the edits are based.
+        /// The id of the last change that the user has seen (the *revision*). The request fails if
+        /// an edit would overwrite a later change. With `None`, that is not checked.
         seen: Option<u64>,
         /// The operation that the change belongs to.
         #[serde(default)]

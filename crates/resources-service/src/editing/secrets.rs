@@ -1,5 +1,7 @@
 //! Protects the secrets in settings tables. A secret can be written but is never shown: readers get
-//! a placeholder. A stored secret is only ever sent to the address that it was entered with.
+//! a placeholder. Each secret has an *address*: the settings that decide where it is sent, such as
+//! a server's URL. If the address changes, the secret must be entered again. Otherwise a user could
+//! obtain a stored secret by having it sent to their own server.
 
 use std::convert::Infallible;
 
@@ -49,9 +51,10 @@ pub(super) fn hide<F: Editable>(whole: &Value, root: &[String]) -> Value {
         if value.is_null() || !covers::<F>(path) {
             return Ok(true);
         }
-        // Pass the surrounding table to `hint` only if `whole` is a complete file. A fragment from
-        // the log of changes may be older than a setting in that table which hides more of the
-        // secret.
+        // A setting next to the secret can decide how much of it the hint shows, as a check's
+        // `secret_path` does. Pass the surrounding table to `hint` only if `whole` is a complete
+        // file. A fragment from the log of changes may have an outdated value of that setting,
+        // which would show more than the current value allows.
         let table = path.split_last().filter(|_| root.is_empty());
         let table = table.map_or(&Value::Null, |(_, table)| get(whole, table));
         *value = match value.as_str().and_then(|secret| F::hint(&borrowed(path), secret, table)) {
@@ -92,8 +95,8 @@ pub fn fill_in_hints(table: &mut Value) {
     });
 }
 
-/// The paths at which the stored table `dashboard` has a placeholder instead of a secret, as a
-/// downloaded copy of the file does.
+/// The paths at which the stored table `dashboard` has a placeholder instead of a secret. That
+/// happens when the file was restored from a download, which contains no secrets.
 pub(super) fn missing<F: Editable>(dashboard: &Value) -> Vec<Vec<String>> {
     let mut paths = Vec::new();
     let Ok(()) = walk::<Infallible>(&mut dashboard.clone(), &mut Vec::new(), &mut |value, path| {
@@ -138,8 +141,9 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
     Ok(())
 }
 
-/// An undo may restore secrets. This checks that each secret that `edits` restore would go to the
-/// same address in `dashboard` as it did in `then`, the table before the undone change.
+/// Checks that an undo does not restore a secret whose address has changed since. `edits` are the
+/// undo's edits, `dashboard` is the table after the undo, and `then` is the table before the change
+/// that is undone.
 pub(super) fn check_restored<F: Editable>(
     dashboard: &Value,
     edits: &[Edit],

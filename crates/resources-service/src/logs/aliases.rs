@@ -1,9 +1,11 @@
-//! Keeps existing log filters working after a module is renamed or moved. One that is merged into a larger module gets none, as the filter would then
-//! also hide lines that it never named.
+//! Keeps existing log filters working after a module is renamed or moved.
 //!
 //! A filter such as `--log resources_web::history=debug` is part of an operator's settings, and the
 //! target of a log line is the path of its module. So a module that logs gets a row here when it is
 //! renamed or moved.
+//!
+//! A module that is merged into a larger one gets no row. A filter for its former path would then
+//! apply to the whole larger module, and could hide lines that it never named.
 
 use tracing_subscriber::filter::Targets;
 
@@ -73,7 +75,8 @@ fn current_path(target: &str, alias: &str, module: &str) -> Option<String> {
     if let Some(below) = target.strip_prefix(alias) {
         return Some(format!("{module}{below}"));
     }
-    // `target` may be a parent of the alias. Add nothing if it is a parent of the current module
-    // too, because the more specific path could override another directive.
+    // If `target` is a parent of the former path, it must cover the current module too. If it is
+    // also a parent of the current module, it already does. Add nothing then, because the added
+    // path would be more specific than `target` and could override another directive.
     (alias.starts_with(target) && !module.starts_with(target)).then(|| module.to_owned())
 }

@@ -33,10 +33,13 @@ pub(super) struct ConfirmChannel {
     /// Cancelled at the end of the session, and at the first error, because a channel that has
     /// refused a message sends no more confirms. New messages then wait for the next channel.
     pub(super) broken: CancellationToken,
+    /// The error that closed the channel.
     reason: StdMutex<Option<SessionError>>,
     /// Cancelled at the first negative confirm (nack).
     pub(super) nacked: CancellationToken,
+    /// The number of messages that were published on this channel.
     published: AtomicU64,
+    /// How many of the published messages no longer wait for a confirm.
     settled: AtomicU64,
     returned: Returned,
 }
@@ -120,7 +123,8 @@ impl ConfirmChannel {
         Ok(match confirm.await? {
             Confirmation::Nack(carried) => {
                 self.nacked.cancel();
-                // A nack decides the outcome. This call only keeps the set of returned ids current.
+                // After a nack the outcome is always `NotAccepted`. Call `outcome_of` anyway,
+                // because it also updates the set of returned ids.
                 self.returned.outcome_of(id, carried.as_ref().map(id_of));
                 Outcome::NotAccepted
             }
@@ -175,11 +179,13 @@ impl Drop for Settling<'_> {
 struct Returned(StdMutex<HashSet<u64>>);
 
 impl Returned {
-    /// Determines the outcome of the message `id` from its confirm. `carried` is `Some` if the
-    /// confirm carried a returned message, and contains that message's id if it has one.
+    /// Determines the outcome of the message `id` from its confirm. lapin attaches returned
+    /// messages to confirms. `carried` is `Some` if one was attached to this confirm, and contains
+    /// that returned message's id if it has one.
     ///
-    /// A confirm for several messages may carry the return of any of them. If it carries the return
-    /// of another message, the outcome of this one is uncertain, so it must be published again.
+    /// When the broker confirms several messages at once, a returned message may be attached to the
+    /// confirm of any of them. So if the attached message is not `id`, it is uncertain whether `id`
+    /// was returned too, and it must be published again.
     fn outcome_of(&self, id: u64, carried: Option<Option<u64>>) -> Outcome {
         let mut returned = lock(&self.0);
         returned.extend(carried.flatten());

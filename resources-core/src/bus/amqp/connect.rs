@@ -70,8 +70,8 @@ pub(super) fn protocol_error(error: &lapin::Error) -> Option<&AMQPErrorKind> {
     }
 }
 
-/// The broker's or the system's message without lapin's wrapping, followed by a remedy if one is
-/// known.
+/// The error message of the broker or of the operating system, without the text that lapin adds. A
+/// remedy follows if one is known.
 pub(super) fn reason(error: &lapin::Error) -> String {
     match error.kind() {
         ErrorKind::ProtocolError(protocol) => {

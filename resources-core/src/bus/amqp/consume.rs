@@ -37,10 +37,12 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// One session, as the link hands it to the reader.
 #[derive(Debug)]
 pub(super) struct Session {
+    /// Counts the sessions of this subscription, from 1.
     pub(super) number: u64,
     pub(super) channel: Channel,
     pub(super) consumer: Consumer,
-    /// A delivery that the link already received while it checked where a stream resumes.
+    /// A delivery that the link took from `consumer` while it checked where a stream resumes. The
+    /// reader must get it before all others.
     pub(super) first: Option<AmqpDelivery>,
     /// Cancelled when the session ends. Its remaining messages will be delivered again.
     pub(super) over: CancellationToken,
@@ -65,10 +67,12 @@ pub(super) struct ConsumeWorker {
     pub(super) closing: CancellationToken,
     pub(super) source: Source,
     pub(super) prefetch: u16,
+    /// Hands each new session to the reader.
     pub(super) sessions: mpsc::Sender<Session>,
     pub(super) sessions_opened: u64,
     /// Cancelled when the most recent session ends.
     pub(super) over: CancellationToken,
+    /// Becomes `true` once messages can arrive.
     pub(super) ready: watch::Sender<bool>,
     pub(super) last_read: LastRead,
 }
@@ -117,8 +121,8 @@ impl ConsumeWorker {
         &mut self,
         connection: &Connection,
     ) -> Result<(Session, oneshot::Receiver<SessionError>), SessionError> {
-        // Read the position only once: the reader may still take a message from the previous
-        // session.
+        // Read the position only once, so that `consume` and `resume` get the same one. It may
+        // change meanwhile, because the reader can still take a message from the previous session.
         let last = self.last_position();
         let (channel, mut consumer) = self.consume(connection, last).await?;
         let first = match last {
@@ -179,16 +183,17 @@ impl ConsumeWorker {
     /// earlier reader.
     fn last_position(&self) -> Option<Position> {
         match (&*lock(&self.last_read), self.source.start()) {
-            // Use the offset only for streams. In other queues, the sender could have set the
-            // offset header.
+            // Use the offset only if the source is a stream. The offset is a message header, and in
+            // an ordinary queue it could only have been set by the sender.
             (Some((offset, body)), Some(_)) => Some(Position::of(*offset, body)),
             (None, Some(Start::After(position))) => Some(position),
             _ => None,
         }
     }
 
-    /// Receives the message at `last` again, which proves that the stream is still the same. If
-    /// that message has expired, logs how many were missed and returns the oldest remaining one.
+    /// Receives the message at `last` again, which proves that the stream was not deleted and
+    /// declared again, and returns `None`. If that message has expired, logs how many messages were
+    /// missed and returns the oldest remaining one.
     async fn resume(
         &mut self,
         connection: &Connection,
@@ -197,7 +202,8 @@ impl ConsumeWorker {
     ) -> Result<Option<AmqpDelivery>, SessionError> {
         let mut delivered = timeout(REREAD_TIMEOUT, consumer.next()).await;
         if delivered.is_err() {
-            // A dead link looks the same as an empty stream, so check that the broker responds.
+            // Nothing arrived. Either the stream has no such message or the connection is dead, so
+            // check that the broker responds.
             check_responsive(connection).await?;
             delivered = timeout(RESPONSE_TIMEOUT, consumer.next()).await;
         }

@@ -23,9 +23,9 @@ use crate::bus::topology::{
 };
 use crate::contract::{Kind, Report};
 
-/// The binding for this kind of message, and the binding for the observer's reports, are declared
-/// last. A user who may only use a list of routing keys may lack the permission for these two, and
-/// the first refusal ends all declaring.
+/// The kind of message whose binding is declared after all others, together with the binding for
+/// the observer's reports. A broker user whose permissions name individual routing keys may lack
+/// these two keys. The first refusal ends all declaring, so the other bindings must exist by then.
 const LAST_BOUND: Kind = Kind::Removal;
 
 /// Declares everything. If the user lacks the permission to declare, as a tracker's user does, it
@@ -40,9 +40,9 @@ pub(super) async fn declare(connection: &Connection, names: &Names) -> Result<()
     }
 }
 
-/// Declares the queue that listeners with the same name share, and binds it to `patterns`. A
-/// missing permission is an error here: an existing queue may lack a binding, and would miss events
-/// unnoticed.
+/// Declares the queue that listeners with the same name share, and binds it to `patterns`. Unlike
+/// in `declare`, a missing permission is an error here. The queue may exist without a binding for
+/// one of the patterns, and the listener would then miss events without noticing.
 pub(super) async fn declare_named(
     connection: &Connection,
     names: &Names,
@@ -146,9 +146,9 @@ impl Declarer<'_> {
         let options = ExchangeDeclareOptions { passive: true, ..Default::default() };
         match declare_exchange(&channel, exchange, options).await.map_err(SessionError::from) {
             Err(SessionError::Refused(_)) => {
-                // lapin also reports the refusal as a connection event, which would end the
-                // session. So open another channel: once the broker has responded to that request,
-                // the event has passed.
+                // lapin also reports the refusal as a connection event. That event would end the
+                // session if it came after the session has begun to watch events. So make one more
+                // request, by opening another channel: the event arrives before the response.
                 self.channel = None;
                 self.channel().await.map(drop)
             }

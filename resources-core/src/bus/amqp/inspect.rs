@@ -25,7 +25,8 @@ use crate::bus::session::SessionError;
 use crate::bus::settings::BusConfig;
 use crate::bus::topology::{ListenerName, Names, Queue};
 
-/// The key of a binding that does not exist. Deleting it tests a permission.
+/// The key of a binding that does not exist. `may_publish` tests a permission by asking the broker
+/// to delete that binding.
 const NO_BINDING: &str = "resources.inspect.no-such-binding";
 
 /// The exchange for the probe message of [`Inspector::flow`]. Every broker has it, and none of our
@@ -224,6 +225,8 @@ impl Inspector {
         }
     }
 
+    /// Reads the last messages of a stream and those that arrive within `time`, up to `max_count`
+    /// in all.
     pub(in crate::bus) async fn read_end(
         &self,
         queue: Queue,
@@ -234,7 +237,8 @@ impl Inspector {
             if queue == Queue::Alerts { self.names.alerts() } else { self.names.analyses() };
         let deadline = Instant::now() + time;
         let channel = self.channel().await?;
-        // Nothing is acknowledged, so the prefetch limits the total number of messages.
+        // The broker sends at most `prefetch` unacknowledged messages. This function acknowledges
+        // none, so it gets no more than that in total.
         let prefetch = u16::try_from(max_count).unwrap_or(u16::MAX);
         channel.basic_qos(prefetch, BasicQosOptions::default()).await.map_err(broken)?;
         let consumer = channel.basic_consume(

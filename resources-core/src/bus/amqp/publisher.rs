@@ -4,9 +4,10 @@
 //! channel until the lost node returns, although it accepts them on a new channel. So a channel
 //! that keeps nacking is replaced.
 //!
-//! When a user has no permission for a key, the broker closes the channel without naming the
-//! message. So an isolated publisher, which reports refusals to its caller, publishes each affected
-//! message again by itself, to find the refused one.
+//! When a user has no permission for a routing key, the broker closes the channel. That fails every
+//! message in flight, and the broker does not say which one it refused. An isolated publisher
+//! (`Bus::isolated_publisher`) must tell its caller, so it publishes the failed messages again, one
+//! at a time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -25,9 +26,9 @@ use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, PublishError};
 use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
 
-/// How long after its first nack a channel is replaced. A quorum queue whose node was lost gets a
-/// new leader within about 0.3 s. But RabbitMQ keeps nacking on each channel that began to publish
-/// before that, until the lost node is back.
+/// The shortest delay between a channel's first nack and its replacement. It gives a quorum queue
+/// whose node was lost the time to elect a new leader, which takes about 0.3 s. A channel that
+/// began to publish before the election would get nacks until the lost node is back.
 const MIN_REPLACE_DELAY: Duration = Duration::from_millis(300);
 
 /// The longest delay before a nacking channel is replaced. It is reached when channel after channel
@@ -124,9 +125,9 @@ impl Publisher {
         }
     }
 
-    /// Sends a message. If refusals are reported, every message that was in flight during a refusal
-    /// is sent again by itself. The broker closes the channel, which fails all of them, and does
-    /// not say which one it refused.
+    /// Sends a message. A refusal closes the channel and fails all messages in flight, so this
+    /// message may not be the refused one. If refusals are reported, the message is therefore sent
+    /// again while no other is in flight.
     async fn send(&self, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
         if !self.inner.reports_refusals {
             return match self.attempt(1, outgoing).await {
@@ -143,8 +144,9 @@ impl Publisher {
     /// Sends a message, which occupies `permits` slots of the window of unconfirmed messages. A
     /// message that occupies the whole window is the only one in flight.
     async fn attempt(&self, permits: u32, outgoing: Outgoing<'_>) -> Result<(), PublishError> {
-        // Bypass Tokio's cooperative scheduling budget, so that the first caller is also queued
-        // first.
+        // Messages must leave in the order of the calls. Without `unconstrained`, Tokio could make
+        // this call yield before it has joined the lock's queue, and a later call could overtake
+        // it.
         let gate = unconstrained(self.inner.gate.lock()).await;
         let _permits =
             self.inner.window.acquire_many(permits).await.map_err(|_| PublishError::Closed)?;
@@ -155,8 +157,9 @@ impl Publisher {
             Ok(Outcome::NotAccepted) => Err(PublishError::NotAccepted),
             Ok(Outcome::Returned) => match Topic::new(topic) {
                 Ok(topic) => Err(PublishError::Unroutable(topic)),
-                // Only a message for the rejected queue can have an invalid key. The broker returns
-                // such a message only if that queue is missing.
+                // Only a message for the rejected queue can have an invalid key, which does not fit
+                // into `Unroutable`. The broker returns such a message only if that queue is
+                // missing.
                 Err(_) => Err(PublishError::NotAccepted),
             },
             Err(SessionError::Refused(reason)) => Err(PublishError::Refused(reason)),
@@ -185,7 +188,8 @@ fn trace_headers(trace: Option<TraceParent>) -> FieldTable {
 }
 
 /// How long after its first nack a channel is replaced. `age` is the channel's age at that nack,
-/// and `before` is the delay of the previous channel.
+/// and `before` is the delay of the previous channel. The delay doubles while new channels get
+/// nacks soon, and is reset after a channel that worked for a while.
 fn replace_delay(before: Duration, age: Duration) -> Duration {
     if age >= MAX_REPLACE_DELAY {
         MIN_REPLACE_DELAY

@@ -113,7 +113,8 @@ impl Subscription {
         let session = self.session.as_mut()?;
         let delivered = match session.first.take() {
             Some(first) => Some(Ok(first)),
-            // Poll without a waker, because awaiting would cost a wake-up.
+            // This function must not wait, so poll once with a waker that does nothing. Awaiting
+            // the consumer instead would cost a wake-up.
             None => match session.consumer.poll_next_unpin(&mut Context::from_waker(Waker::noop()))
             {
                 Poll::Ready(delivered) => delivered,
@@ -170,8 +171,8 @@ impl Subscription {
     pub(in crate::bus) async fn flush(&mut self) {
         let Some(session) = &mut self.session else { return };
         if session.due > session.acknowledged {
-            // Record this before the wait, so that a dropped future cannot cause a second
-            // acknowledgement.
+            // Mark the deliveries as acknowledged before the `await`. If this future is dropped
+            // there, they must not be acknowledged a second time.
             session.acknowledged = session.due;
             acknowledge(&session.channel, session.due, true).await;
         }

@@ -74,8 +74,9 @@ impl MemoryQueue {
         match start {
             Start::Next => self.next_offset,
             Start::First => 0,
-            // Begin with the oldest message if the position is from an earlier run of the program,
-            // or if its message was evicted.
+            // Continue after `last` only if the queue still has that very message. It may have been
+            // evicted, or `last` may be from before a restart of the program. In both cases, begin
+            // with the oldest message.
             Start::After(last) => match self.at(last.offset) {
                 Some(delivery) if delivery.position() == Some(last) => last.offset + 1,
                 _ => 0,

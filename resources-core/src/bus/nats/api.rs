@@ -121,8 +121,10 @@ pub(super) struct ConsumerInfo {
     pub(super) ts: Option<String>,
 }
 
+/// The state of a consumer's deliveries.
 #[derive(Debug, Deserialize)]
 pub(super) struct Delivered {
+    /// When the consumer last delivered a message.
     pub(super) last_active: Option<String>,
 }
 
@@ -310,8 +312,9 @@ pub(super) async fn message(
     Ok(Some(Stored { subject, headers: bytes("hdrs")?, body: bytes("data")?.into() }))
 }
 
-/// Returns once the server has processed everything that was sent before. A permission error proves
-/// this just as a reply does, so it counts as success.
+/// Returns once the server has processed everything that was sent before. The server works in
+/// order, so any reaction to a new request proves this. Even a permission error therefore counts as
+/// success.
 pub(super) async fn round_trip(connection: &Connection) -> Result<(), SessionError> {
     match run(connection, "INFO", &Value::Null).await {
         Err(ApiError::Session(error)) => Err(error),

@@ -19,17 +19,22 @@ pub(super) struct Claim {
     /// The index of the `Pull` that delivered the message. A subscription has one `Pull` for each
     /// consumer.
     pub(super) pull: usize,
-    /// The subject for the acknowledgement; `None` for the reader of a stream.
+    /// The subject to which the acknowledgement is sent. It is `None` for analyses and alerts that
+    /// are read from a position, because the server expects no acknowledgement for those.
     pub(super) reply: Option<Subject>,
 }
 
 /// A message moves from `waiting` to `taken` and then to `acknowledged`.
 #[derive(Debug, Default)]
 pub(super) struct Buffer {
+    /// Counts the *sessions*: the link's connections to the server. A receipt is valid only in its
+    /// own session.
     session: u64,
+    /// The tag (the serial number in a receipt) of the last message that the reader took.
     last_tag: u64,
-    /// The messages that the reader has not taken yet. Messages from a consumer have a claim, and
-    /// are limited by the prefetch. [`push_live`](Self::push_live) limits the others.
+    /// The messages that the reader has not taken yet. Those from a consumer have a claim, and the
+    /// prefetch limits their number. The others have no claim, and [`push_live`](Self::push_live)
+    /// limits their number.
     waiting: VecDeque<(Delivery, Option<Claim>)>,
     waiting_bytes: usize,
     /// The unacknowledged messages that the reader has taken, by tag; at most the prefetch.

@@ -133,8 +133,9 @@ impl Connection {
         self.inner.client.server_info().jetstream
     }
 
-    /// Whether the server is a node of a cluster. Another node may then die with our requests while
-    /// this connection stays up, so timeouts for replies must be short.
+    /// Whether the server is a node of a cluster. It may then forward a request to another node,
+    /// which can die without breaking this connection. Only a timeout detects that, so timeouts for
+    /// replies must be short.
     pub(super) fn is_in_cluster(&self) -> bool {
         self.inner.is_in_cluster
     }
@@ -307,6 +308,9 @@ impl State {
         }
     }
 
+    /// Handles the server's report that this user may not publish to `subject`, by failing the
+    /// requests to that subject. For a subject in `NO_REPLY_PREFIXES` no caller is waiting, so the
+    /// session ends instead.
     fn deny(&self, subject: &str) {
         if NO_REPLY_PREFIXES.iter().any(|prefix| subject.starts_with(prefix)) {
             return self.end(SessionError::Refused(self.denial(subject)));

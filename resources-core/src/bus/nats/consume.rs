@@ -2,10 +2,10 @@
 //! receives messages for the *reader*, the code that holds the subscription. It also sends
 //! acknowledgements, and returns to the server the messages that the reader did not finish.
 //!
-//! The reader does not receive messages itself, because the server redelivers a message after 10 s
-//! without an acknowledgement. While a slow reader is busy, the link regularly reports its messages
-//! as in progress. So the timeout can stay short, and the messages of a dead analyzer are
-//! redelivered soon.
+//! A separate task is needed because the server redelivers a message after 10 s without an
+//! acknowledgement (its `ack_wait`), and a reader may be busy for longer. Meanwhile the link
+//! regularly tells the server that the messages are in progress, which restarts that timeout. So
+//! the timeout can stay short, and the messages of a dead analyzer are redelivered soon.
 
 mod open;
 
@@ -45,18 +45,19 @@ const TICK: Duration = Duration::from_secs(3);
 
 const _: () = assert!(3 * TICK.as_secs() <= ACK_WAIT.as_secs());
 
-/// The maximum number of messages that the link has published and that await their confirm. These
-/// are rejected messages, and copies for a named listener (see the module `listener`). At this
-/// number, copying pauses.
+/// The maximum number of messages that the link has published and that await their confirm. The
+/// link publishes rejected messages, and *copies*: messages that it stores for a named listener,
+/// which would otherwise miss them (see the module `listener`). At this number, copying pauses.
 const MAX_STORING: usize = 256;
 
-/// The bodies of the replies that acknowledge a message, extend its deadline, and return it.
+/// The bodies of the three replies to a message. `DONE` acknowledges it, `IN_PROGRESS` extends its
+/// deadline, and `GIVEN_BACK` returns it to the server for redelivery.
 const DONE: Bytes = Bytes::new();
 const IN_PROGRESS: Bytes = Bytes::from_static(b"+WPI");
 const GIVEN_BACK: Bytes = Bytes::from_static(b"-NAK");
 
 /// A future that stores a listener's copy or a rejected message. For a rejected message it yields
-/// the claim of the original, which is then acknowledged.
+/// the `Claim` of the original delivery, with which that delivery is then acknowledged.
 type Storing<'a> = BoxFuture<'a, Result<Option<Claim>, SessionError>>;
 
 /// The worker of a subscription's link.
@@ -65,9 +66,11 @@ pub(super) struct ConsumeWorker {
     shared: Arc<Shared>,
     ready: watch::Sender<bool>,
     pulls: Vec<Pull>,
-    /// The replies to send, with their subjects; at most twice the prefetch. They are kept here
-    /// because a session can end at any `await`.
+    /// The replies to send, each as its subject and its body; at most twice the prefetch. This is a
+    /// field rather than a local variable so that no reply is lost when a session ends, which can
+    /// happen at any `await`.
     replies: VecDeque<(Subject, Bytes)>,
+    /// Whether the warning that this reader is too slow has been logged.
     has_dropped: bool,
 }
 
@@ -107,9 +110,11 @@ impl Worker<Nats> for ConsumeWorker {
         }
     }
 
-    /// Queues the unfinished messages so that the next connection returns them to the server, and
-    /// they need not wait for their `ack_wait`. Unsent acknowledgements become returns too: if the
-    /// stream has been recreated, the same reply subject means another message.
+    /// Queues a `GIVEN_BACK` reply for each unfinished message. The next connection sends these
+    /// replies, so that the server redelivers the messages without waiting for their `ack_wait`.
+    ///
+    /// Unsent acknowledgements are turned into `GIVEN_BACK` too. If the stream is recreated
+    /// meanwhile, their subjects refer to other messages, which must not be acknowledged.
     fn ended(&mut self) {
         self.give_back();
         self.replies.retain(|(_, body)| *body != IN_PROGRESS);
@@ -289,7 +294,9 @@ fn poll_any(
     Poll::Pending
 }
 
-/// Stores a copy of a message for `listener`, if the message would not reach it otherwise.
+/// Stores a copy of a message for `listener`, if the message would not reach it otherwise. That is
+/// true of every measure, and of an event that neither the stream of events nor its sender has
+/// stored for this listener.
 fn copy<'a>(
     connection: &'a Connection,
     listener: &Listener,
@@ -322,7 +329,7 @@ fn store(connection: &Connection, outgoing: Outgoing, claim: Option<Claim>) -> S
         Err(NotStored::NotAccepted(description)) if claim.is_none() => {
             static LOSSES: AtomicU64 = AtomicU64::new(0);
             let count = LOSSES.fetch_add(1, Ordering::Relaxed) + 1;
-            // Log ever more rarely, because this may happen for every measure.
+            // Log only the 1st, 2nd, 4th, 8th… loss, because this may happen for every measure.
             if count.is_power_of_two() {
                 tracing::warn!(
                     count,

@@ -30,9 +30,9 @@ const MAX_WAITING: u32 = 4_096;
 /// The maximum number of unreadable messages that are rejected each time a reader connects.
 const MAX_UNREADABLE: usize = 1_000;
 
-/// The configuration of a new consumer. The server sets no limit on deliveries, because after
-/// `max_deliver` it would keep a message and deliver it to nobody. Readers enforce the limit
-/// instead.
+/// The configuration of a new consumer. It sets no limit on deliveries (`max_deliver`), because at
+/// that limit the server would keep a message but deliver it to nobody. Instead, readers reject a
+/// message that was delivered too often.
 pub(super) fn config(name: &str) -> Value {
     json!({
         "durable_name": name,
@@ -78,9 +78,10 @@ pub(super) fn check(stream: &str, name: &str, config: &Value) -> Result<(), Sess
     )))
 }
 
-/// Moves the oldest messages of a queue to the rejected queue, for as long as the client library
-/// cannot parse them. Such a message ends each reader's connection before the reader sees it. So it
-/// is never acknowledged, and soon becomes the oldest.
+/// Moves the oldest message of a queue to the rejected queue if the client library cannot parse it,
+/// and repeats that with the next one. Such a message breaks the connection of every reader that
+/// gets it, before the reader can reject it. Checking only the oldest message is enough: an
+/// unreadable message is never acknowledged, so it soon becomes the oldest.
 pub(super) async fn reject_unreadable(
     connection: &Connection,
     stream: &str,

@@ -30,7 +30,8 @@ const TOO_FEW_NODES: [u32; 2] = [10005, 10074];
 /// The replicas of a stream in a cluster, unless the URL names a number.
 const CLUSTER_REPLICAS: u8 = 3;
 
-/// For how many seconds a new stream waits for its third node, which may be starting.
+/// For how many seconds to keep trying to create streams with three replicas, because a node may
+/// still be starting. After that, they are created with one replica.
 const WAITS_FOR_NODES: u32 = 8;
 
 /// How many replicas each stream should have.
@@ -75,8 +76,9 @@ async fn declare_one(
             if created.is_err() && fit_to_account(connection, &mut wanted).await {
                 created = create(connection, stream, &wanted).await;
             }
-            // Another service may have just created the stream. The server then counts the stream's
-            // size twice, and may report a lack of space. So look the stream up again.
+            // Another service may have created the stream at the same moment. Our request can then
+            // fail for lack of space, because the server counts the stream's size twice. So check
+            // whether the stream exists now.
             if created.is_err() && api::stream(connection, &name).await?.is_some() {
                 continue;
             }
@@ -166,8 +168,9 @@ pub(super) const fn max_bytes(stream: Stream) -> i64 {
     }
 }
 
-/// The configuration of a new stream. NATS cannot move a message to another stream, so a full work
-/// queue refuses new messages, which stay with their senders.
+/// The configuration of a new stream. Unlike RabbitMQ, NATS cannot move the oldest messages of a
+/// full queue to the rejected queue. So the streams of measures and of events refuse new messages
+/// when they are full, and the senders keep those messages.
 pub(super) fn config(stream: Stream, names: &Names) -> Value {
     let (retention, discard, max_age) = match stream {
         Stream::MEASURES => ("workqueue", "new", None),

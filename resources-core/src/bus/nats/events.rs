@@ -1,9 +1,11 @@
 //! Publishes a plain event: a message whose routing key is neither `<host>.<kind>` nor the key of
 //! the observer's reports.
 //!
-//! Ordinary NATS subscribers do not confirm an event. Only the stream of events does, which stores
-//! events for named listeners. If that stream cannot store an event under its own subject, the
-//! sender stores a *copy* for each listener that wants the event (see the module `listener`).
+//! An event is confirmed only if a stream stores it, because ordinary NATS subscribers send no
+//! confirm. The *stream of events* stores events for *named listeners*: subscriptions whose
+//! messages are kept while they are not running. That stream cannot store every subject. For an
+//! event that it cannot store, the sender publishes a *copy* for each listener that wants the
+//! event, under a subject that belongs to the listener (see the module `listener`).
 
 use std::pin::pin;
 use std::time::Duration;
@@ -45,11 +47,14 @@ pub(super) async fn publish(
                 is_copied = copies > 0;
                 event.headers.insert(COPIED, connection.names().exchange());
             }
-            // Without the permission to store copies, leave that to the running listeners.
+            // This user may not publish copies. The event then lacks the header `COPIED`, so each
+            // listener that is running will receive the event and store its own copy.
             Err(NotStored::NoReply(RequestError::Denied)) => {}
             Err(error) => return Err(error),
         }
     }
+    // Whether the stream of events will store, and so confirm, the event itself. It is `None` if
+    // this user may not inspect that stream.
     let is_stored =
         stream.map(|stream| texts(&stream["subjects"]).any(|taken| overlap(taken, &event.subject)));
     let mut confirmed = pin!(confirm(event.send(connection).await?));
@@ -58,8 +63,9 @@ pub(super) async fn publish(
         if is_stored.is_none() {
             sleep(UNKNOWN_CONFIRM_TIMEOUT).await;
         }
-        // Make two round trips. The library reports a missing permission from a separate task, so
-        // that report may arrive after the first reply.
+        // A round trip shows that the server has processed the event. Make two, because the library
+        // reports a missing permission from a separate task, so that report may arrive after the
+        // first reply.
         api::round_trip(connection).await?;
         api::round_trip(connection).await
     };
@@ -72,6 +78,7 @@ pub(super) async fn publish(
         }),
     };
     match outcome {
+        // Nobody subscribes to the event's own subject, but the listeners have their copies.
         Err(NotStored::NoReply(RequestError::NoResponders)) if is_copied => Ok(()),
         outcome => outcome,
     }

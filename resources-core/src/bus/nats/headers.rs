@@ -23,11 +23,11 @@ pub(super) const MAX_REASON_CHARS: usize = 2_000;
 pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
 
 /// Marks an event whose sender has already stored a copy for each named listener that needs one, so
-/// that running listeners do not copy it again. Its value is the name of the exchange. The module
-/// `listener` explains these copies.
+/// that running listeners do not copy it again. The header's value is the name of the exchange. The
+/// module `listener` explains these copies.
 pub(super) const COPIED: HeaderName = HeaderName::from_static("Resources-Copied");
 
-/// Marks a message as such a copy for a named listener.
+/// Marks the copy itself: a message that is stored for one named listener.
 pub(super) const COPY: HeaderName = HeaderName::from_static("Resources-Copy");
 
 pub(super) fn of(timestamp_ms: Option<u64>, trace: Option<TraceParent>) -> HeaderMap {

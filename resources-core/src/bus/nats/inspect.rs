@@ -58,8 +58,9 @@ impl Inspector {
         url: &ServerUrl,
     ) -> Result<Self, InspectError> {
         let connection = Connection::open(config, url, "inspecting").await?;
-        // This request reveals a missing permission for the inbox, and a server without JetStream.
-        // Such a server may still forward to another server's JetStream, which only a reply proves.
+        // Send one request now, to detect a missing permission for the inbox, or a server without
+        // JetStream. `has_jetstream` alone cannot decide that, because a server without JetStream
+        // may forward requests to another server that has it.
         match api::run(&connection, "INFO", &Value::Null).await {
             Err(ApiError::Denied(_)) if !connection.has_jetstream() => {
                 Err(InspectError::Refused(no_jetstream_reason()))
@@ -113,9 +114,9 @@ impl Inspector {
         Ok(Presence::There { messages, consumers, declaration })
     }
 
-    /// The numbers of waiting measures and of analyzers; `None` without the stream. The stream is
-    /// queried only if the analyzers' consumer does not exist. So the web server's user needs only
-    /// the permission to query that consumer.
+    /// The numbers of waiting measures and of analyzers; `None` if the stream does not exist. This
+    /// asks the analyzers' consumer first, and the stream only if that consumer is missing. So the
+    /// web server's NATS user needs no permission to query the stream.
     async fn load(&self) -> Result<Option<(u32, u32)>, ApiError> {
         let stream = Stream::MEASURES.name(self.connection.names());
         if let Some(consumer) = api::consumer(&self.connection, &stream, ANALYZERS).await? {
@@ -220,8 +221,8 @@ fn hidden_if_denied(presence: Result<Presence, ApiError>) -> Result<Presence, In
     }
 }
 
-/// Removes the remedy from the message about a missing permission, because the permission may be
-/// withheld on purpose, as it is from trackers.
+/// Removes the remedy ("add it to its permissions") from the message about a missing permission.
+/// That advice may be wrong here, because a user such as a tracker's lacks permissions on purpose.
 fn without_remedy(mut denial: String) -> String {
     let (cause, _) = remedy::split(&denial);
     denial.truncate(cause.len());

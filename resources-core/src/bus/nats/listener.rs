@@ -2,12 +2,15 @@
 //! messages are kept while it is not running. Each has a durable consumer on every stream that may
 //! have messages for it.
 //!
-//! The stream of events stores the subjects that listeners ask for, with three exceptions. It
-//! cannot store a subject that begins with a wildcard, or a subject that belongs to another stream.
-//! It also cannot store measures, and their own stream allows only one consumer. Such messages are
-//! *copied* to a subject that belongs to the listener. Our own programs copy an event when they
-//! send it. Measures, and events from other senders, are copied by a running listener with that
-//! name.
+//! Events are kept in the *stream of events*, which stores the subjects that listeners ask for.
+//! There are three exceptions. It cannot store a subject that begins with a wildcard, or a subject
+//! that belongs to another stream. It also cannot store measures, and a listener cannot read the
+//! stream of measures either, because that stream allows only the analyzers' consumer.
+//!
+//! Such a message is *copied*: published again under a subject that belongs to the listener, which
+//! the stream of events does store. Our own programs make that copy when they send an event. For
+//! measures, and for events from other senders, the listener makes the copy itself, so it gets
+//! those only while it is running.
 
 use std::collections::BTreeSet;
 
@@ -119,14 +122,16 @@ async fn free_subjects(
 ) -> Result<Vec<String>, SessionError> {
     let names = connection.names();
     let subjects = patterns.iter().flat_map(|pattern| routes::event_subjects(names, pattern));
-    // Leave out subjects that begin with a wildcard: the stream would also capture requests to the
-    // server.
+    // Leave out subjects that begin with a wildcard. They also match the subjects of requests to
+    // the server, which the stream would then store.
     let subjects = without_overlaps(subjects.filter(|subject| !subject.starts_with(['*', '>'])));
     let (events, mut free) = (Stream::Events.name(names), Vec::new());
     let stream = api::existing_stream(connection, &events).await?.config;
     let mut taken: Vec<_> = texts(&stream["subjects"]).map(str::to_owned).collect();
     for subject in subjects {
-        // Merging with the subjects of other listeners may make the subject wider.
+        // The subjects of a stream may not overlap, so this subject is merged with those that the
+        // stream already has. That can make it wider, and it is the wider subject that no other
+        // stream may have.
         let together = without_overlaps(taken.iter().cloned().chain([subject.clone()]));
         let widened = together.iter().find(|wide| overlap(wide, &subject)).unwrap_or(&subject);
         if api::streams_taking(connection, widened).await?.iter().all(|stream| *stream == events) {

@@ -1,9 +1,9 @@
 //! Receives NATS messages as they are published, without a stream.
 //!
-//! A subscription without a name receives all its messages this way. A named listener reads from
-//! streams, and uses this module only for the messages that the stream of events cannot store
-//! directly. It stores a *copy* of each such message under a subject of its own (see the module
-//! `listener`).
+//! A subscription without a name receives all its messages this way. A named listener, whose
+//! messages are kept while it is not running, reads from streams instead. It uses this module only
+//! for the messages that no stream stores for it. It publishes a *copy* of each such message under
+//! a subject of its own, which a stream does store (see the module `listener`).
 
 use async_nats::{Message, Subscriber};
 use bytes::Bytes;

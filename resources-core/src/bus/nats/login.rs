@@ -25,7 +25,8 @@ const ADDRESS_TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for one host, including the lookup of its name.
 const HOST_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// The third unanswered ping ends a connection. That takes at most 20 s, as over AMQP.
+/// The interval between pings. The third unanswered ping ends a connection, so a dead server is
+/// detected within 20 s, as over AMQP.
 const PING_INTERVAL: Duration = Duration::from_millis(6_500);
 
 /// How often a refused login is retried, because the server refuses logins while it reloads its
@@ -35,11 +36,13 @@ const RELOAD_RETRIES: u8 = 3;
 /// How long a refused login waits for its next attempt.
 const RELOAD_PAUSE: Duration = Duration::from_millis(500);
 
-/// The hint for a timeout. RabbitMQ and web servers wait for the client to speak first, while the
-/// client waits for a NATS greeting.
+/// The hint for a timeout, which often means that the port belongs to another kind of server. A
+/// NATS client waits for the server's greeting, whereas RabbitMQ and web servers wait for the
+/// client to speak first.
 const IS_IT_NATS: &str = "check the port (NATS has 4222), and write amqp:// for RabbitMQ";
 
-/// The oldest supported server. After a kill, 2.9 keeps acknowledged messages permanently.
+/// The oldest supported server version. After it was killed, version 2.9 never removes some
+/// messages that were acknowledged.
 const OLDEST_VERSION: (u32, u32) = (2, 10);
 
 /// The prefix of the subjects on which the replies for `user` arrive. Each user has its own,
@@ -68,8 +71,9 @@ pub(super) async fn log_in(
     // This is a stack: the last node is tried first.
     let mut nodes = Vec::new();
     for host in hosts {
-        // Resolve the name here only for a direct TLS connection. With an IP address, the library
-        // must be told the name for the certificate, and that option makes it insist on TLS.
+        // Resolve the name ourselves (see `for_library`) only for a direct TLS connection. If the
+        // library gets an IP address, it must also be told which name to expect in the certificate.
+        // Setting that name makes it require TLS, which would break a connection without TLS.
         let takes_addresses = access.url.tls && access.url.via.is_none();
         let addresses =
             if takes_addresses { host.for_library().await } else { vec![host.to_string()] };

@@ -20,10 +20,12 @@ use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, Names, PublishError};
 use crate::contract::{Kind, Topic};
 
-/// A message that is unconfirmed for this long, or at most twice as long, ends the session.
+/// The interval of the check for missing confirms. If the same message is unconfirmed at two checks
+/// in a row, the session (the current connection) ends.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The shorter timeout in a cluster, where a message is lost with the node that leads its stream.
+/// The shorter interval in a cluster. If the node that leads a stream dies, its messages are never
+/// confirmed, although our connection to another node stays up.
 const CLUSTER_CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How often a problem that lasts is logged.
@@ -96,8 +98,9 @@ impl Publisher {
         target: Target,
         outgoing: impl FnOnce(&Connection) -> Outgoing,
     ) -> Result<(), PublishError> {
-        // Bypass Tokio's cooperative scheduling budget, so that the first caller is also queued
-        // first.
+        // Messages must leave in the order of the calls. Without `unconstrained`, Tokio could make
+        // this call yield before it has joined the lock's queue, and a later call could overtake
+        // it.
         let gate = unconstrained(self.inner.gate.lock()).await;
         let _permits = self.inner.window.acquire().await.map_err(|_| PublishError::Closed)?;
         let connection = self.connection().await?;
@@ -156,7 +159,8 @@ impl Publisher {
                     end(reason)
                 }
             }
-            // The stream may only be electing a leader. A new session waits for one.
+            // In a cluster the stream may exist, and just be electing a leader. End the session,
+            // because the next one waits for a leader while it connects.
             NotStored::NoReply(RequestError::NoResponders)
                 if connection.is_in_cluster() && target != Target::Subscribers =>
             {
@@ -249,8 +253,9 @@ impl Worker<Nats> for PublishWorker {
         loop {
             sleep(timeout).await;
             match connection.oldest_request() {
-                // The same request is still waiting. Its stream may be missing: the server reports
-                // that only if nobody else subscribes to the subject.
+                // The same request is still waiting. One possible cause is a missing stream. The
+                // server normally reports that as "no responders", but not if some other client
+                // subscribes to the subject.
                 Some((number, subject)) if oldest_before == Some(number) => {
                     return SessionError::unreachable(format_args!(
                         "`{subject}` was not confirmed for {timeout:?}: the server is stalled, or \

@@ -11,9 +11,10 @@ use super::connection::Connection;
 use super::headers;
 use crate::bus::session::SessionError;
 
-/// How long a pull request stays open. Its expiry shows that the consumer is alive. It is short
-/// because the server keeps serving the open requests of a dead reader while any client subscribes
-/// to `>`.
+/// How long a pull request stays open. The server reports each expiry, which shows that the
+/// consumer is alive. The time is short to limit the harm of a dead reader. If any client
+/// subscribes to `>`, the server believes that the reader's inbox is still read, and keeps sending
+/// messages there until the reader's requests expire.
 const REQUEST_EXPIRY: Duration = Duration::from_secs(5);
 
 /// If neither a message nor an expiry arrives for this long, the requests count as lost.
@@ -22,12 +23,12 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(18);
 /// The heartbeat interval of a consumer in a cluster, where its node may die unnoticed.
 pub(super) const HEARTBEAT: Duration = Duration::from_secs(1);
 
-/// Replaces [`IDLE_TIMEOUT`] when there are heartbeats. Even this timeout and a following leader
-/// election together stay below the 15 s after which the observer raises an alert.
+/// Replaces [`IDLE_TIMEOUT`] when there are heartbeats. This timeout plus the leader election that
+/// follows must stay below 15 s, after which the observer reports hosts as offline.
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The maximum number of messages in transit. The server disconnects a client that is 64 MiB
-/// behind, and a body may have 256 KiB.
+/// The maximum number of messages in transit. A body may have 256 KiB, so this many stay below the
+/// 64 MiB of unread data at which the server disconnects a client.
 const MAX_REQUESTED: usize = 240;
 
 /// The header of an expired request that says how many of its messages were not delivered.
@@ -48,6 +49,7 @@ pub(super) struct Pull {
     /// Messages that have arrived and still occupy a slot of the prefetch.
     unreleased: usize,
     has_heartbeats: bool,
+    /// How long nothing has arrived although a request was open.
     idle_for: Duration,
 }
 
@@ -147,7 +149,7 @@ impl Pull {
         }
     }
 
-    /// Advances the consumer's timeout by `time`, and fails if it has expired.
+    /// Records that `time` has passed, and fails if the consumer has now been idle for too long.
     pub(super) fn advance(&mut self, time: Duration) -> Result<(), SessionError> {
         self.idle_for = if self.requested == 0 { Duration::ZERO } else { self.idle_for + time };
         let timeout = if self.has_heartbeats { HEARTBEAT_TIMEOUT } else { IDLE_TIMEOUT };

@@ -14,8 +14,8 @@ use super::api::{self, ApiError, StreamInfo};
 use super::connection::Connection;
 use crate::bus::session::SessionError;
 
-/// The server removes a message shortly after its acknowledgement, so the symptom must persist this
-/// long.
+/// How long a consumer must seem to skip messages before it is repaired. A healthy consumer can
+/// briefly look the same, because the server removes an acknowledged message with a short delay.
 const CONFIRM_AFTER: Duration = Duration::from_secs(1);
 
 #[derive(Debug, Deserialize)]

@@ -1,6 +1,6 @@
-//! Translates a binding pattern into NATS subjects. The subjects may match more than the pattern,
-//! because NATS allows a wildcard for several words only at the end. Readers therefore check each
-//! key.
+//! Translates a binding pattern into NATS subjects. In a pattern, `#` matches any number of words,
+//! at any position. Its NATS counterpart `>` is allowed only at the end. So the subjects may match
+//! more than the pattern does, and readers check each routing key against the pattern.
 
 use std::collections::BTreeSet;
 
@@ -9,8 +9,9 @@ use crate::bus::topology::Queue;
 use crate::bus::{Names, Pattern};
 use crate::contract::{Kind, Report};
 
-/// A leading `#` is expanded into one subject for each number of words up to this limit. The single
-/// subject `>` would send all of the server's traffic to the listener.
+/// A leading `#` is expanded into one subject for each number of words, up to this limit: `#.done`
+/// becomes `done`, `*.done`, `*.*.done` and so on. Using the single subject `>` instead would send
+/// all of the server's traffic to the listener.
 const SPELLED_OUT_WORDS: usize = 16;
 
 /// The subjects in `queue` that `patterns` may match. They stand for the routing keys
@@ -75,7 +76,8 @@ fn widen(words: &[&str]) -> Vec<String> {
     subjects
 }
 
-/// Like [`widen`], but keeps the words after the first `#`.
+/// Like [`widen`], but keeps the words after the first `#`, by replacing that `#` with each number
+/// of `*` up to [`SPELLED_OUT_WORDS`].
 fn spell_out(words: &[&str]) -> Vec<String> {
     let (before, rest) = split_at_hash(words);
     let Some(at) = rest.iter().position(|word| *word != "#") else { return widen(words) };

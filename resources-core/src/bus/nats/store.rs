@@ -37,7 +37,8 @@ pub(super) struct Outgoing {
 }
 
 impl Outgoing {
-    /// A copy of this message for a named listener, on `subject`.
+    /// A copy of this message on `subject`, for a named listener that would not get the original
+    /// (see the module `listener`).
     pub(super) fn copy(&self, subject: String) -> Self {
         let mut headers = self.headers.clone();
         headers.insert(COPY, "true");

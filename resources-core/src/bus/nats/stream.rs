@@ -51,6 +51,7 @@ pub(super) async fn locate(
         }
         Start::After(last) => last,
     };
+    // Our offsets count from 0, and the sequence numbers of NATS from 1.
     let sequence = last.offset.saturating_add(1);
     let is_same_stream = sequence <= state.last_seq && {
         let found = api::message(connection, name, sequence).await?;
@@ -65,7 +66,8 @@ pub(super) async fn locate(
 }
 
 /// Begins to read the stream `name`. Nothing is acknowledged, because readers keep their own
-/// position. So the consumer needs no replicas: if its node is lost, the reader opens another one.
+/// position. The consumer thus has no state worth keeping, and needs no replicas: if its node is
+/// lost, the reader opens another consumer.
 pub(super) async fn open(
     connection: &Connection,
     name: String,

@@ -94,15 +94,16 @@ pub(super) fn breaks_subject(character: char) -> bool {
     character.is_whitespace() || character == char::REPLACEMENT_CHARACTER
 }
 
-/// The subject for a rejected message with `key`. Wildcards are replaced, because a client may have
-/// published to one.
+/// The subject for a rejected message with `key`. The key is not validated, so it may contain
+/// wildcards, empty words or white space. These are replaced with `_`.
 pub(super) fn rejected_subject(names: &Names, key: &str) -> String {
     let key = key.replace(breaks_subject, "_");
     let words = key.split('.').map(|word| if matches!(word, "" | "*" | ">") { "_" } else { word });
     format!("{}.{REJECTED}.{}", names.exchange(), words.collect::<Vec<_>>().join("."))
 }
 
-/// The subject for one listener's copy of an event that no stream can store under its own subject.
+/// The subject under which an event is stored for one named listener, if no stream can store the
+/// event under its own subject (see the module `listener`).
 pub(super) fn copy_subject(names: &Names, listener: &str, key: &str) -> String {
     format!("{}.{COPY}.{}.{key}", names.exchange(), one_word(listener))
 }

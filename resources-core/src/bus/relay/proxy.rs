@@ -10,7 +10,8 @@ use url::Url;
 use crate::bus::host::Host;
 use crate::text::clean;
 
-/// The default port of a proxy. It is the same as in curl, which downloads the installer.
+/// The default port of a proxy. It is the same as in curl, because the install command uses curl
+/// with the same `HTTPS_PROXY`.
 const USUAL_PORT: u16 = 1080;
 
 /// An outgoing HTTP proxy. It has no `Debug`, because it contains a password.

@@ -11,11 +11,13 @@ use tokio::time::Instant;
 
 use crate::bus::lock;
 
-/// How long a broker may take to listen when systemd starts it together with this service.
+/// For this long after the start of a service, an unreachable broker causes no warning. systemd may
+/// have started both together, and the broker needs time before it listens.
 const START_PATIENCE: Duration = Duration::from_secs(20);
 
-/// After this time without a failure, the next failure begins a new outage. It exceeds the wait of
-/// a refused link plus the timeout of its next attempt.
+/// After this time without a failure, the next failure begins a new outage. The time is longer than
+/// the longest pause between two failures of one outage, which is the wait after a refusal plus the
+/// timeout of the next attempt.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(120);
 
 /// The maximum number of reasons that one outage warns about. Further ones are debug messages.
@@ -38,8 +40,8 @@ struct Outage {
 }
 
 impl OutageLog {
-    /// Pass `is_patient` only for a service. A person at a terminal wants to see a failure
-    /// immediately.
+    /// With `is_patient`, the log allows the broker `START_PATIENCE` to start. Set it only for a
+    /// service, because a person at a terminal wants to see a failure immediately.
     pub(super) fn new(is_patient: bool) -> Self {
         let patience = if is_patient { START_PATIENCE } else { Duration::ZERO };
         Self { patient_until: Instant::now() + patience, outage: Mutex::default() }
@@ -50,15 +52,16 @@ impl OutageLog {
         Instant::now() < self.patient_until
     }
 
-    /// Whether `reason` is new in this outage. `healthy_for` is set if the link has just lost a
-    /// healthy session. Warnings from before that session belong to an earlier outage.
+    /// Whether `reason` is new in this outage. If the link has just lost a healthy session (a
+    /// connection that lasted), `healthy_for` is how long that session was up. Warnings from before
+    /// that session belong to an earlier outage.
     pub(super) fn is_new(&self, reason: &str, healthy_for: Option<Duration>) -> bool {
         let (mut outage, now) = (lock(&self.outage), Instant::now());
         let was_over =
             outage.last_failure.replace(now).is_some_and(|at| now - at >= FORGOTTEN_AFTER);
-        // The links of a bus fail moments apart, so another link may have just warned about this
-        // same outage. Only warnings older than half of the healthy session are therefore
-        // forgotten.
+        // Forget the warnings of the earlier outage, but not a very recent one: the links of a bus
+        // fail moments apart, so another link may have just warned about the current outage. The
+        // middle of the healthy session separates the two.
         let is_earlier = |at: Instant| healthy_for.is_some_and(|time| now - at > time / 2);
         outage.warned.retain(|_, at| !was_over && !is_earlier(*at));
         let key = failure_key(reason);

@@ -18,8 +18,10 @@ pub(super) struct Opener {
     pub(super) source: Source,
     prefetch: usize,
     /// Where the first session began in a stream. Later sessions begin there too until a message is
-    /// read, so that nothing is skipped.
+    /// read. Resolving a start such as `Start::Next` again would skip the messages that were
+    /// published in between.
     first_begin: Option<Begin>,
+    /// Whether a subscription to patterns was opened before, so that this is a reconnect.
     has_opened: bool,
 }
 

@@ -79,9 +79,9 @@ async fn taken_subject(
 }
 
 /// Returns the reason if the store cannot reserve `bytes`. The server does not show its limit to
-/// clients, so this requests a stream that can never be created: it has one subject twice, which
-/// the server notices after checking the space. A cluster checks the subjects first, so this cannot
-/// detect a lack of space in a cluster.
+/// clients. So this asks it to create a stream of that size, and makes the request invalid by
+/// naming one subject twice. A single server checks the space first, so its error shows whether the
+/// stream would fit. A cluster checks the subjects first, so a lack of space is not detected there.
 async fn lack_of_space(
     connection: &Connection,
     stream: Stream,
