@@ -1,8 +1,9 @@
-//! Keeps the raw samples around the start of an alert after the raw tier has expired, for as long
-//! as the alert itself is stored.
+//! Keeps the raw samples of the minutes around the start of an alert for as long as the alert is
+//! stored. Other raw samples are deleted when the retention of the raw tier ends.
 //!
-//! An alert keeps only the series that concern it. A recurring problem keeps samples only for its
-//! first few alerts of each day.
+//! An alert is said to *keep* these samples. It keeps only the series that concern it. Of the
+//! alerts about one resource, only the first few of each day keep samples. `defaults.rs` sets that
+//! number, and how many minutes are kept.
 
 use std::ops::Range;
 
@@ -41,8 +42,8 @@ impl Window {
             return !self.is_of_check && Family::of(series).is_some();
         };
         // The resource is `<kind>:<item>`, such as a container, or one of its metrics,
-        // `<kind>:<item>:<column>`. The name of an item may contain colons, so both readings are
-        // tried.
+        // `<kind>:<item>:<column>`. The name of an item may itself contain colons, so try both
+        // forms.
         let items = [item, item.rsplit_once(':').map_or(item, |(item, _)| item)];
         let name = MetricName::of_resource(series);
         (name.kind == kind && name.item.is_some_and(|item| items.contains(&item)))
@@ -96,8 +97,8 @@ pub fn are_kept(
     if !series.iter().all(|name| windows.iter().any(|window| window.keeps(name))) {
         return Ok(false);
     }
-    // Check that the samples exist. They are missing if the alert is older than this file format,
-    // or if they were deleted to free space.
+    // Check that the samples exist. They are missing if the alert dates from a version that stored
+    // no raw samples, or if they were deleted to free space.
     let first = (Partition::AlertMinutes.start_s(range_ms.start), host_id);
     let has =
         |partition: Partition| partition.next(connection, first).map(|next| next == Some(first));

@@ -3,7 +3,7 @@
 //! The web server's `Board`, which holds the active alerts in memory, collects changes in
 //! [`PendingWrites`], and [`AlertStore`] writes them in one transaction with their position in the
 //! stream of alerts. This module manages the table `alert`, and each submodule manages the tables
-//! of its own subject.
+//! of its own subject. `defaults.rs` sets how long cleared alerts are kept, and how many.
 
 mod batch;
 mod entry;
@@ -36,8 +36,9 @@ use super::recorder::current_name;
 use super::{History, Reader};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 
-/// Old silences are deleted according to this host's clock. Because that clock may be wrong, its
-/// time is capped at this much after the newest stored alert or silence.
+/// Old alerts and silences expire according to the server's clock. If that clock were far ahead,
+/// they would be deleted too early. So the time used for deleting is at most this much later than
+/// the newest stored alert or silence.
 pub const MAX_AHEAD_MS: u64 = 24 * 60 * 60 * 1_000;
 
 /// How long an ended silence is remembered, so that a duplicate of its first message does not start
@@ -90,8 +91,8 @@ impl AlertStore {
         pending: &PendingWrites,
         position: Option<Position>,
     ) -> rusqlite::Result<()> {
-        // Events are synced to disk, because a broker that keeps its streams in memory cannot
-        // repeat them after a power cut.
+        // Sync alerts, acknowledgements, silences and jobs to disk at once. A broker that keeps its
+        // streams in memory cannot deliver them again after a power cut.
         let synchronous = if pending.has_events() { "FULL" } else { "NORMAL" };
         self.connection.pragma_update(None, "synchronous", synchronous)?;
         let transaction = begin_write(&mut self.connection)?;
@@ -220,9 +221,10 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
         // An active alert keeps the host name that its messages use, until it clears.
         None => Some(entry.host.as_str().to_owned()),
         Some(cleared_ms) => {
-            // Find the host's current name, or learn that it was removed. The host may have been
-            // renamed to `entry.host` while the alert was active, and another host of that name may
-            // have been removed before the rename. So ignore removals up to that rename.
+            // Find the host's current name, or learn that it was removed. Normally this follows all
+            // removals and renames since the alert began. But if the host got the name `entry.host`
+            // by a rename during the alert, a removal of that name before the rename was about
+            // another host. So start after such a rename.
             let renamed_ms: Option<u64> = transaction
                 .prepare_cached("SELECT max(until_ms) FROM removed WHERE successor = ?1 AND until_ms BETWEEN ?2 AND ?3")?
                 .query_row((entry.host.as_str(), entry.since_ms, cleared_ms), |row| row.get(0))?;

@@ -1,4 +1,5 @@
-//! Records which series each host has, in the table `host_series`.
+//! Records which series each host has, in the table `host_series`. A series is one metric of one
+//! host. The tables call a metric's name a *resource*, and refer to it by id.
 
 use rusqlite::{Connection, OptionalExtension as _};
 
@@ -27,7 +28,8 @@ pub(super) fn last_hour_ms(connection: &Connection, id: SeriesId) -> rusqlite::R
     connection.prepare_cached(query)?.query_row(id, |row| row.get(0)).optional()
 }
 
-/// The next higher resource id of a host. `after` holds the host's id and the previous resource id.
+/// Iterates over the series of a host. `after` holds the host's id and a resource id, and the
+/// result is the host's next higher resource id.
 pub(super) fn next(connection: &Connection, after: SeriesId) -> rusqlite::Result<Option<i64>> {
     connection.prepare_cached(NEXT)?.query_row(after, |row| row.get(0)).optional()
 }

@@ -21,9 +21,9 @@ pub struct LatestCustomMetric {
     pub timestamp_ms: u64,
 }
 
-/// A new value whose time is before the known value's, by less than this, has arrived late and is
-/// ignored. If the difference is larger, the host's clock was set back, and the new value replaces
-/// the known one.
+/// Decides what happens when a value arrives that is older than the known one. If it is older by
+/// less than this, it was merely delayed, and is ignored. Otherwise the host's clock was set back,
+/// and the value replaces the known one.
 const LATE_MS: u64 = 3_600_000;
 
 /// At most [`CustomMetric::MAX_COUNT`] custom metrics, sorted by name. The oldest is evicted.

@@ -37,7 +37,8 @@ pub(crate) const FORMAT: &Format = &Format {
     log_bytes: 64 << 20,
 };
 
-/// The tables whose rows are deleted with their host, apart from blocks and runs.
+/// The tables whose rows are deleted with their host, apart from `block` and the tables of tracker
+/// runs, which are handled separately.
 pub(super) const HOST_TABLES: [&str; 11] = [
     "latest",
     "facts",

@@ -28,8 +28,8 @@ pub(crate) const MAINTENANCE_RETENTION_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
 /// The maximum number of ended maintenance silences. The oldest are deleted.
 pub(crate) const MAX_PAST_MAINTENANCE: u64 = 100_000;
 
-/// How long a list may take to arrive. A list becomes stale when its age exceeds the sum of three
-/// of its periods, one sampling interval of its host, and this delay.
+/// How long a list may take to arrive. A list becomes stale after three times its collector's
+/// reporting interval, plus one sampling interval of its host, plus this delay.
 pub const LIST_DELAY_MS: u64 = 5_000;
 
 /// `--history-keep-raw`, `-10s`, `-1m` and `-1h`: for how many days each tier is kept.
@@ -39,7 +39,7 @@ pub(crate) const HISTORY_DAYS: [u64; 4] = [3, 1, 14, 730];
 /// start until this long after its start.
 pub const ALERT_MINUTES_MS: u64 = 600_000;
 
-/// Only this many alerts about one resource keep their samples each day.
+/// Of the alerts about one resource, only this many a day have their raw samples kept.
 pub(crate) const ALERTS_WITH_MINUTES_PER_DAY: u32 = 4;
 
 /// The shortest retention that a tier may have.

@@ -5,8 +5,8 @@
 //! time. Each tier has a floor: its newest part, which is never evicted. So another program that
 //! fills the disk cannot make history delete everything.
 //!
-//! Blocks are evicted by partition. Each tier is a partition, and so are the raw samples that are
-//! kept for alerts.
+//! A *block* holds the compressed values of one series for a fixed span of time. Blocks are evicted
+//! by *partition*. Each tier is a partition, and so are the raw samples that are kept for alerts.
 
 use std::time::{Duration, SystemTime};
 
@@ -30,7 +30,8 @@ const FLOOR: Retention = Retention([
 /// Why space is needed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum EvictionReason {
-    /// The disk is nearly full. The hourly tier and the samples that alerts keep are spared.
+    /// The disk is nearly full. The hourly tier and the raw samples that are kept for alerts are
+    /// spared.
     DiskLow,
     /// History exceeds `--history-max-size`.
     SizeLimit,
@@ -110,8 +111,8 @@ struct Eviction {
     /// The index in [`Partition::ALL`].
     partition: usize,
     before_s: u64,
-    /// Lists of processes are evicted with the minute tier. This is the id of the last host whose
-    /// lists have been evicted; `None` if there are no more to evict.
+    /// The stored top processes are evicted together with the minute tier, host by host. This is
+    /// the id of the last host that is done; `None` if no host is left.
     processes: Option<i64>,
 }
 
@@ -139,8 +140,8 @@ impl Evictor {
         }
         let Some(mut eviction) = self.eviction else { return Ok(false) };
         let partition = Partition::ALL[eviction.partition];
-        // Late samples may have created blocks in a span that was already evicted, so the cutoff
-        // must not move back.
+        // Late samples may have created blocks before the stored cutoff. Evicting those blocks must
+        // not move the cutoff back, as the other data before it is still gone.
         let before_s = eviction.before_s.max(self.cutoffs.before_s[eviction.partition]);
         let transaction = begin_write(connection)?;
         transaction.execute("REPLACE INTO deleted VALUES (?1, ?2)", (partition.key(), before_s))?;

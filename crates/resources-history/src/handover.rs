@@ -2,9 +2,10 @@
 //! history. Both need every message of the stream of analyses.
 //!
 //! A second subscription would mean extra work for both the broker and this server. So history
-//! takes its messages from this queue, already decoded, for as long as it keeps up. The live view
-//! never waits for history: when the queue is full, the oldest messages are dropped, and history
-//! must read them from the stream itself before it can [`join`](Handover::join) the queue again.
+//! takes its messages from this queue, already decoded, for as long as it keeps up. It is then
+//! *joined* to the queue. The live view never waits for history: when the queue is full, the oldest
+//! messages are dropped. History must then read them from the stream itself before it can
+//! [`join`](Handover::join) again.
 //!
 //! The queue always holds a contiguous part of the stream. History joins at a message that both
 //! sides have, identified by offset and fingerprint. Offsets alone are not enough: NATS may skip
@@ -27,7 +28,7 @@ const MAX_BYTES: usize = 128 << 20;
 /// [`MAX_BYTES`].
 const MAX_WAIT_MS: u64 = 10_000;
 
-/// A chunk is complete once its messages take this much memory.
+/// History takes messages from the queue in *chunks* of about this much memory.
 const CHUNK_BYTES: usize = 1 << 20;
 
 /// A message of the stream of analyses.
@@ -98,8 +99,8 @@ impl Handover {
     /// queue does not have that message.
     pub fn join(&self, last: Position) -> bool {
         self.change(|queue| {
-            // The queue is unsorted for a few seconds after the stream was recreated, which only
-            // delays a join.
+            // A recreated stream starts its offsets again, so for a few seconds the queue may be
+            // unsorted. The binary search can then miss the message, which only delays the join.
             let found = queue.messages.binary_search_by_key(&Some(last.offset), |(_, m)| m.offset);
             let is_last = |at: &usize| queue.messages[*at].1.position() == Some(last);
             let Some(at) = found.ok().filter(is_last) else { return false };
@@ -141,9 +142,9 @@ impl Handover {
 }
 
 impl Queue {
-    /// Whether the oldest message must be dropped. The limits are halved while history has not
-    /// joined. Otherwise it would join a full queue, and the next message would make it fall behind
-    /// again.
+    /// Whether the oldest message must be dropped. The limits are halved while history is not
+    /// joined, so that the queue has room to spare when history joins. With a full queue, the next
+    /// message would make history fall behind again.
     fn is_over_limit(&self, now_ms: u64) -> bool {
         let halvings = u8::from(!self.is_joined);
         self.messages.front().is_some_and(|(read_ms, _)| {

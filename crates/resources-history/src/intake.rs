@@ -40,8 +40,8 @@ pub(super) async fn run(
         () = chunks.closed() => {}
         failure = intake.alternate(bus) => return Err(failure),
     }
-    // Drain the handover: an in-memory stream ends with this process, so the next start could not
-    // read these messages again.
+    // Pass on the messages that are still in the handover. An in-memory stream ends with this
+    // process, so the next start could not read them again.
     while let Some(chunk) = handover.take().filter(|chunk| !chunk.is_empty())
         && let Ok(permit) = chunks.reserve().await
     {
@@ -70,7 +70,8 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Reads the stream until the handover has the last message that was read.
+    /// Reads the stream with history's own subscription, until it reaches a message that is also in
+    /// the handover. From there history can continue with the handover.
     async fn catch_up(&mut self, bus: &Bus) -> Result<(), Failure> {
         let start = self.last.map_or(Start::First, Start::After);
         let mut analyses = bus.subscribe(Source::Analyses(start), PREFETCH);
@@ -92,14 +93,15 @@ impl<'a> Intake<'a> {
             let receipt = deliveries.last().map(|delivery| delivery.receipt);
             self.send(permit, deliveries.into_iter().map(Received::from).collect());
             if let Some(receipt) = receipt {
-                // On a stream, an acknowledgement only asks for more messages.
+                // It is safe to acknowledge before the messages are written: a stream keeps them,
+                // and the acknowledgement only asks for more.
                 analyses.acknowledge_through(receipt).await;
             }
         }
     }
 
-    /// Forwards the messages of the handover until it has dropped a message that history has not
-    /// seen.
+    /// Forwards the handover's messages to the writer, until the handover drops a message that
+    /// history has not seen.
     async fn forward_live(&mut self) {
         loop {
             let permit = self.reserve().await;
@@ -113,8 +115,8 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Reserves a slot in the writer's channel. This happens before messages are taken, so that a
-    /// stop loses none.
+    /// Reserves a slot in the writer's channel. Callers do this before they take messages. If they
+    /// waited for a slot afterwards, a shutdown during that wait would lose the messages.
     async fn reserve(&self) -> Permit<'a, Vec<Received>> {
         match self.chunks.reserve().await {
             Ok(permit) => permit,

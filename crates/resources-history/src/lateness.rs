@@ -2,9 +2,10 @@
 
 use crate::defaults::{ASSUMED_INTERVAL_MS, MAX_ALLOWANCE_MS};
 
-/// A host is late after this many intervals without a sample, but no sooner than [`LATE_MS`]. When
-/// two hosts share a name, the dashboard applies this rule to the host that it shows, and the
-/// observer to the tracker that it evaluates.
+/// A host is late after this many intervals without a sample, but no sooner than [`LATE_MS`].
+///
+/// The same rule applies when two hosts send under one name. The dashboard and the observer each
+/// follow only one of the two, and use this rule to decide when that one is late.
 pub const LATE_INTERVALS: u64 = 3;
 pub const LATE_MS: u64 = 5_000;
 

@@ -1,9 +1,10 @@
 //! Reads the legacy tables of the file formats 1 to 7, and migrates them into compressed blocks.
-//! Those tables have one row for each bucket, with values in hundredths.
+//! Those tables have one row for each *bucket*, which summarises one series for 10 seconds, a
+//! minute or an hour. Their values are in hundredths.
 //!
-//! Each step moves some rows in one transaction, and readers read both rows and blocks. So the
-//! migration can be interrupted at any moment, needs no space for a copy, and has no state other
-//! than the remaining rows.
+//! Each step of the migration converts some rows in one transaction, and queries read both the rows
+//! and the blocks. So the migration can be interrupted at any moment, needs no space for a copy,
+//! and has no state other than the remaining rows.
 
 use std::ops::Range;
 
@@ -63,8 +64,8 @@ pub(super) fn read(
     buckets.take(limit).try_for_each(|bucket| bucket.map(&mut each))
 }
 
-/// The next higher resource id of a host, in any of the tables. `after` holds the host's id and the
-/// previous resource id.
+/// Iterates over the series of a host in all legacy tables. `after` holds the host's id and a
+/// resource id, and the result is the host's next higher resource id.
 pub(super) fn next_resource(
     connection: &Connection,
     after: SeriesId,

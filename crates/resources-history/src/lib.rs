@@ -154,7 +154,8 @@ impl History {
         }
     }
 
-    /// Describes the data that was evicted to free disk space; `None` if there is none.
+    /// Describes the data that was deleted before its retention ended, to free disk space; `None`
+    /// if there is none.
     pub fn deleted(&self) -> Option<String> {
         let progress = self.progress()?;
         progress.cutoffs.describe(progress.retention, now_ms())
@@ -235,7 +236,7 @@ struct Progress {
     newest_ms: Option<u64>,
     /// The time of the newest sample or removal in the open batch.
     newest_in_batch_ms: Option<u64>,
-    /// Whether samples were received that are not written.
+    /// Whether samples were received that are waiting to be written.
     is_waiting: bool,
     retention: Retention,
     cutoffs: Cutoffs,
@@ -245,7 +246,8 @@ struct Progress {
     is_above_limit: bool,
 }
 
-/// A history that is open, but not written until [`run`](Self::run) is called.
+/// The writing side of an open history database. Nothing is written until [`run`](Self::run) is
+/// called.
 #[derive(Debug)]
 pub struct Recording {
     recorder: Recorder,

@@ -58,7 +58,8 @@ impl Packer {
         self.waiting.entry((hour_s, host_id)).or_insert(new).bytes += bytes;
     }
 
-    /// Makes the next step scan the table again, because rows have moved to another host.
+    /// Makes the next step scan the table `fresh` again. Call this after a host was renamed, which
+    /// can give its rows another host id.
     pub(super) const fn rescan(&mut self) {
         self.has_scanned = false;
     }

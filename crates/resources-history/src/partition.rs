@@ -1,7 +1,9 @@
 //! Reads, merges and deletes the rows of the table `block`, which is divided into one partition for
-//! each tier and one for the samples that alerts keep.
+//! each tier and one for the raw samples from around the starts of alerts.
 //!
-//! A block holds the compressed values of one series in a fixed span of time.
+//! A block holds the compressed values of one series in a fixed span of time. Each value in it is a
+//! *bucket*: the minimum, maximum, total and count of the samples in one step of the tier, such as
+//! a minute.
 
 use std::ops::ControlFlow;
 

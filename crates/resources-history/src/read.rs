@@ -1,7 +1,7 @@
 //! The queries that the API and the live view run on history.
 //!
-//! Each query uses only indexes and reads a bounded number of rows at a time, so that none keeps
-//! the write-ahead log from being checkpointed.
+//! Each query uses only indexes and reads a bounded number of rows at a time. It must be short,
+//! because SQLite cannot checkpoint its write-ahead log past a running read.
 
 mod chart;
 mod columns;

@@ -19,11 +19,12 @@ const MAX_READS: usize = 4;
 /// How long a read waits for others to end.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The maximum number of readers that wait for a commit. Further readers get the tables as they
-/// are.
+/// The maximum number of readers that wait for a commit. Further readers do not wait, and read only
+/// what is already committed.
 const MAX_WAITING: usize = 16;
 
-/// How long a reader waits for a commit, which never comes while the disk is full.
+/// How long a reader waits for a commit at most. Without a limit it would wait forever while the
+/// disk is full.
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A reader that waits for a commit. The writer wakes it through this sender.
@@ -75,9 +76,10 @@ impl Reader {
         (Self(Arc::new(Shared { permits, idle, pending, to_writer, database })), waiting)
     }
 
-    /// Asks the writer to commit the samples that it holds in memory, unless it has only just begun
-    /// to collect them. Call this before reading runs, processes or uptime, which, unlike values,
-    /// can only be read once they are committed.
+    /// Asks the writer to commit the samples that it holds in memory, and waits for that. The
+    /// writer declines if it has only just begun to collect them. Call this before reading tracker
+    /// runs, processes or uptime. Unlike the values of metrics, those can only be read once they
+    /// are committed.
     pub async fn refresh(&self) {
         let (reader, woken) = oneshot::channel();
         if self.0.to_writer.try_send(reader).is_ok() {

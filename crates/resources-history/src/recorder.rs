@@ -52,13 +52,14 @@ const LARGE_BYTES: usize = 4 << 20;
 /// The approximate memory of one cached series.
 const SERIES_BYTES: usize = 150;
 
-/// A batch is full at this many messages, so a server that is killed reads at most as many again.
+/// A batch is full at this many messages. This limits how many messages a server that was killed
+/// must read from the stream a second time.
 const MAX_MESSAGES: u64 = 100_000;
 
-/// To recognise duplicates, the recorder caches the sequence numbers of each tracker's run as
-/// ranges. This is the maximum number of ranges in memory, over all runs, at about 50 bytes each.
-/// At this number a batch is full. After its commit the ranges are dropped, and read from the
-/// database on demand.
+/// A tracker numbers its samples within each *run*, which lasts from its start until it exits. To
+/// recognise duplicates, the recorder caches the numbers that it has seen as ranges. This is the
+/// maximum number of ranges in memory, over all runs, at about 50 bytes each. At this number a
+/// batch is full. After its commit the ranges are dropped, and read from the database on demand.
 const MAX_RANGES: usize = 250_000;
 
 /// How long packing may take at a time when an in-memory database is full.
@@ -230,8 +231,8 @@ impl Recorder {
     }
 
     /// Adds one message to the batch, given its routing key, body and stream offset. An invalid
-    /// message is silently skipped. The web server's live feed reads the same message, and moves it
-    /// to the rejected messages.
+    /// message is silently skipped. It need not be reported here, because the web server's live
+    /// view reads the same message and rejects it.
     ///
     /// # Errors
     /// When the database cannot be read. The call must then be repeated before a commit, and
@@ -266,10 +267,10 @@ impl Recorder {
         if let Some(message) = message {
             for sample in message.earlier.iter().skip(self.samples_added) {
                 let AnalysedSample { analysis, lists, .. } = sample;
-                // A message may carry earlier samples besides its newest one. The JSON of a sample
-                // is stored only if it is the host's latest sample, or the latest with labels and
-                // system information. So an earlier sample is serialised only if it has that
-                // information, which the newest sample may lack.
+                // A message may carry earlier samples besides its newest one. History stores the
+                // JSON of only two samples of a host: the latest, and the latest with labels and
+                // system information. An earlier sample can only be the second of these, so
+                // serialise it only if it has that information.
                 let facts =
                     analysis.system.as_ref().and_then(|_| serde_json::to_vec(analysis).ok());
                 self.add_analysis(analysis, lists, &facts.unwrap_or_default().into(), now_ms)?;
@@ -288,8 +289,9 @@ impl Recorder {
 
     /// The time that decides which rows have expired; `None` before the first sample.
     ///
-    /// This is our clock, unless that has jumped or is far ahead of every sample. Such a clock may
-    /// be wrong, and would delete all of history.
+    /// Normally this is `now_ms`. But a system clock that is wrongly ahead would make all of
+    /// history expire. So jumps of the clock are ignored, and the result is at most
+    /// [`MAX_AHEAD_MS`] after the newest sample.
     fn retention_now_ms(&mut self, now_ms: u64) -> Option<u64> {
         Some(self.clock.advance(now_ms).min(self.newest_ms?.saturating_add(MAX_AHEAD_MS)))
     }
@@ -331,8 +333,8 @@ impl Recorder {
         now_ms: u64,
     ) -> rusqlite::Result<()> {
         let (sent_as, timestamp_ms) = (analysis.host.as_str(), analysis.timestamp_ms);
-        // Check this before the sequence number is counted, as the sample may arrive again once the
-        // clocks are right.
+        // Check the time before the sequence number is recorded. A sample that is left out here may
+        // arrive again once the clocks are right, and must not count as a duplicate then.
         if !self.is_plausible(timestamp_ms, now_ms) {
             self.counts.impossible_times += 1;
             self.left_out.record(sent_as, LeftOutReason::ImpossibleTime, now_ms);
@@ -340,8 +342,9 @@ impl Recorder {
         }
         let Some(name) = self.current_name_of(sent_as, timestamp_ms)? else { return Ok(()) };
         let (name, connection) = (&*name, &self.connection);
-        // Decide which hosts are still sending by the samples' times, not by our clock. A backlog
-        // replays within minutes how hosts came and went over days.
+        // For `--max-hosts`, decide which hosts are still sending by the samples' times, not by our
+        // clock. A backlog of several days is read within minutes, so by our clock all hosts of
+        // those days would seem to be sending at once.
         let present_ms = self.newest_ms.unwrap_or_default().min(now_ms);
         let gone_after_ms = HOST_GONE_MS.max(analysis.interval_ms.unwrap_or(0).saturating_mul(3));
         let sending = (name, timestamp_ms.min(now_ms).saturating_add(gone_after_ms));
@@ -461,8 +464,8 @@ impl Recorder {
             return Ok(true);
         }
         if self.migration.step(&mut self.connection, on_damage)? {
-            // Return the freed pages to the file system at once. To return one page, SQLite
-            // searches all free pages, so they must not pile up.
+            // Return the freed pages to the file system at once. SQLite searches all free pages for
+            // each page that it returns, so this would become slow if they piled up.
             return_pages(&self.connection)?;
             return Ok(true);
         }

@@ -1,4 +1,7 @@
 //! Repairs the history file, and reports which data was lost, by host and time.
+//! `resources_store::repair` copies the readable rows of the damaged (`old`) file into a `new` one,
+//! and this module then makes those rows consistent. A *gap* is a stretch of a table that could not
+//! be read.
 
 mod values;
 
@@ -41,8 +44,9 @@ fn finish(
     for names in ["host", "resource"].into_iter().filter(|table| !is_whole(table)) {
         nameless += restore_names(new, old, names)?;
     }
-    // Delete the sequence numbers of lost runs. A new run would reuse such a run's id, and its
-    // samples would then count as duplicates.
+    // The table `taken` has the sequence numbers that each run of a tracker has delivered. Delete
+    // those whose row in `run` is lost. Otherwise a new run could reuse that id, and its samples
+    // would count as duplicates.
     new.execute("DELETE FROM taken WHERE run_id NOT IN (SELECT id FROM run)", [])?;
     if read_clock(new).is_err() {
         new.execute("DELETE FROM clock", [])?;

@@ -1,4 +1,6 @@
-//! Deletes expired data a little at a time, in repeated sweeps through all tables.
+//! Deletes expired data a little at a time, in repeated sweeps through all tables. `defaults.rs`
+//! has the default retention of each tier, and `eviction.rs` deletes newer data when space runs
+//! out.
 //!
 //! Values are stored in compressed blocks, each of which covers a fixed span of time. A block is
 //! deleted only when all of it has expired, so a tier may hold up to one block's span more than its
@@ -30,9 +32,9 @@ const MAX_SERIES_VISITS: usize = 50;
 /// The pause between two sweeps.
 const PAUSE_MS: u64 = 600_000;
 
-/// A run is deleted after this long without a sample. Until then duplicates can arrive: the stream
-/// keeps messages for a day by default, and a tracker keeps its backlog for as long as its buffer
-/// lasts.
+/// A *run* lasts from a start of a tracker until it exits, and its stored sequence numbers reveal
+/// duplicate samples. A run is deleted after this long without a sample. Until then duplicates can
+/// come from the stream, which keeps messages for a day by default, and from a tracker's buffer.
 const RUN_RETENTION: Duration = Duration::from_secs(8 * 24 * 3_600);
 
 /// The progress of a sweep through the tables.
@@ -144,7 +146,8 @@ impl Sweep {
         Ok(deleted)
     }
 
-    /// If a step failed because of damage, skips that table, because the other tables still grow.
+    /// If a step failed because of damage, moves on to the next tier, or else ends this sweep.
+    /// Repeating the step forever would keep the undamaged data from expiring.
     pub(super) fn skip_damage(&mut self, error: &rusqlite::Error, now_ms: u64) {
         if is_damage(error) {
             self.stage = match self.stage {
@@ -211,7 +214,8 @@ pub(super) fn processes(
     walk(transaction, "host", after, |id| delete.execute((id, before_s)), &mut Vec::new())
 }
 
-/// Visits the next few hours of samples that alerts kept, and deletes those whose alerts are gone.
+/// Visits the next few hours that have raw samples from around the start of an alert, and deletes
+/// the samples whose alerts are no longer stored.
 fn minutes_without_alert(
     transaction: &Transaction<'_>,
     mut from: (u64, i64),

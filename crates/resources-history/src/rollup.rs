@@ -21,8 +21,9 @@ pub struct Rollup {
 /// A roll-up with the time at which its bucket starts, in milliseconds since the Unix epoch.
 pub(crate) type Bucket = (u64, Rollup);
 
-/// A range of time, divided into equal steps from its start. A read may merge the buckets of one
-/// step.
+/// A range of time to read, divided into equal steps from its start, such as the columns of a
+/// chart. These steps may be wider than a tier's buckets, and a read may then merge the buckets
+/// within each step.
 #[derive(Debug, Clone)]
 pub(super) struct Steps {
     pub(super) range_ms: Range<u64>,

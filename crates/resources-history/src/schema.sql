@@ -1,6 +1,8 @@
--- History: the samples of each host, rolled up, and which samples are in it.
--- Times are Unix seconds or milliseconds, UTC, by the clock of the host.
--- Values are hundredths, rounded: 37.5 % is 3750. So they are small and exact.
+-- Version 1 of the file format. `database.rs` lists the scripts of the later versions, of which
+-- version 8 replaces the tables `rollup_*` with compressed blocks.
+--
+-- Times are Unix seconds or milliseconds, UTC, by the clock of the host. The values in `rollup_*`
+-- are rounded hundredths, which are small and exact: 37.5 % is 3750.
 
 CREATE TABLE host (
     id INTEGER PRIMARY KEY,

@@ -1,8 +1,9 @@
-//! Tracks which samples of a tracker's run are in history, as ranges of sequence numbers, so that a
-//! duplicate is counted only once. It does no I/O.
+//! Tracks which samples are in history, so that a duplicate is counted only once. A tracker numbers
+//! its samples within each *run*, which lasts from its start until it exits. The numbers of a run
+//! are stored as ranges. This module does no I/O.
 
 /// The maximum number of ranges of one run. Each outage in which a tracker drops samples leaves a
-/// gap, and no real tracker has this many.
+/// gap, which adds a range. No real tracker has this many gaps.
 pub(super) const MAX_RANGES: usize = 1024;
 
 /// Consecutive sequence numbers.

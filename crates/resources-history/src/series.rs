@@ -1,9 +1,9 @@
 //! Decides which metrics of a sample history stores, and which have priority when there are too
 //! many. It does no I/O.
 //!
-//! The limits apply to each sample, so names that are no longer sent do not count. The host's
-//! built-in metrics, the custom metrics and each list (a collector's report of items such as
-//! containers) have separate limits.
+//! The limits, which are in `defaults.rs`, apply to each sample, so metrics that a host no longer
+//! sends do not count towards them. The host's built-in metrics, the custom metrics and each list
+//! (a collector's report of items such as containers) have separate limits.
 
 use std::fmt::Write as _;
 
@@ -102,7 +102,8 @@ pub(super) fn each_value(
 }
 
 /// Sorts the metrics of `networks` by importance. The interfaces with most traffic come first. With
-/// equal traffic, short names come first, as generated names are long.
+/// equal traffic, short names such as `eth0` come first, as long names are usually generated for
+/// virtual interfaces.
 ///
 /// Each metric comes with its position in the output of `each_metric`, which yields one direction
 /// of all interfaces and then the other direction. So the position modulo the number of interfaces

@@ -36,8 +36,9 @@ impl PendingSpans {
         bytes
     }
 
-    /// Writes the spans. Call this before the host's sample of `latest_ms` is written to the table
-    /// `latest`.
+    /// Writes the spans. `latest_ms` is the time of the sample that this commit will write to the
+    /// table `latest`, if any. Call this before that write, because the end of the host's newest
+    /// span is read from the old row in `latest`.
     pub(super) fn write(
         &mut self,
         connection: &Connection,
@@ -55,8 +56,9 @@ impl PendingSpans {
     }
 }
 
-/// Moves the spans of the host `other`, if given, to the host `id`. Call this before their rows in
-/// `latest` change.
+/// Moves the spans of the host `other`, if given, to the host `id`. Call this before the hosts'
+/// rows in the table `latest` change, because the end of each host's newest span is read from
+/// there.
 pub(super) fn merge_host(
     connection: &Connection,
     id: i64,

@@ -1,5 +1,6 @@
-//! Reads the values of a host wherever they are stored. Each value is in exactly one of these
-//! places:
+//! Reads the values of a host wherever they are stored. They are returned as *buckets*, each of
+//! which summarises one metric (*resource*) for one step of a tier, such as a minute. Each value is
+//! in exactly one of these places:
 //!
 //! - the open batch (`pending`), which is in memory and not committed yet;
 //! - the fresh samples, which are committed but not yet packed;
@@ -54,10 +55,11 @@ impl<'a> View<'a> {
         }))
     }
 
-    /// The next higher resource id of a host. `after` holds the host's id and the previous resource
-    /// id.
+    /// Iterates over the series of a host. `after` holds the host's id and a resource id, and the
+    /// result is the host's next higher resource id.
     pub(super) fn next_resource(self, after: SeriesId) -> rusqlite::Result<Option<i64>> {
-        // Read the legacy rows first, because they may be migrated between the two reads.
+        // Read the legacy rows before the catalog. A series that is migrated between the two reads
+        // is then seen twice, whereas in the other order it would be missed.
         let in_legacy =
             unless_damaged(legacy::next_resource(self.connection, after), self.on_damage)?;
         Ok(in_legacy.flatten().into_iter().chain(catalog::next(self.connection, after)?).min())
@@ -74,8 +76,9 @@ pub(super) struct Values<'a> {
 }
 
 impl Values<'_> {
-    /// Calls `each` with the index of a resource and one of its buckets that starts in `steps`.
-    /// Buckets come in any order. A bucket may come in parts, or merged with others of its step.
+    /// Calls `each` for every bucket of these resources that starts in the range of `steps`, with
+    /// the resource's index in `resource_ids`. Buckets come in any order. One bucket may come in
+    /// several parts, and buckets that fall into the same one of `steps` may come merged.
     pub(super) fn each(
         &self,
         tier: Tier,

@@ -1,6 +1,6 @@
 -- Values move from the tables `rollup_*` into blocks. The server migrates them while it runs.
 
--- The buckets of one series in one span of time. `history/block` defines the encoding.
+-- The buckets of one series in one span of time. `block.rs` defines the encoding.
 CREATE TABLE block (
     width_s INTEGER NOT NULL,  -- of the buckets; 0 for raw samples, -1 for those that alerts keep
     start_s INTEGER NOT NULL,
@@ -12,8 +12,8 @@ CREATE TABLE block (
 -- Ordered by time first, so that expired blocks are adjacent.
 CREATE UNIQUE INDEX block_key ON block (width_s, start_s, host_id, resource_id);
 
--- Samples that are not in blocks yet, one row for each batch, host and hour. `history/fresh`
--- defines the encoding.
+-- Samples that are not in blocks yet, one row for each batch, host and hour. `fresh.rs` defines the
+-- encoding.
 CREATE TABLE fresh (
     host_id INTEGER NOT NULL,
     hour_s INTEGER NOT NULL,

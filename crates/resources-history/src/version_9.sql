@@ -1,4 +1,4 @@
--- Uptime. `history/spans` explains these two tables; their times are by the clock of the host.
+-- Uptime. `spans.rs` explains the next two tables; their times are by the clock of the host.
 
 -- A time in which a host has samples without a gap.
 CREATE TABLE host_span (

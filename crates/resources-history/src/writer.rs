@@ -1,10 +1,9 @@
 //! Runs the thread that writes history, and decides when to commit and when to do upkeep.
 //!
 //! Samples are collected into a batch in memory. Committing a batch writes a few pages for each
-//! host, however many samples it has. So a routine batch stays open for [`COMMIT_INTERVAL`], and
-//! charts read it from memory. It is committed earlier when a reader needs it in the tables, but a
-//! reader cannot get it committed before a minimum time has passed, which grows with the number of
-//! hosts.
+//! host, however many samples it has. So a batch normally stays open for [`COMMIT_INTERVAL`], and
+//! charts read it from memory. A reader that needs the data in the tables can have it committed
+//! earlier, but only after the batch's *minimum time*, which grows with the number of hosts.
 //!
 //! Upkeep means packing each finished hour of samples into compressed blocks, deleting expired data
 //! (the *sweep*), and evicting newer data when space runs out.
@@ -147,8 +146,9 @@ impl Writer {
                     let deadline = self.opened_at + COMMIT_INTERVAL;
                     if due < deadline && self.can_delay_commit() {
                         due = deadline.min(Instant::now() + self.batch_time);
-                        // The delayed batch does not count as waiting, because readers can see it
-                        // in memory. Only unread chunks do.
+                        // History reports itself as behind while samples are waiting. The delayed
+                        // batch does not count for that, because readers can see it in memory. Only
+                        // the messages that are still in `chunks` do.
                         self.set_waiting(!chunks.is_empty());
                     } else {
                         self.commit().await?;
@@ -171,9 +171,10 @@ impl Writer {
         self.commit().await
     }
 
-    /// Whether the commit of the open batch may be delayed, which spares the disk. That is
-    /// pointless for an in-memory database. It must also not hold up a pending sweep, which runs
-    /// only between batches.
+    /// Whether the commit of the open batch may be delayed, which spares the disk. A delay is
+    /// pointless for an in-memory database. It is also ruled out while the sweep has work to do, as
+    /// the sweep runs only between batches, and while the batch has a new host, series or unit,
+    /// which readers find only after the commit.
     fn can_delay_commit(&mut self) -> bool {
         !self.recorder.is_in_memory()
             && self.started_at.elapsed() >= STARTUP
@@ -337,9 +338,9 @@ impl Writer {
         }
     }
 
-    /// Deletes a few expired rows, for a share of the time since the last call. Does nothing while
-    /// a batch is open. A failure is retried with the next call, and is reported when a write fails
-    /// too.
+    /// Deletes expired rows, spending at most a fixed share of the time that has passed since it
+    /// last did so. Does nothing while a batch is open. A failure is only logged at debug level,
+    /// and retried with the next call. Users learn of it if writing samples fails too.
     fn sweep(&mut self) {
         let begun = Instant::now();
         let since = begun.duration_since(self.last_sweep);

@@ -28,7 +28,11 @@ impl AlertOwner {
     }
 }
 
-/// Whether an alert of this kind says that something is down, rather than a value being off.
+/// Whether alerts of this kind report an *outage*: something has stopped working or did not arrive,
+/// as opposed to a value that is too high or too low. An offline host, an overdue event and every
+/// `failed` alert, such as that of a service or a drive, are outages.
+///
+/// To ask only whether a whole host or a check is down, use [`AlertSubject::is_down`].
 pub const fn is_outage(kind: AlertKind) -> bool {
     matches!(kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
 }
@@ -52,15 +56,16 @@ fn reserved(name: &str) -> HostName {
 pub enum AlertSubject<'a> {
     /// The host as a whole.
     Host,
-    /// A metric or an expected event, identified by the alert's `resource`.
+    /// A metric such as `cpu`, or a user's event that the rules expect regularly, such as
+    /// `event:backup`. Contains the alert's `resource`.
     Metric(&'a str),
     /// A systemd unit.
     Service(&'a str),
     /// Anything else that a collector lists, such as a container or a drive, by its kind and name.
     /// The item may still work, as a degraded RAID does.
     Item(&'a str, &'a str),
-    /// A collector's whole list, such as all containers, which is stale or unreadable. Contains the
-    /// list's kind.
+    /// All items of one collector, such as all containers. Such an alert says that the collector's
+    /// data is stale or unreadable. Contains the items' kind, such as `container`.
     List(&'a str),
     /// Two hosts use the same name.
     SharedName,
@@ -122,6 +127,9 @@ impl<'a> AlertSubject<'a> {
 
     /// Whether an alert of `kind` about this subject means that a host or a check is down. A
     /// pipeline alert counts too: while no samples arrive, any host may be down unnoticed.
+    ///
+    /// The filter `kind=down` selects these alerts. Unlike [`is_outage`], this is false for a
+    /// failed service, container or drive.
     pub fn is_down(self, kind: AlertKind) -> bool {
         kind.slot() == AlertKind::Silent
             || matches!(self, Self::Check(_) | Self::CutOff | Self::Pipeline)

@@ -70,7 +70,8 @@ pub fn one_line(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
             format!("{}; the last episode ended at {ended}", title(alert))
         }
         Some(EndReason::Improved) => format!("{}{note}", title(alert)),
-        // The cause comes before the time, because a phone shows only the beginning.
+        // The note with the cause comes before the time, because a phone shows only the beginning
+        // of a notification.
         None if is_check => format!("{reminder}{}{note} (since {since})", phrases.problem("")),
         None if causes.is_empty() => format!("{reminder}{}{note}", phrases.raised(&since)),
         // Put a semicolon before the note. After a list of processes, a colon would seem to tie the
@@ -99,7 +100,8 @@ pub fn one_line(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
     plain_line(&(line + &episodes.unwrap_or_default()))
 }
 
-/// What is wrong with an item, a list, a check or a database, as the words that follow its name.
+/// The words that follow the name of an alert's subject and say what is wrong with it, such as
+/// `is down` after the name of a check.
 #[derive(Clone, Copy)]
 enum Predicate<'a> {
     /// It failed. This is an event, so sentences say when it happened.
@@ -123,9 +125,11 @@ struct Phrases<'a> {
     subject: Subject<'a>,
     /// The display name of the host or check.
     owner: &'a str,
+    /// The name of the subject, such as `disk /var`.
     name: String,
     /// The value as a suffix, such as ` at 97%`; empty if the alert has no value.
     at: String,
+    /// The likely causes, such as `ffmpeg 81%`, joined by commas.
     causes: String,
 }
 
@@ -146,6 +150,7 @@ impl<'a> Phrases<'a> {
         }
     }
 
+    /// The prefix `db-1: `; empty for an alert about a check or the hub.
     fn host(&self) -> String {
         if self.subject.is_of_host() { format!("{}: ", self.owner) } else { String::new() }
     }
@@ -216,8 +221,8 @@ impl<'a> Phrases<'a> {
             AlertKind::Stopped => "the tracker was stopped".to_owned(),
             AlertKind::Restarted => "restarted".to_owned(),
             AlertKind::Clock => "the clock is wrong".to_owned(),
-            // With a note, which names the part that failed, samples may still be reaching the
-            // broker. So don't claim that none arrive.
+            // A note names the part of the hub that failed. Samples may then still be reaching the
+            // broker, so don't claim that none arrive.
             AlertKind::Pipeline if alert.note.is_some() && alert.end_reason().is_none() => {
                 "no host can be watched".to_owned()
             }

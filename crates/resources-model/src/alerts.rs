@@ -13,9 +13,11 @@ use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
 pub const MAX_ACTIVE: usize = 200_000;
 
 /// The maximum number of ended alerts whose ids are remembered, about 6 MB. Beyond it the oldest id
-/// is evicted. After a power cut the observer republishes the messages that the broker had not yet
-/// written to disk. These can include 40,000 messages that clear an alert, if a large fleet has
-/// just come back online.
+/// is evicted.
+///
+/// The limit is high enough to recognise duplicates after a power cut. The observer then
+/// republishes the messages that the broker had not yet written to disk. If a large fleet has just
+/// come back online, 40,000 of those messages may each clear an alert.
 pub const MAX_ENDED: usize = 65_536;
 
 /// The fields that identify an alert.
@@ -81,7 +83,8 @@ pub enum Raised<T> {
 pub enum Cleared<T> {
     /// The alert was active until now.
     Active(T),
-    /// The alert is unknown: no message raised it, or the table was full at the time.
+    /// The alert is unknown: no message raised it, or [`MAX_ACTIVE`] alerts were already active at
+    /// the time.
     Unknown,
     /// The alert had already ended: the message is a duplicate, or a newer alert superseded it.
     Ended,
@@ -137,8 +140,8 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         Some(ended)
     }
 
-    /// Stores an active alert, replacing any record with the same id. Returns `false` if the table
-    /// is full.
+    /// Stores an active alert, replacing any record with the same id. Returns `false` if the alert
+    /// is new and [`MAX_ACTIVE`] alerts are already stored.
     pub fn insert(&mut self, alert: T) -> bool {
         let AlertKey { id, host, .. } = alert.key();
         if !self.active.contains_key(id) {
@@ -220,7 +223,7 @@ impl<T: ActiveAlert> ActiveAlerts<T> {
         self.active.is_empty()
     }
 
-    /// Whether the table has reached [`MAX_ACTIVE`].
+    /// Whether the number of active alerts has reached [`MAX_ACTIVE`].
     #[must_use]
     pub fn is_full(&self) -> bool {
         self.active.len() >= MAX_ACTIVE

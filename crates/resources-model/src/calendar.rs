@@ -1,5 +1,5 @@
-//! Computes when a local time of day recurs, for repeating silences and expected events. This
-//! module does no I/O and reads no clock.
+//! Computes when a local time of day recurs, for repeating silences and for the schedules by which
+//! a user's events must arrive. This module does no I/O and reads no clock.
 //!
 //! The caller supplies the [`TimeZone`], so programs that need no time zones, such as the tracker,
 //! do not contain the time zone database.
@@ -58,7 +58,7 @@ impl Days {
         }
     }
 
-    /// Whether `day` is one of these days. It counts from 1 January 1970, which was a Thursday.
+    /// Whether `day` is one of these days. `day` counts from 1 January 1970, which was a Thursday.
     fn contains(self, day: i64) -> bool {
         match self {
             Self::OfWeek(days) => usize::try_from((day + 3).rem_euclid(7)).is_ok_and(|at| days[at]),
@@ -70,8 +70,8 @@ impl Days {
     }
 }
 
-/// The times from `from_ms` on at which the clocks of `zone` show `time_of_day_ms` on one of
-/// `days`. They come in order, one for each day.
+/// Yields each moment at which the local time in `zone` is `time_of_day_ms` after midnight on one
+/// of `days`. The moments are Unix times from `from_ms` on, in order, one for each day.
 ///
 /// A time that a daylight saving change skips is moved by the length of the jump: 02:30 becomes
 /// 03:30. A time that occurs twice counts only the first time.

@@ -1,9 +1,10 @@
 //! Describes the list of check results that a location sends, and how the votes of several
 //! locations become a verdict. This module does no I/O and reads no clock.
 //!
-//! A location is a host that runs a checker. Each check is one item of its list, with numbers in
-//! columns and with named texts, which are called *facts*. The observer's alerts and the web
-//! server's uptime both come from [`agree`], so they cannot contradict each other.
+//! A location is a host that runs a checker. It reports its results as a [`List`], in which each
+//! check is one [`Item`]. An item has numbers, one for each column of the list, and named texts,
+//! which are called *facts*. A location's *vote* is its result for one check. The observer's alerts
+//! and the web server's uptime both come from [`agree`], so they cannot contradict each other.
 
 use std::num::NonZeroU16;
 
@@ -342,8 +343,9 @@ pub fn agree(votes: impl IntoIterator<Item = Vote>, needed: Option<NonZeroU16>) 
     }
 }
 
-/// The observer's rules for checks: how many locations must agree on a failure and for how long,
-/// and when a certificate needs renewal.
+/// The web server's copy of the observer's rules for checks, which arrive in the observer's
+/// heartbeat. They set how many locations must agree on a failure (the *quorum*), the hold time,
+/// and the certificate threshold.
 #[derive(Debug, Clone, Default)]
 pub struct Quorums(Vec<(Glob, CheckRule)>);
 
@@ -368,7 +370,11 @@ impl Quorums {
         self.matching(check).find_map(|rule| rule.hold_ms).unwrap_or(0)
     }
 
-    /// Whether the certificate of `check`, whose remaining lifetime is `left`, needs renewal.
+    /// Whether the certificate of `check` needs renewal: its remaining lifetime, `left`, is below
+    /// the certificate threshold.
+    ///
+    /// The web server uses this for the status of a check. The observer raises the alert by the
+    /// same test, `CheckRule::needs_renewal` in `checks.rs` of `resources-rules`.
     #[must_use]
     pub fn needs_renewal(&self, check: &str, left: &Expiry) -> bool {
         let rule = self

@@ -4,6 +4,9 @@
 //! The web server publishes each ping as an event. Between pings it publishes heartbeats, which say
 //! that it was able to receive pings. The observer decides from these messages alone, and reports
 //! the status of each job. Wherever checks are named, a job is the check `job:NAME`.
+//!
+//! A job's schedule and grace time are read in `job.rs` and `event.rs` of `resources-rules`. Its
+//! state is decided in the observer's `alerts/engine/jobs`.
 
 use std::fmt;
 
@@ -37,9 +40,11 @@ pub type TokenDigest = [u8; 32];
 /// A ping, or a heartbeat of the web server. Times are by that server's clock.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PingMessage {
-    /// When the ping was received. No two pings of a job have the same time.
+    /// When the ping was received, or when the heartbeat was made. No two pings of a job have the
+    /// same time.
     pub at_ms: u64,
-    /// Every ping between this time and `at_ms` was published before this message.
+    /// Since when the web server has been receiving pings without a break. Every ping between this
+    /// time and `at_ms` was published before this message.
     pub receiving_since_ms: u64,
     /// The ping; absent in a heartbeat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -174,7 +179,9 @@ pub struct JobStatus {
 }
 
 impl JobStatus {
-    /// Until when the verdict is valid without a further report.
+    /// Until when the verdict is valid if the observer sends no further report: a little after
+    /// `due_ms`, by when the observer should have reported a ping or a missed run. `None` if there
+    /// is no such limit.
     pub fn valid_until_ms(&self) -> Option<u64> {
         self.due_ms.map(|due_ms| due_ms.saturating_add(6 * HEARTBEAT_MS))
     }

@@ -33,6 +33,8 @@ pub fn whole_percentage(value: f64) -> String {
     rounded(value, 0) + "%"
 }
 
+/// Formats `value` in one of `units`, each of which is `base` times the previous one. The next unit
+/// is used once the number reaches `next_from`.
 fn scaled(mut value: f64, [base, next_from]: [f64; 2], units: &[&str]) -> String {
     let mut power = 0;
     while value >= next_from && power + 1 < units.len() {

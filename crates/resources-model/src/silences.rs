@@ -2,7 +2,7 @@
 //!
 //! The stream may deliver the message that begins a silence twice, or after the one that ends it.
 //! [`SilenceSet`] merges them, so that the observer and the web server know the same silences. It
-//! does no I/O and reads no clock. Its users decide for how long an ended silence is remembered.
+//! does no I/O and reads no clock. Its callers decide for how long an ended silence is remembered.
 //!
 //! A *series* is a silence that repeats, and each of its periods is an *occurrence*. Any other
 //! silence has one occurrence.

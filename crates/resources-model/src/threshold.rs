@@ -1,6 +1,6 @@
 //! Defines the thresholds of metrics: their units, and when a value exceeds them. The observer
-//! evaluates samples with these functions, and the web server uses them to replay a threshold over
-//! history.
+//! evaluates samples with these functions, and the web server uses them to preview which alerts a
+//! threshold would have raised in the past.
 
 mod units;
 

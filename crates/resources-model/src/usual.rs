@@ -4,6 +4,9 @@
 //! The range reaches from the lowest to the highest value of the last four weeks, plus a margin. So
 //! a value that has occurred once counts as usual at any time of day. The range does not depend on
 //! the time of day, because on real servers daily patterns are too irregular to alert on.
+//!
+//! In this module an `hour` is a number of hours since the Unix epoch, and a *band* is a usual
+//! range.
 
 use std::ops::{Range, RangeInclusive};
 
@@ -77,8 +80,9 @@ impl Timescale {
             Self::Minutes => (0.05, 0.2),
             Self::Hour => (0.3, 0.01),
         };
-        // Loads and percentages have a known scale, so they get a minimum margin and bounds. Other
-        // metrics get neither, because they may have any unit and sign.
+        // The margin is a share of the width of `seen`, but at least a share of the metric's full
+        // scale, such as 100 %. Only loads and percentages have a known scale and known bounds.
+        // Other metrics may have any unit and sign.
         let (scale, min, max) =
             match MetricName::of_resource(name).family().map(|it| (it.kind, it.unit)) {
                 Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => (10.0, 0.0, f64::MAX),

@@ -26,7 +26,8 @@ pub use self::raised::RaisedAlert;
 use self::raised::{Phase, id_text};
 pub use self::rule::ConditionRule;
 
-/// The host that is being evaluated, the observer's time, and the list that receives the alerts.
+/// The host that is being evaluated, the observer's time, and the output. To *publish* an alert
+/// message means to append it to `alerts`.
 #[derive(Debug)]
 pub struct AlertContext<'a> {
     pub host: &'a HostName,
@@ -91,7 +92,7 @@ impl AlertSlot {
         self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.kind)
     }
 
-    /// When the raised alert last notified.
+    /// When the raised alert last caused a notification, by the observer's clock.
     pub fn message_ms(&self) -> Option<u64> {
         self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.message_ms)
     }
@@ -162,8 +163,9 @@ impl AlertSlot {
         }
     }
 
-    /// Drops the alert without a message if `has_changed` is true for its id, which means that the
-    /// stored copy of the alert is out of date. Returns whether the alert was dropped.
+    /// Drops the alert without a message if it was restored from an outdated state, such as a
+    /// backup. `has_changed` is called with the alert's id, and says whether a later observer
+    /// process has changed or cleared that alert. Returns whether the alert was dropped.
     pub fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) -> bool {
         self.0.take_if(|alert| has_changed(&id_text(alert.id))).is_some()
     }
@@ -215,8 +217,8 @@ impl AlertSlot {
         context: &mut AlertContext<'_>,
     ) {
         let since_ms = rule.since_ms.unwrap_or(at_ms.saturating_sub(lasted_ms));
-        // A host whose clock started at 1970 can have a time that looks like seconds instead of
-        // milliseconds. Readers reject such a time, so the observer's is used instead.
+        // If the host's clock started at 1970, its time in milliseconds can be so small that
+        // readers reject it as a time in seconds. Use the observer's time instead.
         let since_ms = if is_in_seconds(since_ms) { context.now_ms } else { since_ms };
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Dormant) {
             (alert.phase, alert.episodes.follows_outage) = (Phase::Failing, false);
@@ -240,16 +242,17 @@ impl AlertSlot {
         alert.publish(None, rule.subject, context);
     }
 
-    /// Skips a gap of `by_ms` in which no data arrived. Such a gap must not count as time in which
-    /// a recurring problem was absent.
+    /// Skips a gap of `by_ms` in which no data arrived, by moving the time at which a dormant
+    /// alert's problem was last seen. Otherwise the gap would count as time in which the problem
+    /// was absent.
     pub fn shift(&mut self, by_ms: i64) {
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.is_dormant()) {
             alert.episodes.seen_ms = alert.episodes.seen_ms.saturating_add_signed(by_ms);
         }
     }
 
-    /// Records that the problem is absent, but not yet for the *clear hold*: the time for which it
-    /// must be absent before its alert is cleared.
+    /// Records that the problem is absent, although its alert cannot be cleared yet. An alert is
+    /// cleared only once its problem has been absent for a waiting time, the *clear hold*.
     pub fn pause(&mut self) {
         if let Some(alert) = &mut self.0 {
             alert.episodes.has_paused = true;
@@ -279,8 +282,8 @@ impl AlertSlot {
             && (flaps || !episodes.is_calm(at_ms, rule));
         let is_forgotten = episodes.is_forgotten(at_ms, rule);
         let ended_ms = rule.ended_ms.unwrap_or(at_ms);
-        // A host whose clock started at 1970 can have a time that looks like seconds instead of
-        // milliseconds. Readers reject such a time, so the observer's is used instead.
+        // If the host's clock started at 1970, its time in milliseconds can be so small that
+        // readers reject it as a time in seconds. Use the observer's time instead.
         let ended_ms = if is_in_seconds(ended_ms) { context.now_ms } else { ended_ms };
         let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
         let ended_ms = (alert.phase == Phase::Failing).then_some(ended_ms);

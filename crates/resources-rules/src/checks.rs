@@ -1,4 +1,6 @@
-//! Reads the rules of checks, which are the tables `[check.NAME]` and `[check."pattern*"]`.
+//! Reads the rules of checks, which are the tables `[check.NAME]` and `[check."pattern*"]` of the
+//! rules file. They decide when a check raises an alert. What a check tests, and how often it
+//! retries, is set in the checker's own *checks file*.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
@@ -30,8 +32,9 @@ const KEYS: [&str; 8] = [
     "depends_on",
 ];
 
-/// The keys of the checks file. Its tables are also called `[check.NAME]`, so people mix the two
-/// files up, and get a hint for these keys.
+/// The keys of the checks file. People mix that file up with the rules file, as both have tables
+/// called `[check.NAME]`. So one of these keys in the rules file gets an error that names the right
+/// file.
 const CHECKER_KEYS: &str = "url every timeout retry address family authority verify server_name \
     method headers body user password status redirects max_body contains lacks matches send json \
     count type answers rcode display_name group secret_path slow failures certificate_days proxy source \
@@ -47,7 +50,8 @@ pub struct CheckRule {
     pub hold_ms: u64,
     pub clear_hold_ms: u64,
     pub repeat_ms: Option<u64>,
-    /// A certificate raises an alert when less than this percentage of its lifetime is left.
+    /// The certificate threshold: a certificate raises an alert when less than this percentage of
+    /// its lifetime is left. `None` turns that alert off.
     pub certificate: Option<f64>,
     pub certificate_clear_hold_ms: u64,
     pub depends_on: Parents,
@@ -69,7 +73,11 @@ impl Default for CheckRule {
 }
 
 impl CheckRule {
-    /// Whether a certificate must be renewed.
+    /// Whether a certificate needs renewal: its remaining lifetime, `left`, is below the
+    /// certificate threshold.
+    ///
+    /// The observer raises the alert by this test. The web server makes the same test for the
+    /// status of a check, with `Quorums::needs_renewal` in `checks.rs` of `resources-model`.
     pub fn needs_renewal(&self, left: &Expiry) -> bool {
         self.certificate.is_some_and(|least| left.margin(least) < 1.0)
     }

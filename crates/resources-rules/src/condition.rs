@@ -2,7 +2,8 @@
 //!
 //! The alert is raised when the condition has been met for the hold time, and cleared when it has
 //! been over for a second waiting time, the *clear hold*. A condition that changes too often is
-//! flapping, and keeps one alert for that whole time.
+//! flapping, and keeps one alert for as long as it flaps. `alert_slot` decides which changes of a
+//! raised alert notify people.
 //!
 //! A time called `at_ms` is by the clock that times the condition: the host's for anything that the
 //! host measures, and otherwise the observer's.
@@ -17,12 +18,14 @@ use super::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 pub use super::alert_slot::{ConditionRule, is_default};
 use crate::Flapping;
 
-/// If a condition was met for less than this time, it must be over for at least this time before
-/// its alert is cleared, even if its clear hold is shorter. So a condition that changes each second
-/// has a single alert from the start. This only applies if flapping detection is enabled.
+/// A condition that was met for less than this time is *brief*. Its alert is cleared only once it
+/// has been over for at least this time, even if the clear hold is shorter. Otherwise a condition
+/// that changes each second would raise several alerts before it is recognised as flapping. This
+/// only applies if flapping detection is enabled.
 const BRIEF_MS: u64 = 5_000;
 
-/// The time between two values is never a gap if it is shorter than this.
+/// A pause between two values that is shorter than this never counts as a *gap*, a time without
+/// data.
 pub const MIN_GAP_MS: u64 = 10_000;
 
 /// The longest time between two values that is not a gap, if they usually arrive every `pace_ms`.
@@ -39,8 +42,8 @@ pub struct Condition {
     #[serde(rename = "holds")]
     pub is_met: bool,
     flapping: bool,
-    /// If set, the alert ends as gone instead of recovered. It is reset when the condition is met
-    /// again.
+    /// If set, the alert ends with the reason `Gone` instead of `Recovered`. The field is reset
+    /// when the condition is met again.
     #[serde(rename = "doubt", skip_serializing_if = "is_default")]
     unconfirmed: Option<Unconfirmed>,
     /// Since when the value has been unknown, or 0 while it is known.
@@ -62,7 +65,8 @@ pub struct Condition {
 /// variant takes precedence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Unconfirmed {
-    /// A new tracker may just be unable to read the values.
+    /// The host has a newly started tracker. If that reports no problem, it may just be unable to
+    /// read the values.
     #[serde(rename = "tracker")]
     NewTracker,
     /// The values may come from another host with the same name.
@@ -169,8 +173,9 @@ impl Condition {
             };
             self.alert.fail(at_ms, 0, &rule, context);
         } else if is_met && (is_raised || has_lasted || adds_up()) {
-            // An offline host's problem is timed from its last sample: with a long sample interval,
-            // the host has already been offline for a long time when that is noticed.
+            // For an offline host, count from its last sample (`rule.since_ms`) rather than from
+            // when the condition became met. With a long sample interval, the host has already been
+            // offline for a long time when that is noticed.
             let offline_ms = rule
                 .since_ms
                 .filter(|_| rule.kind == AlertKind::Silent)
@@ -188,9 +193,10 @@ impl Condition {
         }
     }
 
-    /// For how many seconds the condition was met in about the last flapping window. The window is
-    /// at least twice the hold time, so that a condition that is met most of the time reaches any
-    /// hold time.
+    /// For how many seconds the condition was met recently. Older periods fade exponentially, with
+    /// the flapping window as the time constant, so the result never exceeds that window. The
+    /// window is therefore widened to at least twice the hold time. Otherwise a condition that is
+    /// met most of the time could never add up to a long hold time.
     fn seconds_met_at(&self, at_ms: u64, rule: &ConditionRule<'_>) -> f32 {
         let window_ms = rule.host_rules.flapping.window_ms.max(rule.hold_ms.saturating_mul(2));
         let window_s = seconds(window_ms.max(1));
@@ -258,8 +264,8 @@ impl Condition {
         *self = Self::default();
     }
 
-    /// Continues `former`, which is the same condition under the host's former name. If both have
-    /// an alert, the alert of `former` stays.
+    /// Takes over the state of `former`, which is the same condition under a renamed host's former
+    /// name. If both have an alert, the alert of `former` stays.
     pub fn inherit(&mut self, former: Self, subject: Subject<'_>, context: &mut AlertContext<'_>) {
         if former.alert.is_open() || !(former.is_idle() || self.alert.is_open()) {
             self.end(subject, EndReason::Replaced, context);
@@ -289,8 +295,9 @@ impl Condition {
         }
     }
 
-    /// Compensates for a jump in the clock of a script that sends custom metrics. The script's last
-    /// two values have the times `before_ms` and `sampled_ms`, and were received `waited_ms` apart.
+    /// Compensates for a jump in the clock of a script that sends custom metrics. By the script's
+    /// clock, its previous value has the time `before_ms` and its new value `sampled_ms`. By the
+    /// observer's clock, the two arrived `waited_ms` apart.
     pub fn skip_step(&mut self, [before_ms, sampled_ms]: [u64; 2], waited_ms: u64) {
         let expected_ms = before_ms.saturating_add(waited_ms);
         if sampled_ms < before_ms || sampled_ms > expected_ms.saturating_add(MIN_GAP_MS) {

@@ -4,7 +4,9 @@
 //!
 //! A *hold time* is how long a problem must last before its alert is raised, and a *clear hold* is
 //! how long it must be over before the alert is cleared. A *list* is what one collector reports,
-//! such as all containers. It has *items*, and each *column* is a number that every item has.
+//! such as all containers. It has *items*, and each *column* is a number that every item has. An
+//! *episode* is one occurrence of a recurring problem. An *event* is a user's own message, such as
+//! "the backup is done", which a rule can expect regularly.
 
 pub use resources_model::millis::{DAY_MS, HOUR_MS, MINUTE_MS, SECOND_MS};
 
@@ -36,12 +38,13 @@ pub(crate) const METRICS: &[MetricDefault] = &[
 pub struct ColumnDefault {
     pub kind: &'static str,
     pub column: &'static str,
-    /// The rule ignores a script's column that has the same name and another unit.
+    /// The column's unit. If a user's script reports a column of the same name in another unit, the
+    /// rule does not apply to it.
     pub unit: &'static str,
     /// The values of `raise` and `clear`.
     pub threshold: [f64; 2],
     pub hold_ms: u64,
-    /// A note for its alerts, if the metric's name does not explain them.
+    /// A note to add to the rule's alerts, if the metric's name alone does not explain the problem.
     pub note: Option<&'static str>,
 }
 
@@ -77,7 +80,8 @@ pub const COLUMNS: &[ColumnDefault] = &[
 pub struct StateDefault {
     pub kind: &'static str,
     pub hold_ms: u64,
-    /// Whether its alerts skip the grouping delay, on a route that does not set `group`.
+    /// Whether alerts about these items are sent at once, instead of waiting to be grouped with
+    /// other alerts. This applies only on a route that does not set `group`.
     pub is_urgent: bool,
 }
 
@@ -104,8 +108,8 @@ pub fn is_urgent(kind: &str) -> bool {
 pub(crate) const HOLD_MS: u64 = MINUTE_MS;
 /// The clear hold of all metrics, items and lists.
 pub(crate) const CLEAR_HOLD_MS: u64 = MINUTE_MS;
-/// The hold time of a list or item that used to work and is now unknown, unless a rule names the
-/// list.
+/// If a list or item used to work and is now unknown, its alert is raised after this time, unless a
+/// rule names the list.
 pub(crate) const UNKNOWN_HOLD_MS: u64 = 10 * MINUTE_MS;
 /// The names that the rules file uses under `lists` for file systems and sensors that have stopped
 /// responding. No collector may use them as the kind of its list.
@@ -154,8 +158,9 @@ pub(crate) const FLAPPING_CALM_MS: u64 = 10 * MINUTE_MS;
 pub(crate) const RECURRING_MEMORY_MS: u64 = 26 * HOUR_MS;
 /// The alert of the episode with this number stays open for the following episodes.
 pub(crate) const RECURRING_EPISODES: u32 = 3;
-/// The episodes of a metric that is known to recur are remembered this many times as long as other
-/// episodes, as the jobs that cause them pause at weekends.
+/// Once a metric's problem counts as recurring, its episodes are remembered this many times as long
+/// as usual. Scheduled jobs often cause such episodes, and a weekend without the job must not make
+/// the problem look new.
 pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
 /// A recurring alert ends once its problem has been absent for this many times the longest gap
 /// between its episodes.
@@ -169,8 +174,8 @@ pub(crate) const USUAL_EPISODE_MEMORY_MS: u64 = 28 * DAY_MS;
 /// When the usual length is derived, the longest episode counts for at most this many times the
 /// second longest.
 pub(crate) const OUTLIER_FACTOR: u64 = 4;
-/// An outage of ten minutes always notifies. This value is a minute less, as it takes time to
-/// notice an outage.
+/// How long an outage must last to cause a notification even if the problem keeps recurring. The
+/// goal is ten minutes, of which one is allowed for noticing the outage.
 pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
 /// The time that may pass before an outage is noticed: the minute that [`OUTAGE_MS`] allows, plus a
 /// margin for a late result. If a check's period is longer than this, [`OUTAGE_MS`] is shortened by
@@ -178,13 +183,15 @@ pub const OUTAGE_MS: u64 = 9 * MINUTE_MS;
 pub(crate) const OUTAGE_NOTICE_MS: u64 = 75 * SECOND_MS;
 /// Replaces [`OUTAGE_MS`] for an urgent kind of item.
 pub(crate) const URGENT_OUTAGE_MS: u64 = 30 * SECOND_MS;
-/// Replaces [`OUTAGE_MS`] for an episode with breaks that are too short or too uncertain to end it.
+/// Some outages never last [`OUTAGE_MS`] in one piece, because they have breaks that are too short
+/// or too uncertain to end the episode. Such an outage notifies once the episode, breaks included,
+/// has lasted this long.
 pub(crate) const BROKEN_OUTAGE_MS: u64 = 30 * MINUTE_MS;
-/// If a metric's severity has been a step lower for this long, the metric notifies again when it
-/// gets worse.
+/// Once a metric's problem has been clearly less severe for this long, it notifies again when it
+/// gets worse. "Clearly" means by one step, as `severity.rs` defines it.
 pub(crate) const EASED_MS: u64 = HOUR_MS;
-/// After an alert has notified of a higher severity this often, its severity must stay lower for
-/// [`RECURRING_MEMORY_MS`] instead of [`EASED_MS`].
+/// Once an alert has caused this many notifications by getting worse, [`RECURRING_MEMORY_MS`]
+/// replaces [`EASED_MS`] for it. So a value that keeps swinging does not notify every hour.
 pub(crate) const PROMPT_WORSENINGS: u8 = 4;
 
 // Rules for a host as a whole
@@ -245,11 +252,11 @@ pub(crate) const MAX_CHECK_RULES: usize = 1_000;
 pub(crate) const MAX_CHECK_PATTERN: usize = 128;
 
 /// The most metrics and items of one host that can have a problem at a time. Further ones raise no
-/// alert, and the log and the host's report say so.
+/// alert. A warning then appears in the log, and among the host's rules in the dashboard.
 pub const MAX_PROBLEMS: usize = 512;
 
-/// A host's report tells the dashboard which metrics the patterns in the rules match. It names at
-/// most this many, and the dashboard draws no threshold for further metrics.
+/// For each host, the observer tells the dashboard which metrics the patterns in the rules match.
+/// It names at most this many, and the dashboard draws no threshold for further metrics.
 pub(crate) const MAX_REPORTED_METRICS: usize = 128;
 /// The maximum number of locations. Further locations raise no alert, and the log says so.
 pub const MAX_LOCATIONS: usize = 256;

@@ -1,10 +1,12 @@
-//! Resolves the rule of a metric, item or list from a host's list of entries.
+//! Resolves which rule applies to a metric, to an *item* (a container, service or drive), or to a
+//! *list* (all items of one collector).
 //!
 //! An *entry* is one table of the rules file, such as `disks."/var"`, or a built-in default. Every
 //! entry that matches a name sets its keys, and overrides the entries before it.
 //!
-//! Most values need no matching at all. Each metric *family*, such as the usage of all disks, has a
-//! precomputed *safe range* of values for which no entry raises an alert.
+//! Each metric *family*, such as the usage of all disks, has a precomputed *safe range* of values
+//! for which no entry raises an alert. Most values are in that range, and so need not be matched
+//! against the entries at all.
 
 use std::ops::Range;
 use std::sync::{Arc, LazyLock};
@@ -70,9 +72,9 @@ impl Entries {
         Self(std::iter::once(all).chain(kind_entries).map(Arc::new).collect())
     }
 
-    /// The built-in entries for lists that cannot be read. Most such lists raise no alert, as the
-    /// tracker may just lack a permission. The list of checks does raise an alert, as a dead
-    /// checker would hide that a target is down.
+    /// The built-in entries for lists that cannot be read. By default such a list raises no alert,
+    /// as the tracker may just lack a permission. The exception is the list of check results:
+    /// without it, nobody would notice that a check's target is down.
     pub(super) fn built_in_lists() -> Self {
         let threshold = Some(Threshold::State(ItemState::Unknown));
         let checks_entry = Entry::new(Selector::name(List::CHECKS));
@@ -114,15 +116,15 @@ impl Entries {
 
     /// The rule of `metric`, if it can raise an alert.
     pub fn metric_rule(&self, metric: &Metric<'_>) -> Option<ThresholdRule> {
-        // A duplicate interface repeats the traffic of another, so it only counts if a rule names
-        // it.
+        // A *duplicate* network interface, such as a bridge, repeats the traffic of another
+        // interface. So it raises an alert only if a rule has its exact name.
         let is_named = |entry: &Entry| entry.is_for_one_name() && entry.matches(metric.name);
         let counts = !metric.is_duplicate || self.entries().any(is_named);
         self.enabled_rule(metric.name, Some(metric.unit)).filter(|_| counts)
     }
 
-    /// The rule of `name`, if it can raise an alert. Without a `unit`, its thresholds are as
-    /// written.
+    /// The rule of `name`, if it can raise an alert. The thresholds are converted to `unit`, or
+    /// left as written if that is `None`.
     pub fn enabled_rule(&self, name: MetricName<'_>, unit: Option<&str>) -> Option<ThresholdRule> {
         self.resolve(name, unit).filter(ThresholdRule::is_on)
     }

@@ -1,5 +1,7 @@
-//! An entry is one table of the rules file, such as `disks."/var"`: a selector, and the keys that
-//! it sets for every metric, item or list that the selector matches.
+//! Defines an *entry*, which is one table of the rules file, such as `disks."/var"`. An entry has a
+//! *selector*, the name or pattern that it applies to, and the keys that it sets, such as `hold`. A
+//! selector can match metrics, *items* (containers, services or drives) or *lists* (all items of
+//! one collector).
 
 use resources_model::metric::{Family, MetricName};
 use resources_model::threshold::{Conversion, Unit};
@@ -16,9 +18,11 @@ pub(super) struct Entry {
     pub(super) path: Vec<String>,
     /// The name or pattern that it applies to. `None` matches everything.
     pub(super) selector: Option<Selector>,
-    /// The families of the metrics that it can match.
+    /// The families of the built-in metrics that it can match. A family is, for example, the usage
+    /// of each disk.
     pub(super) families: Vec<&'static Family>,
-    /// Whether it only passes its keys on to other matching entries, and is no rule by itself.
+    /// Whether the entry only supplies keys for other entries to inherit. A name that matches only
+    /// such entries has no rule.
     pub(super) is_inherited: bool,
     /// Whether the observer records what this entry matches on each host, so that the dashboard can
     /// point out an entry that matches nothing.

@@ -1,5 +1,9 @@
-//! The rule for an expected event or job: it must arrive within a period of the last one, or by a
-//! schedule.
+//! Decides when an event or a job is overdue.
+//!
+//! An *event* is a user's own message, such as "the backup is done". A rule can *expect* it, either
+//! within a period after the previous event (`every`) or by a schedule (`at` or `cron`). An alert
+//! is raised if the event is late by more than a *grace time*. The pings of jobs use the same kind
+//! of rule.
 
 mod cron;
 
@@ -35,7 +39,8 @@ enum When {
     Cron(Cron, Option<Zone>),
 }
 
-/// The time window of the next expected event.
+/// The time window in which the next event is expected. The observer uses it to tell a missed run
+/// of a job from one whose ping it may have failed to receive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Window {
     /// The earliest time at which the event may be sent.
@@ -183,9 +188,10 @@ impl EventRule {
         self.grace.map_or(usual_ms, |grace| grace.0)
     }
 
-    /// When the event becomes missing, if it last arrived at `last_ms`. With a schedule, the event
-    /// is only expected at the scheduled times after `since_ms`. If `last_ms` equals `since_ms`,
-    /// the event has never arrived.
+    /// When the event becomes overdue, including its grace time. `last_ms` is when it last arrived.
+    /// `since_ms` matters only for a schedule: it is when that schedule took effect, and the event
+    /// is not expected at earlier scheduled times. If the two are equal, the event has never
+    /// arrived.
     pub fn due_ms(&self, last_ms: u64, since_ms: u64) -> u64 {
         let expected_ms = match &self.when {
             When::Every(_) => self.next_after(last_ms),
@@ -200,8 +206,8 @@ impl EventRule {
     pub fn first_window(&self, from_ms: u64) -> Window {
         let expected_ms = self.next_after(from_ms);
         let opens_ms = match self.when {
-            // The window opens a little later, as the services of a hub do not start at the same
-            // moment.
+            // The window opens a little after `from_ms`, as the web server, which receives the
+            // pings, may start a moment after the observer.
             When::Every(every_ms) => from_ms + (every_ms / 2).min(5 * SECOND_MS),
             _ => expected_ms,
         };
@@ -338,8 +344,8 @@ impl Schedule {
         all.flatten().min()
     }
 
-    /// How early an event may be. Most of the gap between two scheduled times belongs to the
-    /// earlier time, so that a late event does not count for the next time.
+    /// How early an event may be and still count for a scheduled time. This is at most a quarter of
+    /// the gap between two scheduled times, so that a late event is not mistaken for an early one.
     fn early_ms(&self) -> u64 {
         let next_day = self.times_ms.first().map(|first_ms| first_ms + DAY_MS);
         let later = self.times_ms.iter().copied().skip(1).chain(next_day);

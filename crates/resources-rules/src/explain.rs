@@ -75,7 +75,8 @@ pub(crate) fn one_host(rules: &Rules, host: &HostName, labels: &Labels) -> Strin
     format!("Host {host}{with}{labels_text} (from {tables}):\n{text}")
 }
 
-/// The rules of a host that no table names, and then the differences of each group and host.
+/// Describes the default rules of hosts, and then how each `[[group]]` and `[host.NAME]` table
+/// differs from them.
 fn hosts_section(rules: &Rules) -> String {
     let file = &rules.file;
     let usual = host_text(&HostRules::of(std::iter::once(&file.default)));
@@ -102,7 +103,7 @@ fn hosts_section(rules: &Rules) -> String {
     text
 }
 
-/// The rules of a check that no table names, and then the differences of each table.
+/// Describes the default rule of checks, and then how each `[check.NAME]` table differs from it.
 fn checks_section(rules: &Rules) -> String {
     let lines = |rule: CheckRule| -> Vec<String> {
         rule.lines().iter().map(|RuleText { name, text, .. }| line(name, text)).collect()
@@ -127,7 +128,8 @@ fn jobs_section(rules: &Rules) -> String {
     text
 }
 
-/// The warnings about the file, and a hint if it expects events.
+/// The warnings about the file, and a hint if a rule waits for a user's events, which need a
+/// broker.
 fn footer(rules: &Rules, has_events: bool) -> String {
     let mut text: String =
         rules.warnings().iter().map(|warning| format!("\nWarning: {warning}\n")).collect();

@@ -104,7 +104,8 @@ pub(super) struct Table {
     /// Thresholds for single network interfaces, by name.
     networks: BTreeMap<Box<str>, ThresholdTable>,
     figures: BTreeMap<CustomMetricName, ThresholdTable>,
-    /// Rules by item pattern. `services` is a shorthand for `service:*`.
+    /// Rules for the states of containers, services, drives and other items, by pattern. `services`
+    /// is a shorthand for `service:*`.
     states: BTreeMap<Spanned<String>, StateTable>,
     pub(super) services: Option<ServicesTable>,
     /// Rules for collectors that cannot be read. Each key is a pattern for the collector's kind,
@@ -135,7 +136,8 @@ pub(super) struct Table {
     pub(super) dismissed: BTreeMap<Box<str>, bool>,
 }
 
-/// The entries that one [`Table`] defines.
+/// The entries that one [`Table`] defines. An *entry* is a name or pattern with the keys that are
+/// set for it, such as `disks."/var"`.
 #[derive(Debug, Default)]
 pub(super) struct TableEntries {
     pub(super) metrics: Entries,

@@ -1,6 +1,9 @@
 //! Records what the patterns in the rules match on one host. The observer publishes this in the
 //! host's *report*, which describes the host's rules for the dashboard, so that people notice a
 //! rule that matches nothing or has the wrong unit.
+//!
+//! An *entry* is one table of the rules file, such as `metrics."disk:*"`. A *list* is what one
+//! collector reports, such as all containers, and its *items* are the single containers.
 
 use std::collections::BTreeMap;
 
@@ -17,9 +20,9 @@ const MAX_NAME_BYTES: usize = 200;
 /// The matches of the rules' patterns on one host. Each time is when a match was last seen.
 #[derive(Debug, Clone, Default)]
 pub struct Findings {
-    /// The keys of the entries that matched.
+    /// The key of each entry that matched, with the time of its last match.
     pub(super) matched: BTreeMap<Box<str>, u64>,
-    /// The unit of each matched metric, by its resource name.
+    /// The unit of each matched metric and the time of its last match, by its resource name.
     pub(super) metrics: BTreeMap<Box<str>, (Box<str>, u64)>,
     /// The entries whose threshold is in the wrong unit, by key. Each has the name and the unit of
     /// a metric that it matches and does not fit.
@@ -91,7 +94,8 @@ impl Findings {
         }
     }
 
-    /// Drops the metrics of the list `kind` that were not added at `now_ms`.
+    /// Drops the metrics that the newest list of `kind` no longer has. Call this after adding all
+    /// metrics of that list with the same `now_ms`.
     pub fn drop_missing_metrics(&mut self, kind: &str, now_ms: u64) {
         let is_in_list = |name: MetricName<'_>| name.kind == kind && name.column.is_some();
         self.drop_metrics(|name, seen_ms| {
@@ -106,9 +110,9 @@ impl Findings {
         }
     }
 
-    /// Forgets old matches. From the first call on, the report points out each entry that matches
-    /// nothing, unless the entry may match one of the `awaited` lists, whose items are not known
-    /// yet.
+    /// Forgets old matches. The first call also lets the report point out entries that match
+    /// nothing; before it, the host may not have sent everything yet. An entry is still not pointed
+    /// out if it may match one of the `awaited` kinds of list, whose items are not known yet.
     pub fn settle(&mut self, awaited: Vec<Box<str>>, now_ms: u64) {
         let is_old = |seen_ms: u64| now_ms.saturating_sub(seen_ms) >= FORGET_AFTER_MS;
         self.drop_metrics(|_, seen_ms| is_old(seen_ms));

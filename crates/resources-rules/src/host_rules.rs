@@ -41,7 +41,7 @@ pub struct HostRules {
     pub needs_survey: bool,
     pub filling: FillingRule,
     pub unusual: UnusualRule,
-    /// The events that the host must send, by name.
+    /// The user's own events that the host must send regularly, such as `backup.done`, by name.
     pub events: BTreeMap<Box<str>, EventRule>,
     pub flapping: Flapping,
     pub offline: OfflineRule,
@@ -59,13 +59,15 @@ pub struct HostRules {
     pub display_name: Option<DisplayName>,
     /// Items that raise no alert while they are missing, by `<kind>:<item>`.
     pub dismissed: BTreeMap<Box<str>, bool>,
-    /// The reminder interval for event rules that later tables add.
+    /// The reminder interval that the tables have set so far. An event rule that a later table adds
+    /// starts with it.
     repeat_ms: Option<u64>,
 }
 
 impl Default for HostRules {
     fn default() -> Self {
-        // The defaults are built once, as every host that is read from the store starts with them.
+        // Build the defaults only once, as they are needed for every host that the observer
+        // restores from its stored state.
         static RULES: LazyLock<HostRules> = LazyLock::new(|| HostRules {
             metrics: MetricRules::new(Entries::built_in_metrics()),
             states: Entries::built_in_states(),
@@ -104,8 +106,9 @@ impl HostRules {
             return rules.turned_off();
         }
         let is_written = |entry: &Entry| entry.keys.memory_above.is_some() && !entry.key.is_empty();
-        // A file that changes the swap threshold and does not set `memory_above` asks for an alert
-        // at that threshold, however much memory is free.
+        // By default, full swap raises an alert only while memory is short too (`memory_above`).
+        // Drop that condition if the file sets its own swap threshold and no `memory_above`, as its
+        // author then expects an alert at that threshold.
         if rules.raise_of_swap() != usual_raise && !rules.metrics.rules.entries().any(is_written) {
             let keys = Keys { memory_above: Some(0), ..Keys::default() };
             let entry = Entry { keys, ..Entry::new(Selector::name("swap")) };
@@ -131,7 +134,8 @@ impl HostRules {
         ] {
             *enabled = false;
         }
-        // The host is then neither offline nor stopped, and does not count for the pipeline alert.
+        // With `expected_offline` the host raises no `silent` or `stopped` alert. It also does not
+        // count for the pipeline alert, which says that no host sends anything.
         Self { expected_offline: true, ..self }
     }
 

@@ -1,5 +1,6 @@
-//! Reads the rules of jobs, which are the tables `[job.NAME]`. A job is an expected event that
-//! arrives through a ping URL.
+//! Reads the rules of jobs, which are the tables `[job.NAME]`. A job is a cron job or backup that
+//! reports its runs to a ping URL. `event.rs` decides when a run is overdue, and computes the
+//! default grace time.
 
 use std::collections::BTreeMap;
 

@@ -35,9 +35,9 @@ pub fn rules(mut operator: Table, mut dashboard: Table) -> Table {
         }
     }
     let groups = [take_list(&mut operator, "group"), take_list(&mut dashboard, "group")].concat();
-    // The dashboard's routes come first, so that an operator's route with `stop` cannot keep alerts
-    // from them. They cannot have `stop` themselves, so they keep no alerts from the operator's
-    // routes.
+    // An alert that matches a route with `stop` reaches no later route. So the dashboard's routes
+    // come first, where no route of the operator can block them. They cannot block the operator's
+    // routes in turn, as the dashboard's routes cannot have `stop`.
     let routes = [take_list(&mut dashboard, "route"), take_list(&mut operator, "route")].concat();
     operator.insert("group".to_owned(), Value::Array(groups));
     operator.insert("route".to_owned(), Value::Array(routes));
@@ -134,8 +134,8 @@ pub fn levels(mut operator: Table, dashboard: Table) -> Result<Table, EditError>
     Ok(operator)
 }
 
-/// Removes each key in the notation of 0.1, such as `"disk:/var"`, for which the dashboard has
-/// `disks."/var"`. Otherwise the older key would win.
+/// Removes each of the operator's keys in the notation of version 0.1, such as `"disk:/var"`, for
+/// which the dashboard has `disks."/var"`. Otherwise the older key would win.
 fn drop_replaced_disks(operator: &mut Table, dashboard: &Table) {
     for (key, value) in dashboard {
         let Value::Table(table) = value else { continue };

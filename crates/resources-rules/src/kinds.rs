@@ -63,8 +63,9 @@ rule! {
 rule! {
     /// The rule for a host that sends no samples.
     OfflineRule, OfflineTable, enabled = true {
-        /// The host is offline after this many intervals without a sample. The minimum is 4, as a
-        /// host only counts as late after three intervals.
+        /// The host is offline after this many intervals without a sample. The minimum is 4,
+        /// because a host is shown as late after three intervals, and must not be offline before it
+        /// is late.
         intervals: NumberWithin<4, 10_000> => intervals: usize = defaults::OFFLINE_INTERVALS,
         at_least: Time => at_least_ms: u64 = defaults::OFFLINE_AT_LEAST_MS,
         /// How long the host must send again before the alert is cleared.

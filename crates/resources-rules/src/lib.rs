@@ -144,14 +144,15 @@ impl Rules {
         self.display_name(host).map_or(host.as_str(), DisplayName::as_str)
     }
 
-    /// The names of all events that any host is expected to send.
+    /// The names of all events that the rules wait for. An event is a user's own message, such as
+    /// `backup.done`.
     #[doc(hidden)]
     pub fn event_names(&self) -> BTreeSet<&str> {
         self.file.tables().flat_map(|table| table.events.keys()).map(|name| &*name.0).collect()
     }
 
-    /// The hosts whose `[host.NAME]` table expects an event. Such a host is monitored even if it
-    /// has no tracker.
+    /// The hosts whose `[host.NAME]` table expects an event. The observer monitors such a host even
+    /// if it has no tracker.
     #[doc(hidden)]
     pub fn hosts_with_events(&self) -> impl Iterator<Item = &HostName> {
         self.file.host.iter().filter(|(_, table)| !table.events.is_empty()).map(|(host, _)| host)

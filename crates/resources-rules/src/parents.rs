@@ -1,5 +1,6 @@
 //! Parses the key `depends_on`, which names the *parents* of a host or a check: the hosts and
-//! checks that it depends on.
+//! checks that it depends on. The observer's `alerts/engine/dependencies` suppresses alerts while a
+//! parent is down.
 
 use std::fmt;
 use std::sync::Arc;

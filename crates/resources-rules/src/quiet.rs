@@ -57,8 +57,8 @@ impl QuietHours {
 
     /// A warning if these quiet hours probably do not do what their author meant.
     pub(super) fn warning(&self) -> Option<String> {
-        // Whether the zone differs from UTC. This tests one day in January and one in July 2026, as
-        // some zones equal UTC only in winter.
+        // Whether the zone differs from UTC. The two times are one day in January and one in July
+        // 2026, as some zones equal UTC only in winter.
         let differs = [1_768_000_000_000, 1_784_000_000_000]
             .into_iter()
             .any(|time_ms| !self.zone.at(time_ms).offset().is_zero());

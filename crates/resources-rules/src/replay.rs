@@ -1,5 +1,6 @@
 //! Runs past values through the observer's [`Condition`], to preview how many alerts a threshold
-//! would have raised.
+//! would have raised. This is called a *replay*. Its input is a series of *steps*, each of which is
+//! one sample or a summary of several consecutive samples.
 
 use resources_model::contract::{
     AlertKind, AlertState, HostName, Labels, Level, ResourceLevel, Thresholds,
@@ -84,10 +85,11 @@ pub struct ReplayStep {
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Outcome {
     pub alerts: u64,
+    /// For how long an alert would have been raised, in total.
     pub raised_ms: u64,
     /// How often the threshold was exceeded too briefly to raise an alert.
     pub brief_peaks: u64,
-    /// The time for which there are values.
+    /// How much time the values cover, without the gaps between them.
     pub covered_ms: u64,
     /// When the last alert was raised.
     pub last_ms: Option<u64>,
@@ -103,7 +105,8 @@ pub struct Replay<'a> {
     pub levels: Option<Thresholds>,
     /// The host's memory usage, for a rule with `memory_above`.
     pub memory: &'a [ReplayStep],
-    /// The current time between two values. It may have been longer in the past.
+    /// The interval at which the host now reports the metric. The interval may have been longer in
+    /// the past.
     pub period_ms: u64,
 }
 
@@ -126,6 +129,8 @@ impl Replay<'_> {
                 let passed_ms = before_ms.replace(now_ms).map_or(0, |ms| now_ms.saturating_sub(ms));
                 let is_gap = now_ms == step.start_ms && passed_ms > longest_pause_ms(pace_ms);
                 let counted_ms = if is_gap { pace_ms } else { passed_ms };
+                // `pace_ms` estimates the usual time between two values. It follows the data only
+                // gradually, so that one gap does not become the usual time.
                 pace_ms = passed_ms.min(pace_ms * 4).max(pace_ms / 2).max(self.period_ms);
                 condition.shift((passed_ms - counted_ms).cast_signed());
                 outcome.covered_ms += counted_ms;
@@ -155,8 +160,8 @@ impl Replay<'_> {
     /// threshold, its average decides.
     fn is_met(&self, was_exceeded: bool, step: &ReplayStep) -> bool {
         let extremes = [step.lowest, step.highest];
-        // The average does not matter if a sample is beyond `raise` and no sample of the step
-        // returns to `clear`.
+        // If one sample is beyond `raise` and none is back at `clear`, the condition stays met,
+        // whatever the average is.
         let stays = || extremes.iter().all(|value| self.exceeds(true, *value));
         let earlier =
             &self.memory[..self.memory.partition_point(|it| it.start_ms <= step.start_ms)];

@@ -5,7 +5,8 @@
 //! these results, and computes none itself.
 //!
 //! A *target* is a metric, or a pattern of metrics, on a set of hosts (its *scope*). An *entry* is
-//! one table of a settings file that sets keys for a target, such as `cpu` under `[host.db-1]`.
+//! one table of a settings file that sets keys for a target, such as `cpu` under `[host.db-1]`. A
+//! `Setting` is an entry together with its target and its keys as they are written.
 
 mod index;
 mod settings;
@@ -98,8 +99,8 @@ impl<'a> Resolver<'a> {
             let mut written = setting.values.clone();
             if setting.entry.threshold.is_some() {
                 let fits = family.is_none_or(|it| setting.entry.threshold_in(it.unit).is_some());
-                // A threshold replaces the inherited one as a whole, unless its unit does not fit
-                // the metric. In that case the threshold itself is dropped.
+                // A setting's threshold replaces all keys of the inherited threshold. But if its
+                // unit does not fit the metric, it is ignored, and the inherited threshold stays.
                 let loser = if fits { &mut values } else { &mut written };
                 loser.retain(|key, _| !BOUNDS.contains(&key.as_str()));
             }
@@ -214,8 +215,9 @@ impl<'a> Resolver<'a> {
     fn merged(&self, target: &ThresholdTarget, mut values: Values, changed: Values) -> Values {
         let together: &[&str] =
             if self.part == Part::Levels { &["medium", "high"] } else { &BOUNDS };
-        // Setting any key in `together` drops all inherited keys of that set. So the inherited
-        // values that are to stay must be written too.
+        // Once an entry sets any key in `together`, it inherits none of the others. So copy their
+        // effective values into the entry, except for a `clear` value whose `raise` value is
+        // changing.
         if together.iter().any(|key| changed.contains_key(*key)) {
             let mut kept = self.effective(target).values;
             for (raise, clear) in [("raise", "clear"), ("raise_below", "clear_above")] {
@@ -275,8 +277,8 @@ impl<'a> Resolver<'a> {
 /// Whether `selector` matches `metric`. If `metric` is a pattern it is treated as a name, so a
 /// wider pattern covers it.
 fn covers(selector: Option<&Selector>, metric: &str) -> bool {
-    // A selector with `?` or `[` could match the literal `*` in `metric`. It must not count as
-    // covering it, as it matches fewer names than `*` does.
+    // Treated as a name, `disk:*` would match the selector `disk:?`, although that selector matches
+    // fewer disks. So a selector with `?` or `[` does not cover a pattern with `*`.
     let is_narrower = |it: &Selector| metric.contains('*') && it.text.contains(['?', '[']);
     selector.is_none_or(|it| {
         *it.text == *metric || (it.matches(MetricName::of_resource(metric)) && !is_narrower(it))

@@ -46,8 +46,9 @@ impl Selector {
 
     pub(super) fn matches(&self, name: MetricName<'_>) -> bool {
         let Some(pattern) = &self.pattern else { return name.is(&self.text) };
-        // The column `state` only matches if the pattern names it. Its value is 100 for a healthy
-        // item, and `container:*:*` is not meant to put a threshold on that.
+        // A wildcard does not match the column `state`; the pattern must name it. That column is
+        // 100 for a healthy item, so a threshold on `container:*:*` would otherwise raise an alert
+        // for every healthy container.
         pattern.matches(name)
             && (name.column != Some(Column::STATE) || self.parts()[2] == Some(Column::STATE))
     }
@@ -91,7 +92,8 @@ impl Selector {
         }
     }
 
-    /// Whether its kind is a valid kind for a list.
+    /// Whether the selector's first part can be the kind of a collector's list, such as
+    /// `container`.
     pub(super) fn has_kind_of_list(&self) -> bool {
         let kind = self.parts()[0].unwrap_or_default();
         (is_pattern(kind) && !self.is_name()) || List::validate_kind(kind).is_ok()

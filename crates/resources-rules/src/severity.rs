@@ -1,5 +1,7 @@
-//! Computes the *severity* of a value: how far it is beyond its threshold, measured in steps. An
-//! open alert notifies again when its severity rises by a whole step.
+//! Computes the *severity* of a value: a number that rates how far the value is beyond its
+//! threshold. An open alert notifies again when its severity rises by 1, which is called a *step*.
+//! The functions here define what a step is for each kind of metric, and `alert_slot/published.rs`
+//! decides when to notify.
 
 use resources_model::metric::MetricName;
 
@@ -7,8 +9,8 @@ use crate::ThresholdRule;
 use crate::defaults::FULL_PERCENTAGE;
 use crate::threshold::Threshold;
 
-/// The highest severity of a value that is not a capacity. This limits how often one alert
-/// notifies.
+/// The highest severity of a value, unless it is the usage of a capacity such as a disk. This
+/// limits how often one alert notifies.
 const MAX_STEPS: f64 = 3.0;
 /// The severity of a resource that is full.
 pub(crate) const FULL: f64 = 6.0;

@@ -22,7 +22,8 @@ pub struct ThresholdRule {
     pub memory_above: u8,
 }
 
-/// The keys of a [`ThresholdRule`] that an entry sets. Each is inherited separately.
+/// The keys of a [`ThresholdRule`] that one *entry*, a table of the rules file, sets. Each key that
+/// is `None` is inherited from earlier entries.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Keys {
     pub(super) enabled: Option<bool>,
@@ -105,8 +106,9 @@ impl ThresholdRule {
         matches!(self.threshold, Some(Threshold::State(least)) if state >= least)
     }
 
-    /// Whether so much memory is free that full swap does no harm. The system leaves pages in swap
-    /// long after memory has stopped being short. Returns false if memory usage is unknown.
+    /// Whether so much memory is free that full swap does no harm. Full swap alone proves no
+    /// shortage, as the system leaves pages in swap long after memory is free again. Returns false
+    /// if memory usage is unknown.
     pub fn is_memory_plenty(&self, was_exceeded: bool, resources: &[ResourceLevel]) -> bool {
         let margin = if was_exceeded { defaults::SWAP_MEMORY_CLEARS_BELOW } else { 0 };
         let plenty_below = self.memory_above.saturating_sub(margin);

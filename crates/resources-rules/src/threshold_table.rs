@@ -1,4 +1,5 @@
 //! Parses and validates the keys of a rule for metrics, items or lists, such as `raise` and `hold`.
+//! An *item* is a container, service or drive, and a *list* is all items of one collector.
 
 use resources_model::contract::{ItemState, Level};
 use resources_model::threshold::{Bound, Unit, default_clear, read_amount};
@@ -187,8 +188,8 @@ struct Reader<'a> {
 impl Reader<'_> {
     fn lower(&mut self, raise: &Written, clear: Option<&Written>) -> Result<Bound, SpannedError> {
         let (at, raise) = (clear.unwrap_or(raise), self.value(raise)?);
-        // By default the alert clears at the threshold itself, as some metrics never rise above it.
-        // An example is a metric that is either 0 or 1.
+        // By default the alert clears at `raise_below` itself, without a margin. With a margin,
+        // `raise_below = 1` would never clear for a metric that is either 0 or 1.
         let clear = clear.map_or(Ok(raise), |clear| self.value(clear))?;
         check(clear >= raise, at, "the value that clears is at least raise_below")?;
         let never = "no value is below 0, so the alert would never be raised: write a higher \

@@ -96,7 +96,7 @@ impl ServicePatterns {
     }
 }
 
-/// The name of an event: its routing key without the host.
+/// The name of a user's own event, such as `backup.done`: its routing key without the host.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(try_from = "String")]
 pub(super) struct EventName(pub(super) Box<str>);
@@ -105,8 +105,9 @@ impl TryFrom<String> for EventName {
     type Error = String;
 
     fn try_from(name: String) -> Result<Self, String> {
-        // The observer subscribes to `#.NAME`, to get the event from every host. The prefix `h.`
-        // has the same length, so a name that is too long for that pattern is rejected here.
+        // The observer subscribes to `#.NAME`, to get the event from every host, so that pattern
+        // must fit into a routing key. `Topic` rejects `#`, so validate the name with the equally
+        // long prefix `h.`.
         let key = Topic::new(&format!("h.{name}"));
         let Ok(key) = key else {
             return Err(format!(

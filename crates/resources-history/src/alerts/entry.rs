@@ -117,8 +117,9 @@ impl AlertEntry {
         Self { text: Some(AlertText::of(&message)), ..self }
     }
 
-    /// Removes the note that says why a notification failed. For a visitor with an access link
-    /// (`is_link`), it also removes notes about the hub's disk and files.
+    /// Removes details that only admins may see: the note that says why a notification channel
+    /// fails. For a visitor with an access link (`is_link`), it also removes notes about the hub's
+    /// disk and files.
     pub fn hide_cause(&mut self, is_link: bool) {
         let is_hidden = match self.subject() {
             AlertSubject::Channel(_) => true,

@@ -1,5 +1,5 @@
 //! Stores jobs as the observer reports them: their status, their last runs, and the spans of time
-//! in which they were up or down.
+//! in which they were up or down. `defaults.rs` sets how many runs are kept.
 
 use resources_core::checks::Verdict;
 use resources_model::jobs::{JobRun, JobStatus, JobUpdate, JobsMessage, Output, RunOutcome};
@@ -41,6 +41,8 @@ pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite:
     }
 }
 
+/// Stores the status of a job, and begins or extends its span. `at_ms` is when the observer made
+/// the report, whereas `status.since_ms` is when the reported state began.
 fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusqlite::Result<()> {
     let JobStatus { name, verdict, cause, .. } = status;
     let is_up = (*verdict != Verdict::Unknown).then_some(*verdict == Verdict::Up);
@@ -51,10 +53,10 @@ fn write_status(connection: &Connection, status: &JobStatus, at_ms: u64) -> rusq
         )?
         .query_row([name], |row| row.try_into())
         .optional()?;
-    // Never insert a span before the newest stored one. The reported state can begin earlier if the
-    // observer was restored from a backup, or if the report is a duplicate. Then the same state
-    // continues the newest span, a report that is older than that span is ignored, and any other
-    // state begins at the time of the report.
+    // Never insert a span before the newest stored one. The reported state can begin before that
+    // span if the observer was restored from a backup, or if the report is a duplicate. In that
+    // case, continue the newest span if it has the same state. Otherwise ignore a report that was
+    // made before that span began, and let a newer report begin a span at `at_ms`.
     let since_ms = match newest.filter(|(since_ms, _)| status.since_ms < *since_ms) {
         None => status.since_ms,
         Some((since_ms, was_up)) if was_up == is_up => since_ms,

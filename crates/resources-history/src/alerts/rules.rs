@@ -59,8 +59,8 @@ pub(super) fn write(
     report: &Report,
     settings: &HostSettings,
 ) -> rusqlite::Result<()> {
-    // Store the settings only if they differ from those that can be derived from the lines, because
-    // an older server cannot read an array with a third element.
+    // An older server cannot read an array with a third element. So leave the settings out whenever
+    // they can be derived from the lines.
     let settings = (*settings != settings_in_lines(&report.rules)).then(|| settings.clone());
     let stored = StoredReport(report.rules.clone(), report.notifications.clone(), settings);
     let id: i64 = transaction

@@ -70,8 +70,8 @@ pub fn maintenance(
             repeats: message.repeat.is_some(),
         }));
     }
-    // Merge overlapping occurrences: a renamed host has the same repeating silence under both
-    // names.
+    // Merge overlapping occurrences. A rename copies a host's silences to its new name, so the
+    // original and the copy both yield each occurrence of a repeating silence.
     found.sort_by(|a, b| (a.subject(), a.from_ms).cmp(&(b.subject(), b.from_ms)));
     found.dedup_by(|later, first| {
         let overlaps = later.subject() == first.subject() && later.from_ms < first.until_ms;
@@ -91,8 +91,8 @@ impl Maintenance {
 }
 
 /// The silences that the web server keeps in memory at `now_ms`: those that have not ended, or
-/// ended only recently. If `now_ms` is far ahead of the newest silence, the clock may be wrong, and
-/// an earlier time is used.
+/// ended only recently. A clock that is far ahead must not end them all, so `now_ms` counts as at
+/// most `MAX_AHEAD_MS` after the newest silence was published.
 pub(super) fn read_recent(
     connection: &Connection,
     now_ms: u64,

@@ -1,5 +1,5 @@
-//! Stores what uptime needs from the stream of alerts: when each host was offline, and the
-//! observer's rules for checks.
+//! Stores what uptime needs from the stream of alerts: when each host was offline (its *absences*),
+//! and the observer's rules for checks.
 
 use resources_core::contract::{AlertKind, CheckRule};
 use resources_store::Json;

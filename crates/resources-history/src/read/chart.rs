@@ -1,4 +1,8 @@
-//! Reads the series of one host for a chart, merged into its columns.
+//! Reads the series of one host for a chart.
+//!
+//! A chart divides its time range into *columns* of equal width, which together are its *grid*. A
+//! tier stores *buckets*, each with the minimum, maximum, total and count of the samples in, say,
+//! one minute. All buckets that begin in a column are merged into one value for that column.
 
 use super::columns::Series;
 use super::plan::Grid;
@@ -9,8 +13,8 @@ use crate::rollup::{Bucket, Steps};
 use crate::tier::Tier;
 use crate::values::View;
 
-/// Reads the series of `host` that `resources` names, from one tier, and merges each into the
-/// columns of `grid`. Returns `None` when the host is not in history.
+/// Reads one series of `host` from `tier` for each metric name in `resources`, with one value for
+/// each column of `grid`. Returns `None` when the host is not in history.
 pub fn series(
     view: View<'_>,
     tier: Tier,
@@ -37,14 +41,17 @@ pub fn series(
         }
     })?;
 
-    // The values of containers, drives and other collector data are far apart in time (`every_ms`).
-    // So that their lines reach the chart's left edge, also find the last value before the first
-    // column.
+    // A collector may report its containers or drives only every few minutes (`every_ms`). The
+    // first columns of such a series can then be empty, and its line would begin to the right of
+    // the chart's edge. So also find the series' last value before the first column, looking back
+    // at most three of its intervals.
     let since_ms = |series: &Series| {
         series.every_ms.map(|every_ms| tier.bucket_ms(grid.start_ms.saturating_sub(3 * every_ms)))
     };
     let Some(earliest_ms) = all.iter().filter_map(since_ms).min() else { return Ok(Some(all)) };
     let list_ids: Vec<_> = ids.iter().zip(&all).map(|(id, one)| one.every_ms.and(*id)).collect();
+    // The newest bucket of each series so far. Buckets arrive in any order, and one bucket may
+    // arrive in several parts.
     let mut last = vec![Bucket::default(); all.len()];
     let before = Steps::of_each_bucket(earliest_ms..grid.start_ms);
     values.each(tier, &list_ids, &before, |index, bucket| match &mut last[index] {

@@ -1,4 +1,5 @@
-//! Holds a series as the columns of a chart, and serialises it for the API.
+//! Holds a series as the columns of a chart, and serialises it for the API. A *column* is one of
+//! the equal spans into which a chart divides its time range.
 
 use resources_core::metric::Family;
 use serde::{Serialize, Serializer};
@@ -12,9 +13,12 @@ use crate::series::unit_of_family;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(with = "Columns<'static>"))]
 pub struct Series {
     pub resource: Box<str>,
+    // The roll-up of each column, oldest first.
     pub cells: Vec<Rollup>,
     pub unit: Option<Box<str>>,
+    // For a metric of a container, drive or other item: how often its collector reports.
     pub every_ms: Option<u64>,
+    // The time and the average of the last value before the first column.
     pub(super) previous: Option<(u64, f64)>,
 }
 
@@ -30,10 +34,10 @@ impl Series {
         }
     }
 
-    /// Completes the columns with `other`, which covers the same samples but comes from another
-    /// source. Each column takes its average from the source that has more samples in it. If the
-    /// counts differ, the column takes the minimum and maximum over both sources, because each may
-    /// have samples that the other lacks.
+    /// Completes the columns with `other`, which has the same columns from another source: the
+    /// recent samples that the web server holds in memory. Each column takes its average from the
+    /// source that has more samples in it. If the counts differ, the column takes the minimum and
+    /// maximum over both sources, because each may have samples that the other lacks.
     pub fn complete_with(&mut self, other: &[Rollup]) {
         for (cell, other) in self.cells.iter_mut().zip(other) {
             let (fewer, more) =

@@ -98,7 +98,8 @@ struct PendingSeries {
     unit: Option<Box<str>>,
     /// The buckets that are read but not exported yet.
     buckets: std::vec::IntoIter<Bucket>,
-    /// The time from which the series is still to be read; `None` when the whole series is read.
+    /// The start of the part of the series that is not read yet; `None` when the whole series is
+    /// read.
     unread_ms: Option<u64>,
 }
 

@@ -87,9 +87,10 @@ pub struct LatestList {
     pub list: Option<List>,
 }
 
-/// Reads the lists that were not yet stale at `since_ms`. The result is one page: it covers at most
-/// `limit` hosts whose id is above `after`, ordered by id. Each host's lists are ordered by the
-/// time at which they become stale, the latest first.
+/// Reads each host's last list of each kind, unless that list was already stale (too old to count)
+/// at `since_ms`. The result is one page: it covers at most `limit` hosts whose id is above
+/// `after`, ordered by id. Each host's lists are ordered by the time at which they become stale,
+/// the latest first.
 pub fn lists(
     connection: &Connection,
     after: i64,

@@ -1,9 +1,10 @@
-//! Ranks the metrics of a host by how much they changed in a range of time.
+//! Ranks the metrics of a host by how much they changed, or *moved*, in a range of time. Time is
+//! divided into *columns* of equal width, and each metric is averaged in each column.
 //!
 //! A metric's score is its largest distance, within the range, from its median just before the
 //! range. That distance is measured in standard deviations of the preceding day, so the score has
-//! no unit. Only a metric in percent must change by a minimum amount to be listed. The score only
-//! ranks: it does not say that anything is wrong.
+//! no unit. Any change counts, except that a percentage must change by a minimum amount. The score
+//! only ranks: it does not say that anything is wrong.
 
 use resources_model::contract::HostName;
 use resources_model::millis::DAY_MS;
@@ -23,7 +24,8 @@ const BASELINE_LENGTHS: usize = 4;
 const MIN_BASELINE_COLUMNS: usize = 60;
 /// The range is divided into at most this many columns, so a longer range gets wider ones.
 const MAX_COLUMNS: u64 = 360;
-/// The minimum number of columns before the range in a metric's small chart.
+/// The result has each metric's values for a small chart. That chart begins at least this many
+/// columns before the range.
 const MIN_SHOWN_BEFORE: usize = 30;
 /// How many series are read at a time, which bounds the memory to about 20 MB.
 const CHUNK: usize = 1_200;

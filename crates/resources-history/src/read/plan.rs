@@ -1,4 +1,5 @@
-//! Decides from which tier a query is read, and how wide its columns are. It does no I/O.
+//! Decides from which tier a chart is read, and how its time range is divided into *columns* of
+//! equal width, each of which gets one value. It does no I/O.
 
 use crate::tier::{Retention, Tier};
 
@@ -47,7 +48,7 @@ pub struct Grid {
 
 impl Grid {
     /// The grid with the narrowest columns that covers `range` in at most `points` columns, each a
-    /// multiple of `unit_ms` wide. Both arguments are at least 1.
+    /// multiple of `unit_ms` wide. `points` and `unit_ms` are at least 1.
     ///
     /// Columns start at multiples of their width, so that a moving range gets the same columns
     /// again. A single column starts where the range does.

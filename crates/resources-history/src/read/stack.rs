@@ -42,12 +42,13 @@ pub fn stack(
     let wanted = (host_id, hour_s(grid.start_ms), &others_name, MAX_METRIC_NAMES_IN_RESPONSE);
     let found = statement.query_map(wanted, |row| row.try_into())?;
     let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
-    // Put the oldest names first. They then win among equal peaks, so that a new item changes no
-    // chart.
+    // Put the oldest names first, so that they win among equal peaks. A new item then never
+    // displaces an older one with the same peak from the chart.
     found.reverse();
 
-    // How many lists the host sent in each column. It starts as the highest number of values that
-    // any one item has there, which is a lower bound.
+    // How many lists the host sent in each column. Each item's total is later divided by this
+    // number. An item has one value in each list that it is in, so the number starts as the highest
+    // count of values of any item, which is a lower bound.
     let mut lists = vec![0; grid.columns];
     let mut largest: Vec<(&str, Vec<Rollup>)> = Vec::new();
     let mut others = vec![Rollup::default(); grid.columns];
@@ -95,9 +96,11 @@ pub fn stack(
     Ok(series.collect())
 }
 
-/// How many lists the host sent in one column, or would have sent if it had had items. `at_least`
-/// is the lower bound that the items' values give. `periods` comes from an internal series, which
-/// records the period of each list as it arrives.
+/// Estimates how many lists the host sent in one column, including the empty lists that it may have
+/// left out. `at_least` is the lower bound that the items' values give. `periods` is the column of
+/// an internal series, which gets one value for each list that arrives: the list's reporting
+/// interval. `every_ms` is the current interval. The host sent `host_samples` samples in the
+/// column, over a time of `sampled_ms`.
 fn count_lists(
     at_least: u64,
     periods: Rollup,
@@ -149,8 +152,10 @@ const fn has_values(cell: &Rollup) -> bool {
     cell.samples > 0
 }
 
-/// Averages `cell` over the given number of lists. The extremes of items cannot be added, so the
-/// maximum of a sum is that of its highest item.
+/// Averages `cell` over all `lists` of its column, so that an item counts as 0 in a list that lacks
+/// it. If `cell` is the sum of several items, its true maximum is unknown, because the items may
+/// peak at different times. The highest peak of a single item is used instead, or the average if
+/// that is higher.
 fn spread(cell: Rollup, lists: u64) -> Rollup {
     if !has_values(&cell) {
         return cell;

@@ -19,7 +19,8 @@ pub(super) const SERIES_LIKE: &str = "SELECT id, name FROM host_series \
 pub(super) const SKIPPED: &str =
     "SELECT resource, count, timestamp_ms FROM skipped WHERE host_id = ?1";
 
-/// Up to `?2` tracker runs of the host `?1`, the most recently seen first.
+/// Up to `?2` tracker runs of the host `?1`, the most recently seen first. A run lasts from a start
+/// of the tracker until it exits.
 pub(super) const RUNS: &str =
     "SELECT id, name FROM run WHERE host_id = ?1 ORDER BY seen_ms DESC, id DESC LIMIT ?2";
 

@@ -1,5 +1,10 @@
 //! Holds the recorder's state for one host: its cached series and tracker runs, and its part of the
 //! open batch, which is the data that is not committed yet.
+//!
+//! A *run* lasts from a start of the tracker until it exits, and its samples have consecutive
+//! sequence numbers. A number is *counted* once its sample is in the batch or the database, so that
+//! a duplicate can be skipped. A *list* is a collector's report of all things of one kind, such as
+//! containers.
 
 use std::collections::HashMap;
 

@@ -15,7 +15,8 @@ use crate::retention::Deleted;
 #[derive(Debug, Default)]
 pub(super) struct Hosts {
     pub(super) by_name: HashMap<Box<str>, Host>,
-    /// The number of sequence ranges in memory, plus one for each run.
+    /// The size of the cache that recognises duplicate samples: the number of ranges of sequence
+    /// numbers in memory, plus one for each run of a tracker.
     pub(super) range_count: usize,
     /// How many hosts are gone, but stay cached because they have samples in the batch.
     leaving: usize,
@@ -26,7 +27,8 @@ pub(super) struct Hosts {
 impl Hosts {
     /// Finds or adds the host called `name`, which then counts as sending until `gone_ms`. Returns
     /// the host together with `range_count`, so that the caller can update both. Returns `None` for
-    /// a new host if `limit` other hosts are sending at `present_ms`.
+    /// a new host if `limit` other hosts are sending at `present_ms`. Both times go by the samples'
+    /// timestamps, and `present_ms` is that of the newest sample from any host.
     pub(super) fn admit(
         &mut self,
         connection: &Connection,

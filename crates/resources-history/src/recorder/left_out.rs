@@ -14,12 +14,17 @@ pub struct Counts {
     pub duplicates: u64,
     /// Samples more than a day ahead of our clock, or older than the retention of every tier.
     pub impossible_times: u64,
-    /// Analyses skipped because there are too many hosts.
+    /// Samples that were skipped because `--max-hosts` other hosts were sending.
     pub skipped_hosts: u64,
-    /// Samples that were given up on because their tracker's run has too many gaps. They will be
-    /// skipped if they still arrive.
+    /// The number of missing samples that history has stopped waiting for, not a number of gaps.
+    ///
+    /// To recognise duplicates, history remembers which sequence numbers it has received from each
+    /// tracker, and so also the gaps between them. When there are too many gaps, it *closes* the
+    /// oldest one by treating its numbers as received. If those samples still arrive, they are
+    /// skipped as duplicates. See `sequences.rs`.
     pub closed_gaps: u64,
-    /// Values skipped because their sample has too many.
+    /// Single values that were skipped because their sample has too many values, or because their
+    /// names are too long.
     pub skipped_series: u64,
 }
 

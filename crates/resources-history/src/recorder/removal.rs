@@ -15,8 +15,8 @@ use crate::legacy::migrate_host;
 use crate::partition::Partition;
 use crate::spans;
 
-/// The maximum number of blocks that one transaction moves or deletes, so that alerts can be
-/// written to the same file meanwhile.
+/// The maximum number of blocks that one transaction moves or deletes, so that the writer of
+/// alerts, which shares the file, is not locked out for long.
 const MAX_BLOCKS: usize = 1_000;
 
 /// The maximum number of stored removals. The oldest is evicted.
@@ -87,9 +87,9 @@ impl PendingRemoval {
         };
         match (id, &self.successor, successor_id) {
             (Some(id), None, _) => take_blocks(connection, id, None, on_damage)?,
-            // After a rename, merge the blocks stored under the new name into those of the old
-            // name, because the new name usually has fewer. `rename` below then gives the old host
-            // the new name.
+            // The host was renamed, and history already has data under both names. Merge the blocks
+            // of the new name into those of the old name, as the new name usually has fewer blocks
+            // to move. `rename` below then gives the merged host the new name.
             (Some(id), _, Some(successor_id)) => {
                 migrate_host(connection, successor_id, on_damage)?;
                 take_blocks(connection, successor_id, Some(id), on_damage)?;
@@ -122,7 +122,8 @@ impl PendingRemoval {
         transaction.commit()
     }
 
-    /// The id of the host; `None` when history has no data of this host from before the removal.
+    /// The id of the host to remove; `None` if it is not in history, or was added again after the
+    /// removal.
     fn host_id(
         &self,
         connection: &mut Connection,
@@ -264,8 +265,8 @@ fn rename(
     Ok(())
 }
 
-/// Moves the runs of a host to the host `into`. If both have the same run, its sequence numbers are
-/// merged.
+/// Moves the tracker runs of the host `id` to the host `into`. A run lasts from a start of the
+/// tracker until it exits. If both hosts have the same run, its sequence numbers are merged.
 fn move_runs(transaction: &Transaction<'_>, id: i64, into: i64) -> rusqlite::Result<()> {
     let shared_runs: Vec<(i64, i64)> = transaction
         .prepare(

@@ -35,13 +35,15 @@ pub(super) struct CachedSeries {
     name: Box<str>,
     /// The id in the table `resource`.
     pub(super) id: i64,
-    /// The hour of the newest value, and whether the table `host_series` lacks that hour.
+    /// The start of the hour of the newest value.
     pub(super) hour_s: u64,
+    /// Whether `hour_s` still has to be written to the table `host_series`.
     pub(super) has_new_hour: bool,
     /// The series' unit and reporting period. `None` for a built-in metric, whose unit is fixed.
     pub(super) description: Option<Box<Description>>,
-    /// The number of the last sample with a value of this series, and when it was taken.
+    /// The number of the last sample with a value of this series.
     sample: u64,
+    /// When that sample was taken, by the host's clock.
     seen_ms: u64,
 }
 
@@ -163,7 +165,8 @@ impl SeriesCache {
 }
 
 impl CachedSeries {
-    /// Takes the unit and period of a value, unless a newer value is known. A known time in the
+    /// Records the unit and the reporting period of a value that was sampled at `timestamp_ms`,
+    /// unless those of a newer value are known. `now_ms` is the server's time. A known time in the
     /// future does not count as newer, because it came from a wrong clock that has since been
     /// corrected.
     fn describe(&mut self, unit: &str, every_ms: Option<u64>, timestamp_ms: u64, now_ms: u64) {

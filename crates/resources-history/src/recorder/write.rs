@@ -1,5 +1,8 @@
 //! Writes the open batch, the data that was collected since the last commit, into the tables, with
 //! one function for each group of tables.
+//!
+//! A *run* lasts from a start of a host's tracker until it exits. A *list* is a collector's report
+//! of all things of one kind, such as containers.
 
 use bytes::Bytes;
 use resources_core::contract::CustomMetric;
@@ -18,8 +21,8 @@ use crate::{LatestCustomMetric, SkippedValues, catalog, fresh};
 /// transaction: a row without data is harmless, and its id stays valid when the batch cannot be
 /// written.
 ///
-/// `query_one` runs each statement to its end, which commits it. So no id is kept for a row that
-/// did not fit on the disk.
+/// `query_one` runs each statement to its end, which commits it. So a full disk causes an error
+/// before the id is cached, and no cached id refers to a missing row.
 pub(super) fn assign_ids(
     connection: &Connection,
     hosts: &mut Hosts,
@@ -104,7 +107,7 @@ pub(super) fn processes(
     Ok(())
 }
 
-/// Writes which sequence numbers are counted.
+/// Writes which sequence numbers each run has delivered, so that duplicates are recognised later.
 pub(super) fn runs(
     transaction: &Transaction<'_>,
     hosts: &Hosts,
@@ -134,7 +137,8 @@ pub(super) fn runs(
 }
 
 /// Writes the spans of time from which uptime is computed. `has_latest` says whether [`latest`] is
-/// also called for this batch, in which case this function must be called first.
+/// also called for this batch. If so, call this function first: the end of a host's newest span is
+/// read from the row that [`latest`] overwrites.
 pub(super) fn spans(
     transaction: &Transaction<'_>,
     hosts: &mut Hosts,

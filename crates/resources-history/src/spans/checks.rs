@@ -1,8 +1,9 @@
 //! Stores the spans of time in which one location reported the same result, or *vote*, for a check.
 //!
-//! A location periodically sends a *list* with one item for each of its checks. All lists that give
-//! an item the same state and `since_ms` share one span. Whether the location was cut off from the
-//! network is stored once, under the name [`WHOLE_LOCATION`], and not for each of its checks.
+//! A location periodically sends a *list* with one item for each of its checks. Each item has a
+//! state, and in `since_ms` the time at which it entered that state. Lists that agree on both
+//! belong to the same span of that check. Whether the location was cut off from the network is
+//! stored once, under the name [`WHOLE_LOCATION`], and not for each of its checks.
 
 use std::collections::HashMap;
 
@@ -17,8 +18,8 @@ use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
 pub const WHOLE_LOCATION: &str = "";
 
 /// The cause stored in a [`WHOLE_LOCATION`] span with the vote `CutOff`. Earlier versions stored no
-/// cause, and counted such a time as unknown when no other location had a vote. Their spans keep
-/// that meaning.
+/// cause, so their spans can be told apart. Those versions counted the time as unknown when no
+/// other location had a vote, and their spans keep that meaning.
 const NO_RESPONSE: &str = "no target responds";
 
 /// When the spans of a period are read, this many spans that begin before the period are read too.
@@ -62,7 +63,8 @@ pub(super) const STATEMENTS: [&str; 6] =
 /// Consecutive lists from one location that report the same state of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CheckSpan {
-    /// The `since_ms` of the item in the lists. Together with `vote` it identifies the span.
+    /// When the check entered this state, as the location reports it. Together with `vote` it
+    /// identifies the span.
     pub since_ms: u64,
     /// `CutOff` occurs only for [`WHOLE_LOCATION`].
     pub vote: Vote,
@@ -73,7 +75,7 @@ pub struct CheckSpan {
     pub first_ms: u64,
     /// The time of the last list.
     pub last_ms: u64,
-    /// When the last list became stale.
+    /// When the last list becomes stale: too old to say anything about the check.
     pub stale_ms: u64,
     /// The cause of a failure in the first list.
     pub cause: Option<Box<str>>,

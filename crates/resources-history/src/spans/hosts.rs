@@ -1,16 +1,17 @@
 //! Stores the spans in which a host sent samples without a gap.
 //!
-//! The newest span of a host is open: its end is not read from its own row, but from the host's row
-//! in the table `latest`, which holds the host's last sample and which each commit writes anyway.
-//! So a host that keeps sending costs only one write an hour here.
+//! The newest span of a host is *open*. Its end is not read from its own row, but from the host's
+//! row in the table `latest`, which has the host's last sample. Each commit writes that row anyway,
+//! so extending an open span needs no extra write. The span's own row is refreshed only once an
+//! hour.
 
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use crate::defaults::MAX_SPANS;
 use crate::lateness::lateness_allowance_ms;
 
-/// The stored end of an open span is rewritten at this age. At most this much is lost when `latest`
-/// is damaged.
+/// The end in an open span's own row is refreshed once it is this far behind. So at most this much
+/// of the span is lost when `latest` is damaged.
 const REWRITE_MS: u64 = 3_600_000;
 
 /// A time that is later than every span: the largest integer that SQLite can store.
@@ -153,6 +154,7 @@ impl PendingHostSpans {
     }
 }
 
+/// Whether the table `latest` has no sample of this host that is newer than `until_ms`.
 fn latest_is_until(connection: &Connection, host_id: i64, until_ms: u64) -> rusqlite::Result<bool> {
     connection
         .prepare_cached(
@@ -214,8 +216,9 @@ pub(super) fn delete_old(
     let last_kept = nth.query_row((host_id, MAX_SPANS - 1), |row| row.get(0)).optional()?;
     let mut kept_ms = last_kept.unwrap_or(0);
     if let Some((old, _)) = newest(connection, host_id, oldest_ms)? {
-        // Keep the last span that began before the cutoff, even if it has expired, unless no later
-        // span follows. Uptime needs that span to evaluate the gap after it.
+        // Keep the last span that began before the cutoff, because uptime needs it to evaluate the
+        // gap between it and the next span. Delete it only if it has expired and there is no next
+        // span.
         let is_last = newest(connection, host_id, LATEST_MS)?.is_some_and(|(last, _)| last == old);
         kept_ms = kept_ms.max(old.from_ms + u64::from(is_last && old.until_ms < oldest_ms));
     }

@@ -19,9 +19,10 @@ pub struct AlertMessage {
     /// The condition that began or ended.
     #[serde(flatten)]
     pub alert: Alert,
-    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason). For a recurring
-    /// problem, the alert stays open between episodes. The update that ends an episode has a reason
-    /// only if the problem did not recover.
+    /// Why a cleared alert ended. Read it with [`end_reason`](Self::end_reason).
+    ///
+    /// The alert of a recurring problem stays open between episodes, so an episode ends with an
+    /// update instead. Such an update has this field too, unless the episode ended with a recovery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<EndReason>,
     /// When the problem of a recovered alert ended, by the same clock as `since_ms`. Read it with
@@ -103,8 +104,8 @@ impl AlertMessage {
     /// The `resource` of the `failed` alert that is raised when two hosts use the same name.
     pub const SHARED_NAME: &str = "host-name";
 
-    /// The `resource` prefix of the `failed` alert about a collector's list, such as the
-    /// containers, that is stale or unreadable. The list's kind follows.
+    /// The `resource` prefix of the `failed` alert that is raised when a collector's data is stale
+    /// or unreadable. The collector's kind follows, as in `list:container`.
     pub const UNKNOWN_LIST: &str = "list:";
 
     /// The `resource` prefix of the `failed` alert of [`Alert::PIPELINE`] about a notification
@@ -164,8 +165,9 @@ impl AlertMessage {
         self.progress().recurrence.map_or(self.since_ms, |recurrence| recurrence.latest_ms)
     }
 
-    /// When the latest episode ended, if this message reports an end. The message itself is created
-    /// later: after the hold time for clearing, and after any backlog of samples.
+    /// When the latest episode ended, if this message reports an end. This can be earlier than
+    /// `timestamp_ms`, because the observer creates the message only after the hold time for
+    /// clearing, and may be working through a backlog of samples.
     #[must_use]
     pub fn end_ms(&self) -> u64 {
         let episode_end_ms = self.progress().recurrence.and_then(|recurrence| recurrence.ended_ms);

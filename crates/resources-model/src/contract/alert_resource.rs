@@ -1,4 +1,5 @@
-//! Lists the values that the `resource` of the observer's alerts can have.
+//! Lists the values that the observer can put into an alert's field `resource`, which names what
+//! the alert is about, such as `cpu` or `disk:/var`.
 
 use super::AlertKind::{Failed, Filling, Flapping, Level, Missing, Unusual};
 use super::{AlertKind, AlertMessage};
@@ -35,8 +36,8 @@ pub enum ResourceScope {
 }
 
 impl AlertResource {
-    /// Every built-in form. Any other metric and any list item can be a resource too: see
-    /// [`Self::kinds_of_metric_or_item`].
+    /// Every built-in form. Any other metric, and any container, drive or other item of a
+    /// collector, can be a resource too: see [`Self::kinds_of_metric_or_item`].
     pub const ALL: &[Self] = {
         use ResourceScope::{Analysis, Checks, Host, Pipeline};
         &[

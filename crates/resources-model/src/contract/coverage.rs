@@ -62,8 +62,8 @@ impl Coverage {
 }
 
 /// A source that a tracker cannot read. The message has only a code, and the hub supplies the text
-/// of the remedy. So a compromised host cannot show the operator advice that seems to come from the
-/// hub.
+/// of the remedy. If hosts supplied that text, a compromised host could show the operator advice
+/// that seems to come from the hub.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Unreadable {

@@ -1,5 +1,5 @@
-//! Writes and reads the field `earlier`, with which one message carries the samples before its
-//! newest one.
+//! Writes and reads the field `earlier`, which lets one message carry several samples. The newest
+//! sample is at the top level of the message, and `earlier` is an array of the older ones.
 //!
 //! Batching samples is worthwhile because a broker's cost depends on the number of messages, and
 //! hardly on their size. Each entry is a complete measure, so a sender only concatenates bytes that

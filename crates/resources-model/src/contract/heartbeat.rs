@@ -83,8 +83,8 @@ pub struct CheckRule {
     /// How long a check must be down before its alert is raised; absent if earlier rules decide.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold_ms: Option<u64>,
-    /// Whether this rule leaves `places` to earlier rules, and sets only the hold time or the
-    /// certificate threshold.
+    /// Whether this rule says nothing about `places`, so that earlier rules decide it. Despite the
+    /// field's name, such a rule may set the certificate threshold as well as the hold time.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub only_hold: bool,
     /// A certificate needs renewal when less than this percentage of its lifetime is left. Absent

@@ -1,5 +1,6 @@
-//! Defines self-describing lists: the things of one kind on a host, such as its containers, with
-//! their states and metrics.
+//! Defines the *list*, in which a collector reports all things of one kind on a host, such as its
+//! containers. Each thing is an *item*, with a state and metrics. A list names its own metrics, its
+//! *columns*, so the hub needs no code for a new kind.
 
 mod item;
 
@@ -189,7 +190,8 @@ impl List {
         self.error.is_none() && self.omitted == 0
     }
 
-    /// The age at which the list counts as unknown: three periods.
+    /// The age at which the list is stale, so that its items count as unknown: three times
+    /// `every_ms`.
     #[must_use]
     pub const fn stale_after_ms(&self) -> u64 {
         self.every_ms.saturating_mul(3)

@@ -97,10 +97,11 @@ pub(super) fn time(value: u64, field: impl Display) -> Result<(), Rejection> {
     out_of_range(&field, &value, allowed)
 }
 
-/// Validates a time from a host's clock. A board without a real-time clock boots in 1970, so after
-/// twelve days its times in milliseconds look like seconds. Such a time is accepted if it equals
-/// the time since boot, give or take an hour. `uptime_seconds` is the range in which the host's
-/// uptime was at that moment.
+/// Validates a time from a host's clock. A board without a real-time clock boots in 1970. After
+/// twelve days its time in milliseconds has ten digits, which the function `time` would reject as a
+/// time in seconds. So such a value is accepted here if it equals the time since boot, give or take
+/// an hour. `uptime_seconds` has the lowest and the highest uptime that the host can have had at
+/// the time `value`.
 pub(super) fn time_of_host(
     value: u64,
     uptime_seconds: Option<RangeInclusive<u64>>,

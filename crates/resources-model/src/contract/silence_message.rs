@@ -31,8 +31,9 @@ pub struct SilenceMessage {
     /// The text that a public status page shows about the maintenance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
-    /// If the silence was copied for a renamed host, the host's former name. The observer uses that
-    /// name until it has received the rename.
+    /// When a host is renamed, the web server copies its silences to the new name. In such a copy
+    /// this is the former name, which the observer's alerts still have until the observer has
+    /// received the rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub former_host: Option<HostName>,
 }
@@ -164,8 +165,9 @@ impl SilenceMessage {
             .filter(move |occurrence| occurrence.end > after_ms)
     }
 
-    /// Moves the first occurrence to the first day of the series. Otherwise a reader that knows
-    /// only [`Silence`] would suppress notifications on a day outside the series.
+    /// Postpones the first occurrence to the first day that `repeat` selects, such as from a
+    /// Thursday to the next Saturday. A reader that knows only [`Silence`] sees just the first
+    /// occurrence, and would otherwise suppress notifications on the Thursday.
     pub fn move_to_first_day<Z: TimeZone>(&mut self) {
         let (from_ms, length_ms) = (self.from_ms, self.length_ms());
         let Some(repeat) = &mut self.repeat else { return };
@@ -209,8 +211,9 @@ impl SilenceMessage {
     pub fn merge(&mut self, other: &Self) -> bool {
         let before = self.clone();
         if other.until_ms > self.until_ms {
-            // `self` is the message that ends the silence. Its publisher may know only `Silence`,
-            // so take the newer fields from `other`.
+            // `self` ends earlier, so it was published to cut the silence short, and `other` is the
+            // original. The publisher of `self` may know only the fields of `Silence`, so take the
+            // other fields from the original.
             self.repeat = self.repeat.take().or_else(|| other.repeat.clone());
             self.notice = self.notice.take().or_else(|| other.notice.clone());
             self.maintenance |= other.maintenance;

@@ -43,6 +43,8 @@ pub(super) struct Reading<'a> {
     pub(super) value: f64,
     /// A unit that overrides the family's unit.
     pub(super) unit: Option<&'a str>,
+    /// Whether another value of the family counts the same thing, as a bridge counts the traffic of
+    /// its ports.
     pub(super) is_duplicate: bool,
 }
 
@@ -343,7 +345,8 @@ impl Family {
         Self { has_history: true, ..self }
     }
 
-    /// The family and the item of the metric `name`; `None` for a metric of a list.
+    /// The family of the metric `name`, and the second part of that name, such as `/var`. `None` if
+    /// the metric is not built in, such as a container's.
     #[must_use]
     pub fn of(name: &str) -> Option<(&'static Self, Option<&str>)> {
         let (kind, rest) = name.split_once(':').map_or((name, None), |(a, b)| (a, Some(b)));

@@ -1,5 +1,8 @@
 //! Defines the names of metrics, the patterns that match them, and how a name maps to the
 //! `resource` of an alert.
+//!
+//! A metric belongs either to a built-in *family*, such as the usage of each disk, or to a *list*,
+//! which is a collector's report of all things of one kind, such as containers.
 
 use std::fmt;
 
@@ -7,8 +10,8 @@ use super::families::Family;
 use crate::contract::{AlertKind, AlertResource, CustomMetric, List};
 use crate::glob::{Glob, GlobError};
 
-/// The only metric whose name differs from the `resource` of its alerts, and that resource. The
-/// alerts had already been released when the metric got its name.
+/// The name of the I/O wait metric, and the `resource` of its alerts. For every other metric the
+/// two are equal. These differ because the alerts were released before the metric got its name.
 const IOWAIT: (&str, &str) = ("cpu_iowait", "iowait");
 
 /// The name of a metric, such as `cpu`, `disk:/var` or `container:db:memory`. It is stored in

@@ -1,4 +1,5 @@
-//! Iterates over all metrics of a sample.
+//! Iterates over all metrics of a sample: the built-in ones, which are grouped into *families*, and
+//! those of its *lists*, in which collectors report containers, drives and the like.
 
 use super::families::{Family, Read, Reading};
 use super::name::MetricName;

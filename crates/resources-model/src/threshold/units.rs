@@ -97,7 +97,8 @@ impl Unit {
     }
 }
 
-/// A conversion between units. It is stored as a fraction, so that 100 ms become exactly 0.1 s.
+/// A conversion between units. It is stored as a numerator and a denominator rather than as one
+/// factor, so that 100 ms become exactly 0.1 s.
 #[derive(Debug, Clone, Copy)]
 pub struct Conversion(f64, f64);
 

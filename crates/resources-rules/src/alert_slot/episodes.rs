@@ -2,8 +2,11 @@
 //!
 //! An episode is one occurrence of the problem. The first two episodes each get their own alert.
 //! The third episode's alert stays open and counts further episodes, until the problem has been
-//! absent for a long time. All times are by the clock that measures the hold time, which may be the
-//! host's.
+//! absent for a long time.
+//!
+//! An *outage* is a problem in which something is down, rather than a value being too high or low.
+//! All times are by the host's clock for anything that the host measures, and otherwise by the
+//! observer's.
 
 use serde::{Deserialize, Serialize};
 
@@ -18,11 +21,13 @@ use crate::defaults::{
 #[serde(default)]
 pub(super) struct Episodes {
     pub(super) count: u32,
+    /// When the first episode began.
     pub(super) first_ms: u64,
     /// When the latest episode was noticed.
     pub(super) began_ms: u64,
     /// When the problem was last present.
     pub(super) seen_ms: u64,
+    /// The longest time between two episodes.
     pub(super) longest_gap_ms: u64,
     /// The longest recent episodes, longest first. Each has its length, and the time at which it
     /// was recorded.
@@ -36,7 +41,7 @@ pub(super) struct Episodes {
     /// Whether the previous episode was a long outage. If so, the current episode gets an ordinary
     /// alert instead of counting as recurring.
     pub(super) follows_outage: bool,
-    /// Whether the problem has been absent since this alert was raised.
+    /// Whether the problem has been absent at any moment since this alert was raised.
     pub(super) has_paused: bool,
     /// Whether people were notified that this episode is unusually long or severe. They are then
     /// notified of its end, too.
@@ -77,11 +82,12 @@ impl Episodes {
         (self.count, self.seen_ms, self.stands_out) = (self.count.saturating_add(1), at_ms, false);
     }
 
-    /// Updates the usual length with the episode that has ended. A single past incident should not
-    /// define what is usual, so the longest episode counts for at most a multiple of the second
-    /// longest.
+    /// Updates the usual length with the episode that has ended. The usual length is that of the
+    /// longest recent episode, but at most [`OUTLIER_FACTOR`] times that of the second longest, so
+    /// that a single long incident does not define what is usual.
     fn learn_length(&mut self, at_ms: u64) {
-        // An earlier version stored only `usual_ms`.
+        // A state from an earlier version has `usual_ms` but no `longest`, so count that length as
+        // one episode.
         if self.longest.is_empty() {
             self.longest.push((self.usual_ms, at_ms));
         }
@@ -103,7 +109,9 @@ impl Episodes {
         rule.is_outage() && self.current_ms >= self.long_ms(rule)
     }
 
-    /// How long an episode of a recurring problem must last to notify.
+    /// How long an episode of a recurring problem must last to cause a notification. For an outage
+    /// or a full disk this is a fixed time. Other episodes must last more than twice their usual
+    /// length, within fixed bounds.
     pub(super) fn long_ms(&self, rule: &ConditionRule<'_>) -> u64 {
         let is_full_disk = rule.subject.severity >= crate::severity::FULL
             && rule.kind_of_resource() == Some("disk");

@@ -1,8 +1,15 @@
 //! Remembers what was published about an open alert, to notice when its text or value has changed,
 //! or when its problem has become worse.
 //!
-//! A *severity* rates how far a value is beyond its threshold, in steps. An open alert notifies
-//! again when its severity rises by a whole step.
+//! A *severity* is a number that rates how far a value is beyond its threshold, and a *step* is a
+//! difference of 1 in that number. What a step is depends on the metric (see `severity.rs`): a disk
+//! that fills from 90 % to 96 %, a temperature that rises by 10 °C, or another value that triples.
+//! An open alert notifies again when its severity rises by a whole step. A smaller change causes at
+//! most an *update*, a message that refreshes the dashboard and notifies nobody.
+//!
+//! A time called `at_ms` is the time of the observation, by the host's clock for anything that the
+//! host measures. `now_ms` is the observer's current time, which only the rate limit of updates
+//! uses.
 
 use resources_model::contract::LogLines;
 use resources_model::fingerprint;
@@ -12,16 +19,17 @@ use super::Subject;
 use super::rule::ConditionRule;
 use crate::defaults::{EASED_MS, MINUTE_MS, PROMPT_WORSENINGS, RECURRING_MEMORY_MS};
 
-/// Each update costs a synchronous write, so updates are rate-limited: after a burst of this many,
-/// one is allowed in each [`UPDATE_PERIOD_MS`].
+/// Each update costs a synchronous write to disk, so updates are rate-limited: after a burst of
+/// this many, one is allowed in each [`UPDATE_PERIOD_MS`].
 const UPDATE_BURST: u64 = 10;
 const UPDATE_PERIOD_MS: u64 = MINUTE_MS;
-/// One step of severity. Severities are stored in hundredths of a step.
+/// One step of severity. This file stores severities as integers, in hundredths of a step.
 const STEP: i64 = 100;
 /// An alert is updated when its severity has changed by this many hundredths of a step.
 const VISIBLE: u64 = 10;
 
-/// What readers of the broker's stream of alerts know about an alert.
+/// A summary of an alert's last published message, and the state that decides when to publish the
+/// next one.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Published {
@@ -29,11 +37,12 @@ pub(super) struct Published {
     /// earlier version stored. That version stored a hash called `texts` instead, which is ignored
     /// because it depended on the version of Rust.
     text_fingerprint: Option<u64>,
+    /// The severity that was last published.
     severity: i64,
     /// The highest severity that has caused a notification. It is lowered once the problem has been
     /// less severe for a long time.
     notified: i64,
-    /// The value of `notified` before it was lowered.
+    /// The highest value that `notified` had before it was lowered.
     peak: i64,
     /// Since when the severity has been at least a step above `notified`.
     pub(super) worse_since_ms: Option<u64>,
@@ -41,7 +50,8 @@ pub(super) struct Published {
     eased_since_ms: Option<u64>,
     /// How many notifications a rising severity has caused.
     worsenings: u8,
-    /// When the whole burst of updates is available again, by the observer's clock.
+    /// The state of the rate limit: the time from which [`UPDATE_BURST`] updates in a row are
+    /// allowed again, by the observer's clock.
     rested_ms: u64,
 }
 
@@ -50,7 +60,7 @@ pub(super) struct Published {
 pub(super) enum Change {
     /// The texts or the value differ. The dashboard shows that, and nobody is notified.
     Update,
-    /// The severity has been a step higher for the hold time, which notifies again.
+    /// The severity has been a step higher for the hold time, so people are notified again.
     Worse,
 }
 
@@ -66,8 +76,9 @@ impl Published {
     }
 
     /// The state for an alert whose published content is unknown, such as an alert that was taken
-    /// over from an earlier process. If the `subject` has a note, the published note may differ, so
-    /// the alert gets one update.
+    /// over from an earlier process. If the `subject` has a note, the published note may differ
+    /// from it. The fingerprint is then set to 0, so that the next comparison sees a change and
+    /// sends one update.
     pub(super) fn adopted(subject: Subject<'_>) -> Self {
         let current = Self::new(subject);
         let text_fingerprint = subject.note.map_or(current.text_fingerprint, |_| Some(0));
@@ -79,8 +90,9 @@ impl Published {
         *self = Self { rested_ms: self.rested_ms, ..Self::new(subject) };
     }
 
-    /// Records the first message of a further episode. That episode has passed its hold time, so a
-    /// higher severity notifies without waiting again.
+    /// Records the first message of a further episode. That episode has already passed its hold
+    /// time, so a higher severity must notify without waiting again. Setting `worse_since_ms` to 0
+    /// makes the wait count as over.
     pub(super) fn begin_episode(&mut self, subject: Subject<'_>) {
         let current = Self::new(subject);
         (self.text_fingerprint, self.severity) = (current.text_fingerprint, current.severity);
@@ -88,8 +100,9 @@ impl Published {
         self.notified = self.notified.max(self.peak);
     }
 
-    /// Compares the problem at `at_ms` with what was published. A change that is returned counts as
-    /// published.
+    /// Compares the problem as it was observed at `at_ms` with what was published. A change that is
+    /// returned is recorded as published, so the caller must publish it. `now_ms` is the observer's
+    /// time, for the rate limit.
     pub(super) fn take_change(
         &mut self,
         at_ms: u64,
@@ -135,8 +148,9 @@ impl Published {
         }
     }
 
-    /// How long a higher `severity` must last before it notifies. A return to an earlier peak must
-    /// also last for `outage_ms`, the time after which any outage notifies.
+    /// How long a higher `severity` must last before it notifies. Normally this is the hold time.
+    /// If the severity only returns to an earlier `peak`, of which people were already notified,
+    /// the wait is at least `ConditionRule::outage_ms`, which is usually nine minutes.
     fn hold_ms(&self, severity: i64, rule: &ConditionRule<'_>) -> u64 {
         let is_relapse = self.peak > self.notified && severity < self.peak + STEP;
         if is_relapse { rule.hold_ms.max(rule.outage_ms()) } else { rule.hold_ms }

@@ -1,4 +1,8 @@
-//! One alert, from its first message to its last, and the messages that it publishes.
+//! Holds the state of one alert, from its first message to its last, and builds those messages.
+//!
+//! An *episode* is one occurrence of the alert's problem. An *update* is a message that refreshes
+//! the dashboard and notifies nobody. To *adopt* an alert is to take it over from an earlier
+//! observer process.
 
 use resources_model::contract::{
     Alert, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason, Recurrence, is_in_seconds,
@@ -18,10 +22,12 @@ use crate::defaults::BROKEN_OUTAGE_MS;
 pub struct RaisedAlert {
     pub(super) id: u64,
     pub kind: AlertKind,
+    /// When the problem began.
     pub(super) since_ms: u64,
-    /// When it last notified, by the observer's clock.
+    /// When the alert last caused a notification, by the observer's clock.
     #[serde(rename = "told_ms")]
     pub message_ms: u64,
+    /// How many notifications have followed the first one.
     #[serde(default)]
     repeats: u64,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -48,15 +54,16 @@ pub(super) enum Phase {
 }
 
 impl RaisedAlert {
-    /// Converts an alert from the broker's stream, so that this observer can *adopt* it: take it
-    /// over from an earlier process. Returns `None` if the alert engine did not raise it.
+    /// Converts an alert from the broker's stream, so that this observer can adopt it. Returns
+    /// `None` if the alert's id shows that another program raised it, not an observer.
     pub fn read(alert: &Alert, now_ms: u64) -> Option<Self> {
         let id = u64::from_str_radix(&alert.id, 16).ok()?;
         Alert::is_id_of_observer(&alert.id).then_some(Self {
             id,
             kind: alert.kind,
             since_ms: alert.since_ms,
-            // The clock of the observer that raised it may have been ahead.
+            // Cap the time at `now_ms`, as the clock of the observer that raised the alert may have
+            // been ahead.
             message_ms: alert.timestamp_ms.min(now_ms),
             repeats: alert.repeat.unwrap_or(0),
             phase: Phase::Failing,
@@ -85,8 +92,9 @@ impl RaisedAlert {
         }
     }
 
-    /// Assigns the next revision. Revisions are times, so that they keep growing after the state
-    /// was lost.
+    /// Assigns the next *revision*, the number by which readers order the messages of one alert. It
+    /// is a time rather than a counter, so that it keeps growing even after the observer has lost
+    /// its state.
     fn revise(&mut self, now_ms: u64) {
         self.progress.revision = now_ms.max(self.progress.revision + 1);
     }
@@ -103,7 +111,8 @@ impl RaisedAlert {
         update
     }
 
-    /// Notifies again. If the problem `is_worse`, that also ends an acknowledgement.
+    /// Notifies again. If the problem `is_worse`, the message says so, which also ends any
+    /// acknowledgement of the alert.
     pub(super) fn notify(
         &mut self,
         is_worse: bool,
@@ -139,8 +148,8 @@ impl RaisedAlert {
             percentage: subject.percentage,
             details: None,
             repeat: is_repeat.then_some(self.repeats),
-            // A host whose clock started at 1970 can have a time that looks like seconds instead of
-            // milliseconds. Readers reject such a time, so the observer's is used instead.
+            // If the host's clock started at 1970, its time in milliseconds can be so small that
+            // readers reject it as a time in seconds. Use the observer's time instead.
             since_ms: if is_in_seconds(self.since_ms) { self.message_ms } else { self.since_ms },
             timestamp_ms: context.now_ms,
         });
@@ -184,10 +193,12 @@ impl RaisedAlert {
     }
 
     /// Records that the problem has been present for `lasted_ms`. Returns true, once for each
-    /// episode, when it has lasted long enough to notify.
+    /// episode, when the episode has lasted so long that people must be notified of its length.
     pub(super) fn has_become_long(&mut self, lasted_ms: u64, rule: &ConditionRule<'_>) -> bool {
         let episodes = &mut self.episodes;
         let whole_ms = episodes.seen_ms.saturating_sub(episodes.began_ms);
+        // Short breaks keep resetting `lasted_ms`. So once an episode of a recurring outage has
+        // gone on for long enough, count its whole length, breaks included.
         let is_broken_outage =
             self.progress.recurrence.is_some() && rule.is_outage() && whole_ms >= BROKEN_OUTAGE_MS;
         let lasted_ms = if is_broken_outage { whole_ms.max(lasted_ms) } else { lasted_ms };
@@ -232,8 +243,9 @@ impl RaisedAlert {
         match published.take_change(at_ms, may_notify, rule, context.now_ms) {
             Some(Change::Worse) => {
                 self.progress.lasted_ms = None;
-                // The alert of an urgent item, such as a UPS, then ends with this episode instead
-                // of staying open, so that the next low battery notifies again.
+                // For an urgent item such as a UPS, set `stands_out`, which makes the alert end
+                // with this episode instead of staying open. The next low battery then raises a new
+                // alert, and so notifies again.
                 self.episodes.stands_out |= rule.is_urgent();
                 self.notify(true, rule.subject, context);
             }

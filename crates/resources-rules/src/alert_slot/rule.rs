@@ -15,7 +15,9 @@ pub struct ConditionRule<'a> {
     pub subject: Subject<'a>,
     /// The host's rules, for quiet hours and flapping.
     pub host_rules: &'a HostRules,
+    /// How long the problem must last before its alert is raised.
     pub hold_ms: u64,
+    /// How long the problem must be over before its alert is cleared.
     pub clear_hold_ms: u64,
     pub repeat_ms: Option<u64>,
     /// When the problem began, if that was before it was noticed.
@@ -51,7 +53,7 @@ impl<'a> ConditionRule<'a> {
         Self { hold_ms: if is_suppressed { u64::MAX } else { self.hold_ms }, ..self }
     }
 
-    /// A rule with the times of the threshold `rule` of a metric, an item or a list.
+    /// A rule that takes its hold times and its reminder interval from `rule`.
     pub fn of(
         kind: AlertKind,
         subject: Subject<'a>,
@@ -67,8 +69,9 @@ impl<'a> ConditionRule<'a> {
         is_outage(self.kind)
     }
 
-    /// How long an outage must last to notify in any case, however often the problem has occurred
-    /// before.
+    /// How long an outage must last to cause a notification even if the problem keeps recurring.
+    /// The time is shorter for a check that runs rarely, as its outage may have begun long before
+    /// it was noticed.
     pub(super) fn outage_ms(&self) -> u64 {
         if self.is_urgent() {
             return URGENT_OUTAGE_MS;
@@ -81,6 +84,8 @@ impl<'a> ConditionRule<'a> {
         self.subject.resource?.split(':').next()
     }
 
+    /// Whether the alert is about a failure that must notify without delay, such as a UPS on
+    /// battery.
     pub(super) fn is_urgent(&self) -> bool {
         self.kind == AlertKind::Failed && self.kind_of_resource().is_some_and(defaults::is_urgent)
     }

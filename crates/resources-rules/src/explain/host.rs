@@ -67,8 +67,8 @@ impl HostRules {
         let events = (self.events.keys())
             .map(|name| (format!("event {name}"), Missing, Some(format!("event:{name}"))));
         let mut examples = thresholds::metric_examples(self);
-        // Urgent kinds of items, such as a UPS, get their own example, as their alerts skip the
-        // grouping delay.
+        // Urgent kinds of items, such as a UPS, get their own example, as they are notified
+        // differently: at once, without waiting to be grouped with other alerts.
         let urgent =
             STATES.iter().filter(|it| it.is_urgent && self.item_rule(it.kind, "*").is_some());
         let urgent = urgent.map(|it| {

@@ -1,5 +1,9 @@
 //! Describes the rules for metrics, item states and lists, with the thresholds that the dashboard
 //! draws in its charts.
+//!
+//! An *item* is a container, service or drive, and a *list* is all items of one collector. An
+//! *entry* is one table of the rules file, or a built-in default. Each rule is described in one
+//! *line*.
 
 use std::collections::BTreeSet;
 
@@ -84,7 +88,8 @@ pub(super) fn metric_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> 
 
 /// The line of one metric name or pattern.
 fn metric_line(pattern: &str, rules: &Entries, findings: &Findings) -> Line {
-    // A pattern is resolved like a name: it matches its own text, and so do all wider patterns.
+    // Find the pattern's rule by treating its text as a metric's name. That name matches the
+    // pattern's own entry, and also every wider pattern from which the entry inherits.
     let name = MetricName::of_resource(pattern);
     let resource = name.resource();
     let entry = written_entries(rules).find(|entry| entry.text() == pattern);
@@ -106,8 +111,9 @@ fn metric_line(pattern: &str, rules: &Entries, findings: &Findings) -> Line {
     }
     let is_one_metric = found_unit.is_some() || entry.is_some_and(Entry::is_for_one_name);
     let is_unit_certain = unit.is_some() || written_unit.is_none();
-    // The observer does not record which metrics a built-in pattern matches. So the pattern itself
-    // is sent, and the dashboard applies it to each item.
+    // For a pattern from the file, `findings` has the matching metrics, and each gets its own line
+    // with a threshold. A built-in pattern has no findings. So its own line carries the threshold,
+    // and the dashboard applies that to each matching item.
     let is_default_pattern = default_unit == Some(shown_unit);
     let is_drawn = (is_one_metric && is_unit_certain) || is_default_pattern;
     Line::titled(&key_of("metrics", pattern), title(pattern), text)

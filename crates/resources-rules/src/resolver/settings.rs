@@ -17,7 +17,8 @@ use crate::selector::Selector;
 use crate::threshold::{Keys, Threshold, ThresholdRule};
 use crate::{Rules, join};
 
-/// One entry, with its keys as they are written.
+/// One entry of a settings file, such as `cpu` under `[host.db-1]`, with its keys as they are
+/// written.
 #[derive(Debug)]
 pub(super) struct Setting {
     pub(super) target: ThresholdTarget,
@@ -25,7 +26,8 @@ pub(super) struct Setting {
     pub(super) values: Values,
     /// The keys that the dashboard's file sets.
     pub(super) dashboard_values: Option<Values>,
-    /// The position of its group in the dashboard's file.
+    /// If the entry is in a `[[group]]` of the dashboard's file, the index of that group in the
+    /// file.
     pub(super) dashboard_group: Option<usize>,
 }
 
@@ -143,14 +145,14 @@ fn entries_of(table: &levels::LevelTable) -> impl Iterator<Item = (Entry, Value)
 /// Where a table is in the files.
 struct TablePosition {
     scope: Scope,
-    /// The position of its group in the merged file.
+    /// If the table is a `[[group]]`, its index in the merged file.
     group: Option<usize>,
     dashboard_group: Option<usize>,
 }
 
 impl TablePosition {
-    /// The value at `path` in this table of `file`. `group` is the position of its group in that
-    /// file.
+    /// The value at `path` in this table of `file`. If the table is a `[[group]]`, `group` is its
+    /// index in that file.
     fn at<'a>(&self, file: &'a Value, group: Option<usize>, path: &[String]) -> &'a Value {
         let table = match &self.scope {
             Scope::All => &file["default"],
