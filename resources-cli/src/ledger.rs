@@ -21,6 +21,7 @@ use crate::output::json_line;
 #[derive(Debug, Serialize, Deserialize)]
 struct Entry<'a> {
     host: &'a str,
+    /// The random id of one start of the simulation. Sequence numbers begin again in each run.
     run: &'a str,
     sequence: u64,
 }

@@ -22,8 +22,8 @@ pub(crate) const PROVIDER_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long the provider's endpoints and keys are used before they are requested again.
 pub(crate) const PROVIDER_CACHE: Duration = Duration::from_secs(5 * 60);
 
-/// How long a failed discovery is cached. Anybody can begin a sign-in, and must not be able to
-/// flood the provider.
+/// How long a failure to get the provider's endpoints is cached. Anybody can begin a sign-in, and
+/// without this cache each attempt would send another request to the provider.
 pub(crate) const PROVIDER_FAILURE_CACHE: Duration = Duration::from_secs(5);
 
 /// The maximum size of a response from the provider.

@@ -126,7 +126,8 @@ impl Provider {
         let tokens = self.redeem(&discovery, pending, code).await?;
         let mut claims = self.verify(&discovery, pending, &tokens.id_token).await?;
         let claim = &self.settings.args.oidc_groups_claim;
-        // Many providers leave groups and e-mail out of the ID token.
+        // Also request the claims at the `userinfo` endpoint, because many providers leave the
+        // groups and the email address out of the ID token.
         if let Some(userinfo) = &discovery.userinfo {
             let request = self.client.get(userinfo).bearer_auth(&tokens.access_token);
             match self.client.json(Endpoint::Userinfo, request).await {
@@ -204,8 +205,9 @@ impl Provider {
             nonce: &nonce,
         };
         let verified = match self.keys.fresh().map(|keys| keys.verify(id_token, &expected)) {
-            // The provider may have rotated its keys, so fetch them again. The token came from the
-            // provider itself, so a stranger cannot trigger these requests.
+            // No keys are cached, or none of them fits, as after the provider has rotated its keys.
+            // Fetch them. A stranger cannot cause such requests with forged tokens, because this
+            // token came directly from the provider.
             None | Some(Err(TokenError::Signature)) => {
                 let keys =
                     self.client.json(Endpoint::Keys, self.client.get(&discovery.keys)).await?;

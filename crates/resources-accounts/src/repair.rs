@@ -6,8 +6,8 @@ use rusqlite::Connection;
 
 use super::users::FORMAT;
 
-/// How the users file is repaired. Sessions are not salvaged, because one that was ended must not
-/// come back.
+/// How the users file is repaired. Sessions are not salvaged, because the damaged file may still
+/// hold a session that was ended, which must not become valid again.
 pub const REPAIR: DatabaseKind = DatabaseKind {
     name: "users",
     format: &Format {
@@ -32,9 +32,10 @@ fn finish(
     // Disable undo for all changes. A later change may be missing from the salvaged log, and an
     // undo would then overwrite it.
     new.execute("UPDATE change SET undo = NULL", [])?;
-    // If the creator of a link or token was lost, clear the reference, so that it does not pass to
-    // a new user of that name. The creator may have been demoted, so the link or token keeps only
-    // the lowest role.
+    // A link or token refers to its creator by name. If the creator's account was lost, clear that
+    // reference, or a new user of that name would become the creator. Also lower the role to
+    // viewer: a link or token never has a higher role than its creator, and the creator's role is
+    // now unknown.
     let mut orphans = new.prepare(
         "UPDATE account SET made_by = NULL, role = 'viewer'
          WHERE made_by NOT IN (SELECT name FROM account) RETURNING name",

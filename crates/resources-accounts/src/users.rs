@@ -5,8 +5,8 @@
 //! [`ChangeLog`]. [`Users::edit`] changes an account under the rules in the module `edit`.
 //!
 //! People must be able to sign in while the disk is full. So sessions and used 2FA codes can wait
-//! in memory as pending writes. If the file cannot be created or migrated, a read-only copy in
-//! memory is used instead.
+//! in memory as *pending writes*. If the file cannot be created or migrated, a read-only database
+//! in memory is used instead, which is called a *copy*.
 
 mod change_log;
 mod edit;
@@ -82,7 +82,8 @@ impl Users {
     /// Opens the file, and creates it if it does not exist.
     pub fn open(path: &Path) -> Result<Self, OpenError> {
         let connection = open_shared(path, &FORMAT).map_err(|error| match error {
-            // The marker shows that this was a users file, so it is damaged and not a foreign file.
+            // The file is not a SQLite database. But the login marker beside it shows that it once
+            // had users, so report it as damaged rather than as some other program's file.
             OpenError::Foreign { reason, .. }
                 if LoginMarker::of(path) == Some(LoginMarker::Required)
                     && reason == OpenError::NO_DATABASE =>
@@ -205,7 +206,8 @@ impl Users {
         read(self)
     }
 
-    /// Whether a write failed because the disk is full, or because this is a copy.
+    /// Whether a write failed because the disk is full, or because this is a read-only copy in
+    /// memory.
     pub fn cannot_write(&self, error: &rusqlite::Error) -> bool {
         is_out_of_space(error, &self.path) || (self.is_copy && is_read_only(error))
     }
@@ -223,7 +225,8 @@ impl Users {
         codes.and(sessions)
     }
 
-    /// Takes over the pending writes of `copy`, which this file replaces.
+    /// Takes over the pending writes of `copy`, a read-only copy in memory that was used until the
+    /// real file could be opened.
     pub fn take_pending_writes(&mut self, copy: &mut Self) {
         self.pending_sessions = std::mem::take(&mut copy.pending_sessions);
         self.pending_factors = std::mem::take(&mut copy.pending_factors);
@@ -310,9 +313,10 @@ impl Users {
     /// Returns the role of a person whom a reverse proxy has authenticated as `name`. It is the
     /// role of the user with this name, or operator if there is no such user.
     ///
-    /// Many proxies accept a name in any case and forward it as it was typed, while others
-    /// distinguish `Ada` from `ada`. So the result is the lowest role among the users that the name
-    /// could mean.
+    /// Many proxies accept a name in any letter case and forward it as it was typed, while others
+    /// treat `Ada` and `ada` as two people. So the result is the lowest role among all users whose
+    /// names differ from `name` only in case. Unless one of them matches exactly, it is at most
+    /// operator.
     pub fn role_by_proxy(&self, name: &str) -> rusqlite::Result<Role> {
         let mut users =
             self.connection.prepare_cached("SELECT name, role FROM account WHERE kind = 'user'")?;
@@ -362,8 +366,9 @@ impl Users {
 
     // Changes that are checked and logged. When one fails, nothing is changed.
 
-    /// Changes the account `name`. `seen` is the account's revision when the editor read it (see
-    /// [`ChangeLog::revision`]). If it is given, the edit fails when the account has changed since.
+    /// Changes the account `name` on behalf of `by`. `seen` is the revision that the account had
+    /// when `by` looked at it (see [`ChangeLog::revision`]). If `seen` is given, the edit fails
+    /// when the account has changed since.
     pub fn edit(
         &mut self,
         by: &Editor,

@@ -98,10 +98,12 @@ fn bodies(page: &StatusPage, feed: String) -> Bodies {
 pub struct Rendered {
     fresh: Bodies,
     /// The documents with every state unknown, which are served if no newer rendering arrives in
-    /// time. They are rendered in advance too, because by the time they are needed, rendering has
+    /// time. They cannot be rendered on demand, because they are needed only when rendering has
     /// stopped working.
     outdated: Bodies,
+    /// From this time on, `outdated` is served instead of `fresh`.
     outdated_at: Instant,
+    /// The `Content-Security-Policy` header.
     policy: HeaderValue,
     /// Whether this rendering was made before history was read.
     is_provisional: bool,
@@ -194,7 +196,8 @@ impl Cache {
         self.0.send_replace(rendered.map(Arc::new));
     }
 
-    /// Waits until the provisional rendering, which has no incidents, is replaced.
+    /// Waits until the rendering that was made at startup, before history was read, has been
+    /// replaced. That provisional rendering lacks all incidents.
     pub async fn settled(&self) {
         let is_settled =
             |it: &Option<Arc<Rendered>>| it.as_ref().is_none_or(|it| !it.is_provisional);

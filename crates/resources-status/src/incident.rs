@@ -22,8 +22,9 @@ pub(crate) struct StatusIncident {
     pub(crate) about: Vec<String>,
     /// The operator's notes on the incident, newest first.
     pub(crate) notes: Vec<StatusNote>,
-    /// The whole span that the incident has ever covered, so that a correction does not detach its
-    /// notes.
+    /// The earliest start and the latest end that the incident has ever had. Notes are matched to
+    /// an incident by their time, so with this span they stay attached when late results shorten
+    /// it.
     #[serde(skip)]
     pub(crate) covered_ms: (u64, u64),
 }
@@ -46,8 +47,8 @@ pub(crate) struct StatusNote {
 }
 
 impl StatusNote {
-    /// Whether this note is still shown above the entries, if it is an announcement, that is, a
-    /// note that belongs to no incident.
+    /// Whether this note is still shown above the entries. This applies only to an announcement,
+    /// which is a note that belongs to no incident.
     pub(crate) fn is_current(&self, now_ms: u64) -> bool {
         now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
     }

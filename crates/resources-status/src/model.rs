@@ -35,8 +35,8 @@ pub struct Observed {
     pub maintenance: Vec<MaintenanceWindow>,
     /// The uptime in each period; empty without history.
     pub periods: Vec<PeriodUptime>,
-    /// The uptime since the entry's first result. The page shows it instead of any period that
-    /// reaches back further.
+    /// The uptime since the entry's first result. If the entry is younger than the selected period,
+    /// the page shows this instead of that period's uptime.
     pub since_first: Option<PeriodUptime>,
     /// The start and the end of each outage that is long enough for an incident. An ongoing outage
     /// has no end.

@@ -5,7 +5,7 @@
 //! corrected incident keeps its id, and each entry of the Atom feed keeps its dates until its text
 //! changes. The record holds fingerprints (hashes) instead of names.
 //!
-//! An incident is withdrawn if the operator has hidden it from the page in the settings.
+//! An incident is *withdrawn* if the operator has hidden it from the page in the settings.
 
 use std::collections::BTreeMap;
 
@@ -20,10 +20,12 @@ use crate::incident::StatusIncident;
 #[serde(default)]
 pub struct Published {
     /// The incidents in the order of their publication. An incident stays here even if late results
-    /// refute it, as further results may bring it back.
+    /// show that there was no outage, because further results may bring it back, and it must then
+    /// get the same id.
     incidents: Vec<PublishedIncident>,
     /// The dates of the feed's entries, by id.
     entries: BTreeMap<String, Dates>,
+    /// The dates of the feed as a whole; `None` until it is first rendered.
     feed: Option<Dates>,
     /// The last known hold time of each check, by the fingerprint of its name.
     holds_ms: BTreeMap<u64, u64>,
@@ -34,7 +36,7 @@ struct PublishedIncident {
     id: String,
     /// The incident's start, as it was last shown.
     from_ms: u64,
-    /// The whole span that the incident has ever covered.
+    /// The earliest start and the latest end that the incident has ever had.
     covered_ms: (u64, u64),
     /// The fingerprints of the public names of the affected checks and hosts.
     about: Vec<u64>,
@@ -75,9 +77,12 @@ impl Published {
         Some(self.feed?.text ^ fingerprint(&holds.flatten().collect::<Vec<u8>>()))
     }
 
-    /// Records and returns the hold time of each of `checks`. A shorter outage is not an incident.
-    /// A check that no location currently reports keeps its last hold time. Otherwise its short
-    /// outages would become incidents whenever its checker stops.
+    /// Records and returns the hold time of each check. An outage that is shorter than the hold
+    /// time is not an incident.
+    ///
+    /// `checks` has each check's name, with its hold time if a location currently reports the
+    /// check. Otherwise the check keeps its last known hold time, so that its short outages do not
+    /// turn into incidents whenever its checker stops.
     pub fn update_holds<'a>(
         &mut self,
         checks: impl Iterator<Item = (&'a str, Option<u64>)>,
@@ -139,8 +144,9 @@ impl Published {
                     (from_ms.min(known.covered_ms.0), until_ms.max(known.covered_ms.1));
                 incident.id.clone_from(&known.id);
             } else {
-                // A new id is derived from the start time, which an earlier incident may have had
-                // too.
+                // This incident is new. Its id was derived from its start time, and an incident in
+                // the record may have got the same id before its own start was corrected. Make the
+                // id unique.
                 while self.incidents.iter().any(|known| known.id == incident.id) {
                     incident.id += "-2";
                 }
@@ -181,7 +187,8 @@ impl Published {
         let is_first = self.feed.is_none();
         let date = |entry: &Draft<'_>| {
             let (began_ms, changed_ms) = entry.times_ms;
-            // Without a record, as after an upgrade, past events keep their own dates, so that feed
+            // A new or changed entry is normally dated now. But if the feed has no record yet, as
+            // after an upgrade, past events get the time at which they happened, so that feed
             // readers do not show them as new.
             let updated_ms = if is_first { changed_ms.min(now_ms) } else { now_ms };
             Dates::of(&entry.text, self.entries.get(entry.id), (began_ms, updated_ms), now_ms)

@@ -75,8 +75,9 @@ pub(crate) async fn run(args: AuditArgs, stop: CancellationToken) -> Result<(), 
     if report.exact { Ok(()) } else { Err(Failure::failed(report.verdict())) }
 }
 
-/// Waits until history has caught up or `within` has passed, and then compares every host. All
-/// hosts are read again for the report, because a duplicate may have been counted in the meantime.
+/// Waits until history has caught up or `within` has passed, and then compares every host. The
+/// history of every host is requested again for the report, even of those that caught up early,
+/// because history may have stored one of their samples a second time since then.
 async fn audit(ledger: &Ledger, web: &ApiClient, within: Duration) -> Result<Report, ApiError> {
     let deadline = Instant::now() + within;
     let mut caught_up = BTreeSet::new();

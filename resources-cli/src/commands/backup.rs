@@ -136,8 +136,8 @@ impl Target {
     }
 }
 
-/// Creates a temporary directory in `parent` that only root can enter. Its suffix keeps it out of
-/// backups.
+/// Creates a temporary directory in `parent` that only root can enter. Its name ends in `.new`,
+/// because backups skip such names.
 pub(super) fn create_work_dir(parent: &Path) -> Result<TempDir, Failure> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(".resources-").suffix(".new").permissions(Permissions::from_mode(0o700));

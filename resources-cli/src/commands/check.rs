@@ -91,7 +91,8 @@ fn select(
     let mut checks = if target.contains("://") {
         vec![Check::from_url(target).map_err(Failure::settings)?]
     } else if target != DEFAULT_FILE && Path::new(target).try_exists().is_ok_and(|exists| !exists) {
-        // Do not print the target if it may be a URL without a scheme that contains a secret.
+        // A target with `?` or `@` may be a URL whose scheme was left out, and may contain a
+        // secret. Do not print such a target.
         let file = target.split(['?', '@']).next().filter(|file| file == target);
         return Err(settings_failure!(
             "{} does not exist; name a checks file, or a URL with its scheme, such as \

@@ -85,9 +85,9 @@ pub(crate) struct ListenArgs {
     bus: BusArgs,
 }
 
-/// The highest allowed `--exec-timeout`. The broker drops a consumer that holds a message for 30
-/// minutes, and a message may be held for two runs of the program: its own, and the run for a
-/// message from another stream.
+/// The highest allowed `--exec-timeout`. The broker drops a consumer that leaves a message
+/// unacknowledged for 30 minutes. A message may have to wait while the program handles one from
+/// another stream, and then needs its own turn. So twice this timeout must be below 30 minutes.
 const MAX_EXEC_TIMEOUT: Duration = Duration::from_secs(14 * 60);
 
 fn parse_exec_timeout(text: &str) -> Result<Duration, String> {

@@ -189,8 +189,9 @@ struct Notification {
     channel: Box<str>,
 }
 
-/// Whether `message` is a notification that an observer could not send. It never came from another
-/// queue, and its routing key is only a label.
+/// Whether `message` is a notification that an observer could not send. The observer puts these
+/// directly into the queue of rejected messages. Their routing key is only a label, so there is no
+/// queue to publish them to again.
 fn is_notification(message: &Delivery) -> bool {
     let Some(channel) = message.topic.strip_suffix(".notification") else { return false };
     serde_json::from_slice::<Notification>(&message.body).is_ok_and(|of| *of.channel == *channel)

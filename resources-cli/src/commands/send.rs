@@ -98,9 +98,11 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
     outcome
 }
 
-/// Validates a measure, which is a sample as a tracker sends it. A measure may also carry earlier
-/// samples, which are validated only by the services that read the analyzer's output. So that
-/// output, the analysis, is built and checked too.
+/// Validates a measure, which is a sample as a tracker sends it.
+///
+/// A measure may also carry a batch of earlier samples. The analyzer copies those unchecked into
+/// its output, the *analysis*, and only the services that read the analysis validate them. So this
+/// function also builds the analysis, and validates it as they would.
 fn check_measure(key: &str, body: &[u8]) -> Result<(), Rejection> {
     let received = ReceivedMeasure::decode(key, body, now_ms())?;
     if !received.has_earlier() {

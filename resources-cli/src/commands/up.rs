@@ -31,16 +31,18 @@ use super::simulate::lists::ListPlan;
 use crate::broker::Broker;
 use crate::output::print;
 
-/// The default of `--checker-dir`. It differs from the tracker's default, so that passing the
-/// tracker's default explicitly can be detected.
+/// The default of `--checker-dir` in this command. The tracker's own default is the directory of
+/// the checker service. With that default, this command could not tell whether the user has named
+/// that directory or has left the flag out.
 const ANY_CHECKER: &str = "auto";
 
 /// The default of `--state` without a broker.
 const AUTO: &str = "auto";
 
-/// At shutdown, how long to wait for the tracker's last sample, which says that it is stopping, to
-/// reach an observer with persistent state. Without a broker the sample would otherwise be lost,
-/// and the next start would look like a recovery from a crash.
+/// At shutdown, how long to wait for the tracker's last sample to reach the observer. That sample
+/// says that the tracker is stopping. Without a broker, it would be lost if all parts stopped at
+/// once. An observer that stores its state would then take the next start for a recovery from a
+/// crash.
 const LAST_SAMPLE: Duration = Duration::from_millis(250);
 
 /// The running parts, such as the tracker and the web server. Each task returns its part's name
@@ -142,8 +144,9 @@ fn state_as_history(state: Arg) -> Arg {
         .env(None::<&str>)
         .default_value(AUTO)
         .default_value_ifs([
-            // This condition comes first, because the default of `broker_url` also counts as
-            // present.
+            // clap uses the first condition that matches. This one must come first, because
+            // `broker_url` has the default `memory:`, which would match the next one even if a file
+            // is given.
             ("broker_url_file", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
             ("broker_url", ArgPredicate::Equals("memory:".into()), AUTO),
             ("broker_url", ArgPredicate::IsPresent, ObserverArgs::STATE_FILE),
@@ -172,14 +175,16 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     let dirs = Directories::new(&args.web)?;
     let settings = dirs.settings();
     args.web.edit.dir = settings.clone();
-    // Do this before the other parts create their directories, which would hide a mistyped path of
-    // the users file.
+    // Read the web server's settings before the other parts create their directories. A missing
+    // directory is a sign that the path of the users file is mistyped, and another part might
+    // otherwise create that directory first.
     let web = args.web.settings()?.personal().with_temporary_settings(dirs.is_temporary());
     let (analyzer, thresholds) = args.analyzer.editable(&settings)?;
     if args.observer.state == Path::new(AUTO) {
-        // Store the observer's state in a file whenever history is in one, because the stored pings
-        // of jobs need that state. The exception is a run with simulated hosts, which the observer
-        // would report as offline at the next start.
+        // Store the observer's state in a file whenever history is in one, because the pings of
+        // jobs in history are of use only together with that state. Do not store it with simulated
+        // hosts, because the observer would remember them, and report them as offline at the next
+        // start.
         let history = args.web.history.file()?.filter(|_| args.simulate_hosts.is_none());
         args.observer.state =
             history.map_or_else(|| "memory".into(), |file| file.with_added_extension("observer"));
@@ -191,8 +196,8 @@ pub(crate) async fn run(mut args: UpArgs, stop: CancellationToken) -> Result<(),
     if args.tracker.checker_dir == Path::new(ANY_CHECKER) {
         args.tracker.checker_dir = checks::DEFAULT_DIR.into();
     }
-    // Do this last, as it may log a warning. An error in another setting must be the only line of
-    // output.
+    // Read the tracker's settings last, as that may log a warning. If another setting is invalid,
+    // its error should be the only line of output.
     let mut tracker = args.tracker.settings()?;
     let telemetry = args.telemetry.start(crate::NAME, &config)?;
     let broker = Broker::open(config);

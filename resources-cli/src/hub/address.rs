@@ -13,8 +13,9 @@ pub(crate) const UNKNOWN: &str = "HUB";
 /// The destination of the default route in `/proc/net/ipv6_route`, with the length of its prefix.
 const IPV6_DEFAULT: &str = "00000000000000000000000000000000 00 ";
 
-/// The IP address of the interface that leads to other networks. Returns `None` if that interface
-/// is ambiguous, or inside a container, whose address other hosts cannot reach.
+/// The IP address of the interface that leads to other networks. Returns `None` if it is unclear
+/// which interface that is. Also returns `None` inside a container, because other hosts cannot
+/// reach a container's address.
 pub(crate) fn local_ip() -> Option<IpAddr> {
     if Path::new("/.dockerenv").exists() || Path::new("/run/.containerenv").exists() {
         return None;

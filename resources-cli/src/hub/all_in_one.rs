@@ -1,9 +1,9 @@
-//! Runs a whole hub in one container. This is `resources hub run` without a program, the entry
-//! point of the all-in-one image.
+//! Runs a whole hub in one container. This is the entry point of the all-in-one image:
+//! `resources hub run` without further arguments.
 //!
-//! The image has the package's programs, paths and groups, so a backup can move between the two.
-//! `volume` prepares the files, `parts` describes the processes (each is called a *part*), and
-//! `supervisor` replaces systemd.
+//! The image has the same programs, paths and groups as the Debian package, so a backup of either
+//! can be restored in the other. `volume` prepares the files, `parts` describes the processes (each
+//! is called a *part*), and `supervisor` replaces systemd.
 
 mod parts;
 mod supervisor;

@@ -26,7 +26,7 @@ pub(crate) struct Manifest {
     pub(crate) made_ms: u64,
     #[serde(rename = "place")]
     pub(crate) layout: HubLayout,
-    /// The broker that the package ran, if any.
+    /// The kind of broker that the Debian package managed, if any.
     pub(crate) broker: Option<BrokerKind>,
     /// The name under which the hub appears in its own dashboard.
     pub(crate) host: Option<String>,
@@ -49,8 +49,8 @@ pub(crate) struct Entry {
     pub(crate) path: PathBuf,
     pub(crate) kind: Kind,
     pub(crate) mode: u32,
-    /// `None` means the owner of the enclosing directory, because systemd chooses the services'
-    /// users.
+    /// `None` means that the file gets the owner of its directory when it is restored. That is used
+    /// for the services' files, because systemd chooses their user ids anew on each host.
     pub(crate) owner: Option<Owner>,
 }
 

@@ -111,7 +111,8 @@ impl CertificateAuthority {
         params.distinguished_name.push(DnType::CommonName, "Resources");
         let signed = params.signed_by(&key, &self.issuer).map_err(Failure::failed)?;
         write(&dir.join(CERTIFICATE_FILE), &signed.pem(), 0o644)?;
-        // Write the names last, because a name in this file is assumed to be in the certificate.
+        // Write the file `names` last, so that after an interruption it lists no name that the
+        // certificate lacks.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
         write(&dir.join(NAMES_FILE), &names, 0o644)?;
         certificate.expires_ms = certificate_expiries_ms(signed.pem().as_bytes()).first().copied();
@@ -119,8 +120,8 @@ impl CertificateAuthority {
         self.list_issued()
     }
 
-    /// Copies all certificates into one file for the observer, which cannot enter their
-    /// directories.
+    /// Copies all certificates into one file, from which the observer learns when they expire. The
+    /// observer has no permission to enter the certificates' own directories.
     pub(crate) fn list_issued(&self) -> Result<(), Failure> {
         let all: String = certificates(&self.dir)?.into_iter().map(|one| one.pem).collect();
         let file = self.dir.join(&*name(Path::new(ISSUED_CERTIFICATES)));

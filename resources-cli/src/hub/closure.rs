@@ -18,7 +18,8 @@ use super::record;
 /// How long the services may take to process the broker's backlog.
 const TIMEOUT: Duration = Duration::from_secs(600);
 
-/// The queue and history are polled, because neither notifies other processes.
+/// How often the broker's queue and the history database are checked. They must be polled, because
+/// neither notifies other processes of a change.
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Analyzers finish the samples that they have already received within this time.
@@ -40,8 +41,9 @@ pub(crate) fn is_closed(tls_dir: &Path) -> bool {
     mark(tls_dir).exists()
 }
 
-/// The marker file that exists while the hub is closed. It must be a file because, with Compose,
-/// the backup runs in another container.
+/// The marker file that exists while the hub is closed. This state is kept in a file because, with
+/// Compose, the hub is closed in the broker's container, and the backup reads the state in another
+/// one.
 fn mark(tls_dir: &Path) -> PathBuf {
     tls_dir.with_file_name(record::RECORD_DIR).join("closed")
 }

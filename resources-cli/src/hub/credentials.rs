@@ -55,6 +55,7 @@ enum Broker {
 struct BrokerEntry {
     /// `None` for a user without permissions, which an interrupted command has left.
     credential: Option<StoredCredential>,
+    /// Whether the user is marked as managed by the hub.
     is_marked: bool,
 }
 
@@ -286,8 +287,9 @@ impl CredentialStore {
     }
 }
 
-/// Imports unmarked credentials into `record`, or all of them with `imports_all`. It also imports
-/// permissions that an operator has changed on a recorded credential.
+/// Copies credentials from the broker into `record`: those that are not marked as managed by the
+/// hub, or all of them with `imports_all`. It also copies a credential that the record has with the
+/// same password, in case an operator has changed its permissions at the broker.
 fn import_into(record: &mut Record, current: &BrokerCredentials, imports_all: bool) {
     for (host, BrokerEntry { credential, is_marked }) in current {
         let Some(credential) = credential else { continue };

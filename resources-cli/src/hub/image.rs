@@ -14,8 +14,9 @@ pub(super) async fn libraries(
 ) -> Result<Vec<u8>, Failure> {
     let mut files = BTreeSet::new();
     for program in programs {
-        // `ldd` fails for a static program, and for one built for another processor. That is
-        // harmless, because the installer tests the image on its host.
+        // Ignore the exit code of `ldd`. It fails for a static program, which needs no libraries,
+        // and for a program built for another processor. If a library is missing as a result, the
+        // installer notices, because it tests the image on its host.
         files.extend(paths(&run("ldd", &[&program.to_string_lossy()]).await?.stdout));
     }
     if files.is_empty() {

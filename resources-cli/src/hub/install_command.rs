@@ -5,9 +5,10 @@
 //! network path cannot impersonate the hub:
 //!
 //! - For a direct connection, the command pins the hash of a TLS key that is generated for it.
-//! - Through the relay, where the web server forwards the requests, proxies can read everything.
-//!   The command therefore contains the checksum of `fetch.sh`, which accepts only an installer
-//!   that is signed with the key. The key itself is never sent.
+//! - A host may instead use the *relay*, which means that the web server forwards its requests.
+//!   Proxies on that path can read everything, so the secret key is never sent. The command first
+//!   downloads the bootstrap script `fetch.sh` and verifies its checksum. That script then accepts
+//!   only an installer that is signed with the secret key.
 
 mod key;
 mod powershell;
@@ -33,6 +34,10 @@ use super::platform::Platform;
 use crate::output::printable;
 
 const FETCH: &str = include_str!("install_command/fetch.sh");
+
+/// How long an install or upgrade command is valid. The code that opens an [`InstallServer`] drops
+/// it after this time.
+pub(crate) const COMMAND_VALIDITY: Duration = Duration::from_secs(3_600);
 
 /// The response to a host that runs the command too late.
 pub(crate) const USED_OR_EXPIRED: &str = "this install command was already used or has expired; get a new \
@@ -269,9 +274,10 @@ impl InstallServer {
     }
 }
 
-/// curl's option to accept any certificate, which is needed because a new host does not know the
-/// hub's CA. It is omitted when the relay needs headers. Those are secrets, so the server must be
-/// verified, and the reverse proxy that requires them has its own certificate.
+/// Returns `k`, curl's option to accept any certificate. It is needed because a new host does not
+/// know the hub's CA yet. The option is omitted if a reverse proxy requires headers. Those headers
+/// are secrets, so curl must verify the server before it sends them. It can do so, because a
+/// reverse proxy has its own certificate.
 fn insecure(relay: &Relay) -> &'static str {
     if relay.headers.is_empty() { "k" } else { "" }
 }
@@ -330,8 +336,9 @@ impl HttpHandler {
         Requester::parse(host_path, hub, url).filter(|_| is_same_secret(key, self.key.reveal()))
     }
 
-    /// Gets the installer for a request. The last segment of `path` decides whether an error is
-    /// sent as a shell or a PowerShell script, even if the key is invalid.
+    /// Gets the installer for a request. `requester` is `None` if the request is malformed or has
+    /// the wrong key. An error is returned as a script that prints it, in shell or PowerShell as
+    /// the last segment of `path` says.
     async fn installer(
         &self,
         path: &str,

@@ -1,8 +1,9 @@
 //! Assembles the self-contained script that installs or upgrades a tracker on another host.
 //!
-//! The script's last line starts it, so a partial download changes nothing. Only the check of the
-//! host's prerequisites runs earlier, before the programs that are embedded at the end of the
-//! script have been downloaded.
+//! The host pipes the script into a shell while it downloads. The script changes nothing until its
+//! last line calls `main`, so a partial download does no harm. Only the check of the host's
+//! prerequisites runs earlier: it comes before the large embedded programs, so that it can fail
+//! before they are downloaded.
 
 mod programs;
 pub(crate) mod windows;
@@ -102,7 +103,9 @@ pub(crate) enum Task<'a> {
         host: &'a HostName,
         /// The broker's URL, including the host's credentials.
         broker_url: &'a str,
+        /// Whether `--no-inspector` was given.
         declines_inspector: bool,
+        /// Whether `--failure-logs` was given.
         sends_logs: bool,
     },
     /// The upgrade script is the same for all hosts, and contains no credentials.
@@ -123,6 +126,7 @@ pub(crate) struct Relay {
 /// How an installer reports its steps to the command that waits on the hub.
 pub(crate) struct Reports<'a> {
     pub(crate) url: &'a str,
+    /// A random value that identifies this installer. It is empty for an upgrade.
     pub(crate) nonce: &'a str,
     /// For a direct connection, the hash of the hub's TLS key and the install command's secret key.
     /// Through the relay the script must contain no secret, so the install command sets the shell
@@ -199,8 +203,8 @@ impl Installer<'_> {
                 "@STATIC_TRACKERS_ADVICE@",
                 &quoted(static_trackers_advice(HubLayout::detect())),
             )
-            // Replace this last, because a header may contain text that looks like another
-            // placeholder.
+            // Replace `@VARIABLES@` last. Its value includes the operator's HTTP headers for the
+            // relay, which may contain text that looks like another placeholder.
             .replacen("@VARIABLES@", &self.variables(), 1);
         let programs = PROGRAMS
             .replace("@LIBRARIES@", libraries)

@@ -106,8 +106,9 @@ impl LocalHub {
     /// operator must have done that in the broker's container, which is only verified here.
     pub(crate) async fn close(self, config: &BusConfig) -> Result<(), Failure> {
         if self.controls_services() {
-            // Stop these services first. The observer would report every host as offline, and
-            // adding a host in the dashboard would let the broker accept hosts again.
+            // Stop the hub's own tracker and two other services first. The observer would report
+            // every host as offline. `resources hub serve` could add a host for the dashboard, and
+            // the broker would then accept hosts again.
             self.stop_services(&[HUB_SERVICE, "resources-observer", "resources-tracker"]).await?;
             closure::begin(Path::new(TLS_DIR), config).await
         } else if closure::is_closed(Path::new(TLS_DIR)) {
@@ -156,8 +157,8 @@ impl LocalHub {
         })
     }
 
-    /// Where a restore unpacks the backup. This is on history's file system, so that history is
-    /// moved rather than copied.
+    /// Where a restore unpacks the backup. This is on the same file system as the history database,
+    /// so that this large file can be moved into place rather than copied.
     pub(crate) fn restore_work_dir(self) -> &'static Path {
         Path::new(match self.layout {
             HubLayout::Package => "/var/lib",
@@ -166,9 +167,11 @@ impl LocalHub {
         })
     }
 
-    /// The hub's directories, in the order in which a backup copies them. The observer's state
-    /// comes before the web server's, so that history has every alert that the observer will not
-    /// publish again.
+    /// The hub's directories, in the order in which a backup copies them.
+    ///
+    /// The observer's state records which alerts were already published, and a restored observer
+    /// does not publish those again. That state is therefore copied before the web server's
+    /// history, so that the copy of history has all those alerts.
     pub(crate) fn roots(self) -> Vec<Root> {
         let settings = match self.layout {
             HubLayout::Package | HubLayout::Container => vec![SETTINGS_DIR.into()],
@@ -218,7 +221,8 @@ impl LocalHub {
         ))
     }
 
-    /// Rejects a backup with a file that the container would lose when it is replaced.
+    /// Rejects a backup that has a file outside of the container's volume. Such a file would be
+    /// lost when the container is replaced.
     fn check_fits_volume(self, manifest: &Manifest) -> Result<(), Failure> {
         let roots = self.roots();
         let fits = |path: &Path| {

@@ -25,8 +25,8 @@ impl Platform {
     }
 
     /// `processor` is the output of `uname -m`, followed by `-32` for a 32-bit system on a 64-bit
-    /// kernel. Such a system, which is common on a Raspberry Pi, gets the 32-bit tracker, because
-    /// its systemd would kill a 64-bit service.
+    /// kernel. Such a system, which is common on a Raspberry Pi, gets the 32-bit tracker, because a
+    /// 32-bit systemd would kill a 64-bit service.
     pub(crate) fn new(system: &str, processor: &str) -> Self {
         let processor = processor.to_ascii_lowercase();
         let (name, bits) = processor.split_once('-').unwrap_or((&processor, ""));
@@ -56,8 +56,8 @@ impl Platform {
         self.find_tracker(&executable, Path::new(TRACKERS)).ok_or_else(|| self.advice(&executable))
     }
 
-    /// Searches for the tracker. The one next to this program is tried last, as it may not be
-    /// statically linked.
+    /// Searches for the tracker. It prefers those of a release, which are statically linked and so
+    /// run on any host. The tracker next to this program may not be, so it is tried last.
     fn find_tracker(&self, executable: &Path, trackers: &Path) -> Option<PathBuf> {
         let file = match self.system() {
             "windows" => "resources-tracker.exe",

@@ -125,7 +125,8 @@ pub(crate) async fn package() -> Result<(), Failure> {
         }
         PackageBroker::External => return synchronize_operator_broker().await,
     }
-    // Only warn, because the services must start even if renewal fails, as on a full disk.
+    // Renew the certificates that are due. Only warn if that fails, as on a full disk, because the
+    // services must start in any case.
     match renew(tls_dir, Renew::Due) {
         Ok(renewed) if renewed.is_empty() => {}
         Ok(_) => drop(reload_nats(tls_dir).await?),

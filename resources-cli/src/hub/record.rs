@@ -27,7 +27,8 @@ pub(crate) struct Record {
     /// Whether the web server relays connections to the broker.
     #[serde(default)]
     pub(crate) relay: bool,
-    /// The dashboard's URL in the last install command. Only the all-in-one image stores it.
+    /// The dashboard's URL through which the most recently added host reached the hub. It is the
+    /// default for later install commands. Only the all-in-one image stores it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) via: Option<String>,
     /// The paths of the operator's own certificate and key. The dashboard uses a copy of these

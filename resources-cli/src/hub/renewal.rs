@@ -1,5 +1,7 @@
 //! Renews the hub's certificates before they expire, and whenever the hub gets a new name or
 //! address.
+//!
+//! `certificate_authority` sets how long a certificate is valid, and when it is due for renewal.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -116,7 +116,7 @@ pub(super) struct TopicPermissions {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct NatsCredential {
     pub(super) password_hash: String,
-    /// The subject on which the tracker may publish its measures.
+    /// The subject on which the tracker may publish its samples.
     pub(super) subject: String,
 }
 

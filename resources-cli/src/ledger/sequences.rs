@@ -1,5 +1,6 @@
-//! Stores a set of sequence numbers as ranges, so a run without gaps needs one entry however long
-//! it is.
+//! Stores the sequence numbers of the samples of one *run*, which lasts from the start of a tracker
+//! or a simulation to its end. They are stored as ranges, so a run without gaps needs one entry
+//! however long it is.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

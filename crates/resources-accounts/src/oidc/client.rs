@@ -56,7 +56,8 @@ struct OauthError {
 
 impl OauthError {
     /// Returns the provider's error number, such as `AADSTS7000222`, or an empty string. The rest
-    /// of the description is never used, because it may quote the request with the client secret.
+    /// of the description is never used, because it may quote the request, which contains the
+    /// client secret.
     fn number(&self) -> &str {
         let description = self.error_description.as_deref().unwrap_or_default();
         let (number, _) = description.split_once(':').unwrap_or_default();

@@ -1,8 +1,9 @@
 //! Holds the state of a sign-in while the browser is at the provider.
 //!
-//! The server stores nothing, so strangers cannot fill a table, and a restart loses no sign-in. The
-//! browser keeps a random secret in a cookie. `state`, `nonce` and the PKCE verifier are hashes of
-//! that secret, so an authorization code is useful only to the browser that began the sign-in.
+//! The server stores nothing, so strangers cannot use up its memory by beginning sign-ins, and a
+//! restart loses no sign-in. Instead the browser keeps a random secret in a cookie. `state`,
+//! `nonce` and the PKCE verifier are hashes of that secret, so an authorization code is useful only
+//! to the browser that began the sign-in.
 
 use std::io;
 

@@ -129,7 +129,8 @@ impl OidcArgs {
         let roles: Vec<_> = roles.filter(|(group, _)| !group.is_empty()).collect();
         let Some(issuer) = self.oidc_issuer.clone() else {
             // Other OIDC settings without an issuer are an error. Otherwise a typo in the name of
-            // the issuer's environment variable would silently turn off the required sign-in.
+            // the issuer's environment variable would silently turn off single sign-on, and with it
+            // the requirement to sign in.
             return match self.oidc_client_id.is_some() || !roles.is_empty() {
                 true => Err(needs("--oidc-issuer (RESOURCES_OIDC_ISSUER), the provider's address")),
                 false => Ok(None),

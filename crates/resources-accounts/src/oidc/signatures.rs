@@ -1,5 +1,5 @@
-//! Lets `jsonwebtoken` verify signatures with `ring`. Its own backends would add a second
-//! cryptography library.
+//! Lets `jsonwebtoken` verify signatures with `ring`, which the project already uses. The backends
+//! that come with `jsonwebtoken` would add a second cryptography library.
 
 use jsonwebtoken::crypto::{CryptoProvider, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::ErrorKind;
@@ -21,8 +21,8 @@ pub(super) enum Scheme {
 }
 
 impl Scheme {
-    /// Returns `None` for HS256 and the other HMAC algorithms, which would treat a public key as a
-    /// shared secret.
+    /// Returns `None` for HS256 and the other HMAC algorithms. They would use the provider's public
+    /// key as a shared secret, so anybody could sign a token.
     pub(super) fn of(algorithm: Algorithm) -> Option<Self> {
         Some(match algorithm {
             Algorithm::RS256 => Self::Rsa(&signature::RSA_PKCS1_2048_8192_SHA256),

@@ -210,8 +210,9 @@ impl EditTransaction<'_> {
         let user_count = accounts.iter().filter(|one| one.kind == AccountKind::User).count();
         let is_last = is_user && user_count == 1;
         if !even_last {
-            // Both errors can apply to the last user. `LastUser` suggests a shell command, so for
-            // the dashboard prefer `LastAdmin`, which `check_other_admin` returns.
+            // If the last user is an admin, both `LastUser` and `LastAdmin` apply. The message of
+            // `LastUser` suggests a shell command, so a request from the dashboard gets `LastAdmin`
+            // instead, which `check_other_admin` returns below.
             if is_last && !(self.by.is_account && account.role == Role::Admin) {
                 return Err(UserEditError::LastUser(name.to_owned()));
             }
@@ -234,8 +235,9 @@ impl EditTransaction<'_> {
 
     /// Makes the editor the creator of the links and tokens that the account `removed` created.
     fn take_over_all(&self, removed: &str, dependents: &[String]) -> Result<(), UserEditError> {
-        // The editor must not depend on the removed account. Otherwise a token could survive its
-        // creator's removal, or let the tokens that it created survive.
+        // The editor must not be the removed account, or one of the tokens that depend on it.
+        // Otherwise such a token could save itself, or the tokens that it created, from being
+        // revoked.
         let depends_on_removed = |editor_name: &str| {
             editor_name == removed || dependents.iter().any(|one| one == editor_name)
         };
@@ -253,11 +255,13 @@ impl EditTransaction<'_> {
     fn take_over(&self, removed: &str, name: &str) -> Result<(), UserEditError> {
         let account = self.users.account(name, self.by.now_ms)?;
         self.check_expires_with_editor(account.ends_ms)?;
-        // Store the effective role, or else it could rise with the role of the new creator.
+        // The role of a link or token is capped by that of its creator. Store the capped role, or
+        // else a new creator with a higher role would raise it.
         let take = "UPDATE account SET made_by = ?2, role = ?3 WHERE name = ?1";
         self.users.connection.execute(take, (name, self.by.own_account(), account.role))?;
-        // Logging the takeover also raises the revision of the new creator's account, so that an
-        // edit based on its earlier state is rejected.
+        // Log the takeover. The link or token now depends on the editor, so this also raises the
+        // revision of the editor's account. An edit of that account by somebody who has not seen
+        // the takeover is then rejected.
         let summary = format!("Kept the {} {name}, which {removed} made", account.kind.name());
         self.log(name, summary, None).map(drop)
     }

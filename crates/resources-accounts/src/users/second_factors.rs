@@ -23,7 +23,8 @@ impl PendingFactors {
         self.0.len()
     }
 
-    /// Returns the `stored` factor, or its newer state in memory.
+    /// Returns the factor that is `stored` in the file, or its newer state in memory if a code was
+    /// used while the disk was full.
     fn newest(&self, name: &str, stored: SecondFactor) -> SecondFactor {
         self.0.get(name).filter(|newer| newer.key == stored.key).cloned().unwrap_or(stored)
     }

@@ -1,5 +1,7 @@
 //! The sessions of signed-in browsers. While the disk is full, sessions begin and end in memory,
 //! and are stored later.
+//!
+//! The web server chooses how long a session lasts, and passes its end to `Sessions::start`.
 
 use std::collections::VecDeque;
 
@@ -39,8 +41,8 @@ pub(super) struct PendingSessions {
     ended: Vec<Digest>,
 }
 
-/// A session that is not stored yet. It keeps its proof, so that a new password or the removal of
-/// the account ends it, like a stored session.
+/// A session that is not stored yet. Its proof is checked again whenever the session is used, so
+/// that a new password or the removal of the account ends it, like a stored session.
 #[derive(Debug, Clone)]
 struct PendingSession {
     id: Digest,
@@ -83,8 +85,9 @@ impl Sessions<'_> {
                     begun_ms: now_ms,
                     ends_ms,
                 };
-                // Check the proof first, so that an invalid access link cannot push somebody else's
-                // session out of the list.
+                // Check the proof before adding the session. The list of pending sessions is
+                // limited, so sign-ins with an invalid access link could otherwise push other
+                // people's sessions out of it.
                 if self.principal_of(&begun, now_ms)?.is_some() {
                     self.users.pending_sessions.begun.push_front(begun);
                     self.users.pending_sessions.begun.truncate(MAX_PENDING);

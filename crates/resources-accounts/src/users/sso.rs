@@ -67,9 +67,9 @@ impl SsoAccounts<'_> {
         })
     }
 
-    /// Signs out a person whose groups claim is missing, and demotes the account to viewer. The
-    /// account is not removed, and keeps its links and tokens, because the cause may be a wrong
-    /// setting.
+    /// Signs out a person for whom the provider has sent no usable list of groups, and demotes the
+    /// account to viewer. The account is not removed, and keeps its links and tokens, because the
+    /// cause may be a wrong setting rather than a loss of access.
     pub fn suspend(&mut self, person: &SsoIdentity, now_ms: u64) -> rusqlite::Result<()> {
         let Some(name) = name_of(&self.users.connection, person)? else { return Ok(()) };
         self.users.sessions().end_all(&name)?;

@@ -58,8 +58,9 @@ impl Editable for StatusFormat {
         Ok(operator)
     }
 
-    /// Resolves conflicts in the operator's favour. It drops the dashboard's entries whose names
-    /// the operator's file uses too, and its notes about entries that no longer exist.
+    /// Resolves conflicts in favour of the operator's file. From the dashboard's settings, it drops
+    /// the entries whose names that file uses too, and the notes about entries that no longer
+    /// exist.
     fn remove_conflicts(operator: &Table, dashboard: &mut Table) {
         let mut shown = slugs(operator);
         if let Some(Value::Array(entries)) = dashboard.get_mut("show") {
@@ -87,8 +88,9 @@ fn slugs(file: &Table) -> Vec<String> {
 /// Reads the operator's file and the dashboard's settings, now and after each change. It needs a
 /// Tokio runtime.
 ///
-/// An operator's file that is missing or invalid at startup does not stop the web server. Its last
-/// valid copy in systemd's `STATE_DIRECTORY` is used instead, and without one it counts as empty.
+/// An operator's file that is missing or invalid at startup does not stop the web server. The
+/// file's last valid copy, in systemd's `STATE_DIRECTORY`, is used instead. Without such a copy the
+/// file counts as empty.
 pub fn watch_settings(
     path: Option<&Path>,
     dir: &SettingsDir,

@@ -10,9 +10,9 @@ use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};
 use crate::published::Published;
 
-/// Outages that overlap and begin within this time of each other are one incident. If overlapping
-/// were enough, one long outage would absorb all later ones, and the feed would announce none of
-/// them.
+/// Outages are one incident if they overlap and also begin within this time of each other. If
+/// overlapping were enough, one long outage would absorb all outages that begin during it, and the
+/// feed would announce none of them.
 const TOGETHER_MS: u64 = 5 * 60_000;
 
 /// Ongoing or planned maintenance.

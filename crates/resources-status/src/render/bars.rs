@@ -45,8 +45,9 @@ pub(super) fn heights(times: &Times) -> [(&'static str, u64); 4] {
         (class, if ms == 0 { 0 } else { (ms * HEIGHT / whole_ms).max(min) })
     });
     let sum: u64 = heights.iter().map(|(_, height)| height).sum();
-    // The largest segment absorbs the rounding. On a tie the first one does, so a bar without any
-    // time is unknown.
+    // Rounding and the minimum heights make the sum differ from `HEIGHT`, so adjust the largest
+    // segment. On a tie the first one is adjusted, so a bar without any recorded time is drawn
+    // entirely as unknown.
     if let Some((_, largest)) = heights.iter_mut().rev().max_by_key(|(_, height)| *height) {
         *largest = *largest + HEIGHT - sum;
     }

@@ -15,8 +15,8 @@ struct Item<'a> {
     paragraphs: Vec<String>,
 }
 
-/// Renders the feed. It does not contain the time of rendering, so feed readers get a 304 until
-/// something happens.
+/// Renders the feed. It does not contain the time of rendering, so its bytes and its entity tag
+/// stay the same until something happens, and feed readers get a 304.
 pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let mut items: Vec<Item<'_>> = page.incidents.iter().map(|one| incident(page, one)).collect();
     items.extend(page.maintenance.iter().map(|one| maintenance(page, one)));

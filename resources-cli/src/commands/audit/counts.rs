@@ -1,5 +1,8 @@
 //! Compares one host's samples in the ledgers with its samples in history. A ledger is a file in
 //! which `resources simulate` lists every sample that it took.
+//!
+//! A *run* lasts from one start of a tracker, or of the simulation, to its end. It has a random id,
+//! and its samples have consecutive sequence numbers.
 
 use std::collections::BTreeMap;
 
@@ -47,8 +50,10 @@ impl SampleCounts {
             ledger.get(run).map(|expected| expected.count_common(sequences))
         });
         let all_recorded: u64 = history.runs.iter().map(|run| run.sequences.len()).sum();
-        // If history has recorded more sequence numbers than it has counted samples, the values of
-        // the surplus samples are lost. Those do not count as found.
+        // History records which sequence numbers it has seen, and separately how many samples went
+        // into its values (`counted`). Both totals should be equal. If fewer were counted, the
+        // values of some samples are lost, and those samples do not count as found. If more were
+        // counted, some samples were counted twice.
         let found =
             recorded.sum::<u64>().saturating_sub(all_recorded.saturating_sub(history.counted));
         let duplicated =

@@ -68,7 +68,8 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
         Some(path) => write_new(path, &toml),
         None => print(&toml),
     };
-    // Delete the jobs file on failure, so that it does not block the corrected command.
+    // If the checks could not be written, delete the jobs file too. Existing files are never
+    // replaced, so it would make the next attempt fail.
     written.inspect_err(|_| drop(jobs_file.map(std::fs::remove_file)))?;
     let mut lines: String = notes.iter().map(|note| printable(note) + "\n").collect();
     let disabled = entries.iter().filter(|entry| entry.is_disabled).count();

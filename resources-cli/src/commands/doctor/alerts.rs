@@ -21,7 +21,8 @@ use super::findings::{Findings, format_duration};
 use super::{settings, storage};
 use crate::output::time;
 
-/// How far back to search for alerts. The stream's last messages are mostly heartbeats.
+/// How far back to search for alerts. Reading only the stream's last messages is not enough,
+/// because most of them are heartbeats.
 const LOOK_BACK: Duration = Duration::from_hours(1);
 
 /// The name of the check that reports whether the observer is running.
@@ -117,8 +118,9 @@ fn last_heartbeat(messages: &[Delivery]) -> Option<Heartbeat> {
 
 /// Finds a heartbeat that is still valid. Returns `Err` if the stream could not be read in time.
 ///
-/// The broker selects the messages by its own clock, because the clocks of the observer and of this
-/// host may differ.
+/// The heartbeat's own timestamp is not used, because the clocks of the observer and of this host
+/// may differ. Instead the broker is asked for the messages that it has stored recently, by its own
+/// clock. `end` is the offset of the stream's last message.
 async fn valid_heartbeat(bus: &Bus, end: Option<u64>) -> Result<Option<Heartbeat>, ()> {
     let within = async |age| {
         let is_report = |delivery: &Delivery| &*delivery.topic == Report::KEY;
@@ -170,8 +172,9 @@ pub(super) fn check_alerting_state(alerting: &Alerting, findings: &mut Findings)
     }
 }
 
-/// Reports that alerting is off. An installation may deliberately have no observer, so that is only
-/// a warning. An observer that has stopped is an error.
+/// Reports that alerting is off. If an observer `has_run` and then stopped, that is an error. If
+/// none has ever run, it is only a warning, because an installation may deliberately have no
+/// observer.
 fn report_off(has_run: bool, findings: &mut Findings) {
     if has_run {
         let text = "is off: the observer's heartbeats have stopped, so no alert is raised";

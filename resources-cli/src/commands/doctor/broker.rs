@@ -28,9 +28,10 @@ use super::{alerts, certificates, samples};
 /// At most this many analyses are read.
 const MAX_ANALYSES: usize = 2_000;
 
-/// At most this many alerts are read. A short wait is enough, as stored alerts arrive immediately.
+/// At most this many alerts are read.
 const MAX_ALERTS: usize = 1_000;
 
+/// How long to wait for alerts. A short wait is enough, as stored alerts arrive immediately.
 const ALERTS_WATCH: Duration = Duration::from_secs(1);
 
 /// A queue with this many messages has a backlog.
@@ -40,8 +41,8 @@ const BACKLOG: u32 = 5_000;
 /// can grow by gigabytes.
 const LOW_MB: u64 = 1_000;
 
-/// The first RabbitMQ version that checks permissions for every routing key to which a message is
-/// copied.
+/// The first RabbitMQ version that checks a publisher's permissions for the headers `CC` and `BCC`.
+/// These headers list further routing keys, under which the broker delivers copies of the message.
 const CHECKS_COPIES: [u32; 3] = [4, 0, 3];
 
 /// Runs all checks that use the broker. This takes little longer than `watch`.
@@ -121,16 +122,17 @@ async fn inspect(
     for listener in listeners {
         check_listeners(&inspector.named(listener).await?, listener, terms, findings);
     }
-    // Subscribe only if the topology is complete, because a subscription would declare the missing
-    // parts.
+    // The checks below subscribe to messages only if all exchanges, queues and streams exist.
+    // Subscribing would create the missing ones, and `doctor` must change nothing.
     let is_complete = faults.is_empty() && parts.iter().all(|seen| exists(seen.part));
     let published = if exists(Part::Analyses) {
         watch_samples(config, inspector, &parts, is_complete, watch, findings).await?
     } else {
         0
     };
-    // If the queue of measures showed neither messages nor consumers, read it again. It also looks
-    // like that for a moment while the broker's nodes elect its leader.
+    // If the queue of measures showed neither messages nor consumers at first, read its counts
+    // again. A healthy queue also looks like that for a moment while the broker's nodes elect the
+    // queue's leader.
     if backlog(&parts).is_some_and(|backlog| !backlog.is_certain())
         && let Some(backlog) = inspector.backlog().await?
     {
@@ -139,8 +141,8 @@ async fn inspect(
     if exists(Part::Alerts) {
         check_alert_stream(config, inspector, is_complete, watch, findings).await?;
     }
-    // Check this last: while the broker blocks publishers, it responds to nothing else on this
-    // connection.
+    // Check last whether the broker accepts messages. The check publishes one, and if the broker
+    // blocks it, the broker responds to nothing else on this connection.
     let flow = inspector.flow().await?;
     // On NATS, this check probes the stream of events (`Part::Named`). If that stream is missing, a
     // good result means nothing, and is not reported.
@@ -161,8 +163,9 @@ async fn watch_samples(
     watch: Duration,
     findings: &mut Findings,
 ) -> Result<usize, InspectError> {
-    // Do not subscribe to measures as a NATS user that cannot see the streams, such as a tracker.
-    // The refusal would advise giving that user permission for all measures.
+    // A NATS user that cannot see any stream is probably a tracker's. Do not subscribe to measures
+    // as such a user. The broker would refuse, and the error would wrongly advise giving that user
+    // permission to read all measures.
     let is_confined = config.url.protocol() == Some(Protocol::Nats)
         && parts.iter().all(|seen| matches!(seen.presence, Presence::Hidden(_)));
     let measures = async {
@@ -199,8 +202,8 @@ async fn watch_samples(
 }
 
 /// Reads the last messages of the alerts stream, and checks them. Older messages are read only if
-/// the topology `is_complete`, because they need a subscription, which would declare the missing
-/// parts.
+/// all exchanges, queues and streams exist (`is_complete`). Reading them needs a subscription, and
+/// subscribing would create the missing ones.
 async fn check_alert_stream(
     config: &BusConfig,
     inspector: &mut Inspector,
@@ -312,7 +315,8 @@ fn backlog(parts: &[PartState]) -> Option<Backlog> {
     })
 }
 
-/// Checks the analyzers and the rejected messages, as far as the queues give a reliable answer.
+/// Checks that analyzers are running and that no message was rejected. The analyzers are skipped if
+/// the counts of their queue may be unreliable; `inspect` then reads those again later.
 fn check_queues(parts: &[PartState], terms: &BrokerTerms, findings: &mut Findings) {
     if let Some(backlog) = backlog(parts).filter(Backlog::is_certain) {
         check_analyzers(backlog, 0, terms, findings);

@@ -16,8 +16,8 @@ use crate::hub::record::Record;
 #[cfg(unix)]
 use crate::hub::renewal::addresses;
 
-/// The certificate that a hub's broker presents to other hosts. The hub's own programs connect
-/// without TLS, so they never see it.
+/// The file of the certificate that a hub's broker presents to other hosts. It is checked on disk,
+/// because the hub's own programs, including this one, connect without TLS and so never receive it.
 pub(super) const HUB_CERTIFICATE: &str = "/etc/resources/tls/broker/certificate.pem";
 
 /// The advice for a certificate that has expired, or soon will.

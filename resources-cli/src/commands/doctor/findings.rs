@@ -49,8 +49,9 @@ pub(super) struct Finding {
 #[derive(Debug, Default)]
 pub(super) struct Findings {
     list: Vec<Finding>,
-    /// The hosts whose unreadable data sources are already reported. Both the broker's and the web
-    /// server's checks find them.
+    /// The hosts for which a finding already says that their tracker cannot read some data source.
+    /// Both the broker's and the web server's checks find this problem, and it is reported only
+    /// once.
     pub(super) hosts_with_unreadable: BTreeSet<String>,
 }
 

@@ -14,8 +14,8 @@ use super::findings::{Findings, format_duration, list_some};
 use super::installation::is_local_hub;
 use super::samples;
 
-/// A host is late after this many intervals without a sample, but no sooner than [`LATE_MS`]. Only
-/// the observer's alert marks a host as offline.
+/// A host is *late* after this many intervals without a sample, but no sooner than [`LATE_MS`]. It
+/// counts as *offline* only once the observer has raised the alert for that.
 const LATE_INTERVALS: u64 = 3;
 
 const LATE_MS: u64 = 5_000;
@@ -24,8 +24,8 @@ const LATE_MS: u64 = 5_000;
 /// seconds, so the times are not exact.
 const SAME_START_MS: u64 = 2_000;
 
-/// If a host's samples arrive this much later than the samples of most hosts, its clock is behind
-/// or its samples are delayed.
+/// A sample's *delay* is the time from its timestamp to its arrival. If a host's delay exceeds that
+/// of most hosts by this much, its clock is behind or its samples are held up.
 const BEHIND_MS: u64 = 5_000;
 
 const TRACKERS_CHECK: &str = "trackers";
@@ -44,11 +44,14 @@ pub(super) struct Hosts {
 #[derive(Debug, Clone, Deserialize)]
 struct Host {
     host: String,
+    /// When the latest sample was taken, by the host's clock.
     timestamp_ms: u64,
+    /// When the web server received that sample, by its own clock.
     received_ms: u64,
     interval_ms: Option<u64>,
     uptime_seconds: Option<u64>,
     memory: Option<Usage>,
+    /// Whether the latest sample said that the tracker was shutting down.
     #[serde(default)]
     stopping: bool,
     /// Whether the observer has raised the alert that the host is offline.
@@ -167,8 +170,8 @@ fn reason_on_a_hub(address: Option<&str>) -> (String, &'static str) {
     }
 }
 
-/// Finds clocks that are behind. Such a host appears to have a delay that the other hosts do not
-/// have.
+/// Finds clocks that are behind. Such a clock gives samples timestamps that are too early, so they
+/// seem to take longer to arrive than those of the other hosts.
 fn check_clocks_behind(sending: &[&Host], findings: &mut Findings) {
     let mut delays: Vec<u64> = sending.iter().map(|host| host.delay_ms()).collect();
     delays.sort_unstable();
@@ -212,7 +215,8 @@ fn check_tracker_versions<'a>(
         }
     }
     if !outdated.is_empty() {
-        // Only the web server's settings show how `resources` is invoked on this hub.
+        // The way to run `resources` differs between the package and containers. Take it from the
+        // command for adding a host, which the web server has in its settings.
         let program = add_host_command.strip_suffix(" host add").unwrap_or("sudo resources");
         findings.warning(
             TRACKERS_CHECK,

@@ -62,8 +62,9 @@ impl Installation {
             let Some(running) = unit.running() else { continue };
             let name = unit.name();
             let mut changed = unit.changed_since_start();
-            // systemd copies a credential when the service starts, so compare the copy with its
-            // source.
+            // The broker URL may be a systemd credential, which is a file that systemd copies for
+            // the service at its start. Compare that copy with the original file, to see whether
+            // the URL has changed since.
             if let Some(source) = unit.path(URL_FILE).filter(|_| changed.is_empty())
                 && read_text(&source).ok() != broker_url(&running)
             {
@@ -107,8 +108,9 @@ fn is_root() -> bool {
     true
 }
 
-/// The file that the service reads for `variable`. For a systemd credential that is the copy while
-/// it exists, and otherwise the source.
+/// The file that the service reads for `variable`. If that is a systemd credential, systemd gives
+/// the running service a copy of it. The result is then that copy while it exists, and otherwise
+/// the original file.
 fn configured_file(unit: &Unit, variable: &str) -> Option<PathBuf> {
     let own = unit.variable(variable).map(|path| Path::new("/").join(path));
     own.filter(|own| own.exists()).or_else(|| unit.path(variable))

@@ -21,7 +21,8 @@ use super::findings::{Findings, list_some};
 /// A host's clock counts as wrong if it is further ahead than this.
 const CLOCK_TOLERANCE_MS: u64 = 2_000;
 
-/// The flow has stopped if the newest analysis is older than this, and older than three intervals.
+/// Samples count as no longer arriving if the newest analysis is older than this, and also older
+/// than three of its host's sampling intervals.
 const STOPPED_MS: u64 = 60_000;
 
 /// At most this many measures are received.
@@ -107,6 +108,7 @@ fn check_clocks_ahead(analyses: &[AnalysisTimes], findings: &mut Findings) {
 pub(super) struct ReceivedMeasures {
     /// The host and the sampling time of each measure, in order of arrival.
     samples: Vec<(String, u64)>,
+    /// When the listening ended.
     until_ms: u64,
 }
 
@@ -151,8 +153,9 @@ pub(super) fn check_analysed(
     let is_analysed = |(host, sampled_ms): &(String, u64)| {
         analyses.iter().any(|analysis| analysis.host == *host && analysis.sampled_ms >= *sampled_ms)
     };
-    // After an outage the analyzers process older measures first, so any new analysis shows that
-    // they work.
+    // After an outage, the analyzers work through older measures first, and may not have reached
+    // the received ones yet. So any analysis that arrived after the listening ended shows that they
+    // are working.
     let is_busy = analyses.iter().any(|analysis| analysis.received_ms > measures.until_ms);
     let last_analysed = measures.samples.iter().rposition(is_analysed);
     let had_their_turn = &measures.samples[..last_analysed.unwrap_or(0)];
@@ -195,10 +198,12 @@ pub(super) fn report_shared_name(host: &HostName, findings: &mut Findings) {
     }
 }
 
-/// Finds names that two hosts use, by looking for two tracker runs whose samples overlap in time.
-/// This needs neither an observer nor a web server. A restarted tracker that still sends its
-/// buffered samples is not mistaken for two hosts, because the times of those samples end before
-/// its new run begins.
+/// Finds names that two hosts use. This needs neither an observer nor a web server.
+///
+/// Each start of a tracker begins a *run*, whose id is in every sample. If the samples of two runs
+/// with one host name overlap in time, two trackers use that name. A restarted tracker may still
+/// send buffered samples of its previous run, but it is not mistaken for two hosts, because those
+/// samples were all taken before the new run began.
 pub(super) fn check_shared_names(analyses: &[(u64, Delivery)], findings: &mut Findings) {
     let mut hosts: BTreeMap<HostName, BTreeMap<Box<str>, (u64, u64)>> = BTreeMap::new();
     let messages = analyses.iter().flat_map(|(_, it)| AnalysisMessage::decode(&it.topic, &it.body));

@@ -45,16 +45,17 @@ pub(super) fn check_health_files(files: &[PathBuf], findings: &mut Findings) {
     }
 }
 
-/// The health files of the services that systemd has started since boot. A stopped service keeps
-/// its directory in `run`, which only root can see.
+/// The health files of the services that systemd has started since boot. Each such service has a
+/// directory in `run`, normally `/run`, which remains when the service stops. Only root can see
+/// these directories.
 fn started(run: &Path) -> Vec<PathBuf> {
     let dirs = SERVICES.map(|service| run.join(format!("resources-{service}")));
     let dirs = dirs.into_iter().filter(|dir| dir.exists());
     dirs.map(|dir| dir.join("health")).collect()
 }
 
-/// Checks the inspector, the checker and `resources hub serve` under systemd. If one of them has
-/// never started, no alert says so.
+/// Checks the inspector, the checker and `resources hub serve` under systemd. Nothing else would
+/// reveal that one of them has never started, as that raises no alert.
 pub(super) async fn check_units(findings: &mut Findings) {
     if !Path::new("/run/systemd/system").exists() {
         return;
@@ -78,8 +79,8 @@ pub(super) async fn check_units(findings: &mut Findings) {
     }
 }
 
-/// Checks a unit by its `systemctl show` properties. A unit that is not enabled was declined or is
-/// not needed, so it is not reported.
+/// Checks a unit by its `systemctl show` properties. A unit that is neither running nor enabled is
+/// not reported, because the operator has turned it off or the host does not need it.
 fn check_unit(service: &'static str, properties: &str, findings: &mut Findings) {
     let unit = format!("resources-{service}");
     let value = |name| properties.lines().find_map(|line| line.strip_prefix(name));

@@ -147,8 +147,8 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
 }
 
 /// Checks the permissions of a settings directory that the web server shares with a service. The
-/// API does not reveal a problem with them, because a service that started while they were correct
-/// still appears to be present.
+/// API cannot be asked instead: if the permissions were still correct when the service started, the
+/// API goes on reporting that service as present.
 #[cfg(unix)]
 fn check_shared_dir(dir: &std::path::Path, findings: &mut Findings) {
     use std::os::unix::fs::MetadataExt as _;

@@ -21,8 +21,8 @@ use crate::http::{ApiClient, ApiError, TokenArgs, parse_base};
 /// The default value of `--listen`.
 const DEFAULT_LISTEN: &str = "127.0.0.1:8888";
 
-/// The messages of an unusable users file from servers that send no error code. These are copies of
-/// the released wording, so do not reword them.
+/// The messages with which an older web server, which sends no error code, reports an unusable
+/// users file. They must match the text of released versions, so do not reword them.
 const RELEASED_USERS_FILE_ERRORS: [&str; 2] =
     ["the users file is damaged", "the users file cannot be used"];
 
@@ -46,10 +46,10 @@ impl Endpoint {
 
 /// Returns the client for the web server's checks.
 ///
-/// `named` is the client for `--web`. It is returned unless its server requires sign-in and no
-/// token was given. In that case, and without `--web`, the result is a client for this hub's own
-/// web server, whose systemd unit is `unit`. This function then also checks that this server
-/// responds at its address.
+/// `named` is the client for `--web`, if that flag is given. It is normally the result. Without
+/// `--web`, or if that server requires sign-in and no token was given, the result is instead a
+/// client for this hub's own web server. `unit` is the systemd unit of the hub's web server. Before
+/// using that server, this function checks that it responds at its address.
 ///
 /// Fails if the token file cannot be read.
 pub(super) async fn client(

@@ -16,11 +16,11 @@ pub(super) use self::request::AddRequest;
 use super::dashboard_limits::check_open;
 use super::in_use::NamesInUse;
 use super::progress::Progress;
-use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless_interrupted};
+use super::provisioner::{Provisioner, analyses, unless_interrupted};
 use super::removal::announce;
 use super::terminal::name_advice;
 use crate::broker::{Broker, closed};
-use crate::hub::install_command::{Purpose, Step};
+use crate::hub::install_command::{COMMAND_VALIDITY, Purpose, Step};
 use crate::hub::installer::Runner;
 use crate::hub::platform::Platform;
 use crate::output::print;
@@ -48,7 +48,7 @@ pub(super) async fn print_installer(
     request.check(&names_in_use(hub, request).await?).map_err(Failure::failed)?;
     let credential = hub.credentials.generate(host)?;
     let script = hub.script(host, &credential, &hub_address, (runner, &tracker), None).await?;
-    // Do this last, as it revokes the host's previous credentials.
+    // Store the new credentials last, as that revokes the host's previous ones.
     hub.credentials.commit(&credential).await?;
     if let Some(advice) = name_advice(&hub_address) {
         tracing::warn!("{advice}");

@@ -34,7 +34,8 @@ struct Entry {
     by: String,
     host: HostName,
     action: Action,
-    /// Whether the dashboard's settings still have to be updated for this rename or removal.
+    /// Whether the web server still has to apply this rename or removal to the settings that were
+    /// made for the host in the dashboard.
     #[serde(default)]
     is_open: bool,
 }
@@ -158,8 +159,8 @@ impl Entry {
     fn summary(&self) -> String {
         let host = &self.host;
         match &self.action {
-            // The summary explains how to undo this, because the dashboard has no button for it.
-            // Such a button would delete the host's history without asking.
+            // The dashboard has no undo button for an added host, because such a button would
+            // delete the host's history without asking. So the summary explains how to undo it.
             Action::Added => format!("Added {host}; to undo this, remove it"),
             Action::Renamed { from } => format!("Renamed {from} to {host}"),
             Action::Removed => format!("Removed {host} with its history; that cannot be undone"),

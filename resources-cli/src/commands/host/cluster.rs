@@ -30,7 +30,7 @@ pub(super) async fn print_secret(
     let address = format!("{}:{}", address::for_url(name), hub.broker_port());
     let (url, authority) =
         (hub.credentials.url(&credential, &address), hub.trusted_certificates(name).await?);
-    // Do this last, as it revokes the cluster's previous credentials.
+    // Store the new credentials last, as that revokes the cluster's previous ones.
     hub.credentials.commit(&credential).await?;
     print(&secret(cluster, &url, &authority, relay.as_ref()))
 }

@@ -11,8 +11,8 @@ use crate::hub::{address, closure};
 /// names.
 const MAX_CERTIFICATE_NAMES: usize = 64;
 
-/// Fails while the hub refuses all hosts because it is being moved to another server. The final
-/// backup would lack a change that is made then.
+/// Fails while the hub is closed, which means that it refuses all hosts because it is being moved
+/// to another server. A change at that time would be missing from the final backup.
 pub(super) fn check_open(tls_dir: &Path) -> Result<(), Failure> {
     if !closure::is_closed(tls_dir) {
         return Ok(());

@@ -1,4 +1,8 @@
 //! Finds the names that are already in use, so that two hosts never send under the same name.
+//!
+//! A name is in use if it is the hub's own, if it has credentials, or if a host has recently sent
+//! samples under it. Such *senders* are found in the broker's stream of analyses, which holds the
+//! recent samples of all hosts, and a message for each removed host.
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU16;
@@ -13,8 +17,8 @@ use tokio::time::timeout;
 
 use crate::hub::credentials::{CredentialStore, RegisteredHost};
 
-/// How far back the first pass over the stream of analyses goes. Most trackers send at least once
-/// within this time.
+/// The stream is read in two passes. The first goes back this far, as most trackers send at least
+/// once within this time. The second goes back further, to find hosts that are offline.
 const RECENT: Duration = Duration::from_secs(15);
 
 /// How far back to search at most. By default the dashboard shows an offline host for this long.
@@ -68,8 +72,8 @@ impl NamesInUse {
         credentials: &CredentialStore,
     ) -> Result<(), Failure> {
         let unknown = |error| failure!("cannot see which hosts send: {error}");
-        // Inspect the stream first, because a subscription would create it. If there is no stream,
-        // no host has sent anything.
+        // First look at the stream without subscribing, because a subscription would create a
+        // missing stream. If there is no stream, no host has sent anything.
         let glimpse = credentials.between_reloads(async {
             let mut inspector = Inspector::connect(config).await?;
             let glimpse = inspector.glimpse(Duration::ZERO, 1).await;
@@ -181,8 +185,8 @@ impl Senders {
         let _unfinished = timeout(READ_TIMEOUT, self.read(bus, RECENT, &mut count)).await;
         let look_back = (RECENT * (MAX_ANALYSES / count.max(1))).min(MAX_LOOK_BACK);
         let mut older = Self::default();
-        // Discard the result of the second pass after a timeout. It would lack the later removals,
-        // and so list hosts that are gone.
+        // Discard the result of the second pass after a timeout. That pass reads the oldest
+        // messages first, so it may have seen a host's samples but not yet the host's removal.
         if look_back > RECENT
             && timeout(READ_TIMEOUT, older.read(bus, look_back, &mut count)).await.is_ok()
         {

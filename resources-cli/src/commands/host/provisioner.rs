@@ -26,9 +26,6 @@ use crate::hub::layout::{is_all_in_one, open_rabbitmq};
 use crate::hub::platform::Platform;
 use crate::hub::{HubLayout, address, all_in_one};
 
-/// How long an install or upgrade command is valid.
-pub(super) const COMMAND_VALIDITY: Duration = Duration::from_secs(3_600);
-
 /// The timeout for connecting from this host to its own broker.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -73,9 +70,11 @@ impl Provisioner<'_> {
     }
 
     /// Assembles the installer with `credential`, for a host that reaches this hub at
-    /// `hub_address`. `reports` is given for an installer that reports its steps to the hub,
-    /// together with the credential's password. That password is then replaced by a placeholder,
-    /// because the script derives it from the install command's key.
+    /// `hub_address`.
+    ///
+    /// For an installer that reports its steps to the hub, `reports` holds the settings for those
+    /// reports, and the password of `credential`. The password is needed only to replace it with a
+    /// placeholder in the broker URL, as such a script derives it from the install command's key.
     pub(super) async fn script(
         &self,
         host: &HostName,
@@ -228,6 +227,8 @@ impl Provisioner<'_> {
         let layout = HubLayout::detect();
         let is_renewed =
             is_all_in_one() && all_in_one::certify_url(via, self.args.is_via_from_dashboard)?;
+        // If the dashboard has just got a new certificate, retry until the web server has loaded
+        // it.
         let reloaded = Instant::now() + RELOAD_TIMEOUT;
         let error = loop {
             match self.credentials.between_reloads(Inspector::certificate(&config)).await {
@@ -242,8 +243,9 @@ impl Provisioner<'_> {
                 Err(error) => break error,
             }
         };
-        // First check in the web server's systemd unit whether the relay is on. That is more
-        // reliable than interpreting the error, as a reverse proxy may respond with anything.
+        // The connection has failed. Before interpreting the error, check in the web server's
+        // systemd unit whether the relay is on at all. The error is an unreliable sign of that, as
+        // a reverse proxy may respond with anything.
         let web = Unit::read("resources-web").ok().flatten();
         if web.is_some_and(|web| web.variable("RESOURCES_RELAY").is_none()) {
             return Err(failure!(
@@ -277,10 +279,12 @@ impl Provisioner<'_> {
         }
     }
 
-    /// The name that the broker's certificate needs for a host that reaches the hub at
-    /// `hub_address`. A host that connects through the relay only verifies this name, and never
-    /// looks it up. So `--address` can then choose any name that the operator's own certificate
-    /// has.
+    /// The name that the broker's certificate must include for a host that reaches the hub at
+    /// `hub_address`. Normally that is `hub_address` itself.
+    ///
+    /// A host that uses the relay never connects to this name, and only compares it with the
+    /// certificate. So with `--via`, `--address` can give another name. That allows a broker to use
+    /// the operator's own certificate, whatever names it has.
     pub(super) fn broker_name<'a>(&'a self, hub_address: &'a str) -> &'a str {
         self.args.address.as_deref().filter(|_| self.args.via.is_some()).unwrap_or(hub_address)
     }

@@ -1,7 +1,7 @@
 //! Implements `resources host upgrade`, which serves the upgrade script to every host that requests
 //! it, and tells each whether its new tracker's samples arrive.
 //!
-//! The hub only responds. An upgrade always begins with a command on the host.
+//! The hub never starts an upgrade. Somebody must run the upgrade command on each host.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -13,10 +13,12 @@ use resources_core::service::Failure;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::progress::Progress;
-use super::provisioner::{COMMAND_VALIDITY, Provisioner, analyses, unless_interrupted};
+use super::provisioner::{Provisioner, analyses, unless_interrupted};
 use crate::broker::Broker;
 use crate::hub::certificate_authority::CertificateAuthority;
-use crate::hub::install_command::{InstallServer, Purpose, Request, Requester, Step};
+use crate::hub::install_command::{
+    COMMAND_VALIDITY, InstallServer, Purpose, Request, Requester, Step,
+};
 use crate::hub::installer::{Installer, Programs, Reports, Runner, Task, error_script};
 use crate::output::printable;
 
@@ -26,8 +28,9 @@ const MAX_UPGRADES: usize = 256;
 /// How long to wait for a new tracker's sample. The script rolls back sooner than this.
 const LIVE_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// The tolerance when a tracker's age is compared with the time since the wait for it began. It
-/// allows for the delay between a host's request and the start of that wait.
+/// The tolerance in `Upgrade::is_from_new_tracker`, which checks that a tracker has started since
+/// the hub began to wait for it. It allows for the delay between the host's request and the
+/// beginning of that wait.
 const SLACK: Duration = Duration::from_secs(2);
 
 /// Shows the upgrade command, and serves it for an hour or until `stopped`.
@@ -75,8 +78,9 @@ async fn serve_upgrades(hub: &Provisioner<'_>, broker: &Broker) -> Result<(), Fa
                 responder.send("too many hosts are being upgraded; run the command again");
             }
             Some((Step::Ready, upgrade)) => {
-                // Subscribe before the programs are swapped. After its first sample, a tracker
-                // reports its version only once a minute.
+                // Subscribe before the script replaces the tracker, so that the new tracker's first
+                // sample is not missed. That sample has its version, which is then repeated only
+                // once a minute.
                 let analyses = analyses(broker, &upgrade.host).await?;
                 responder.send(server.approval(Step::Ready, &upgrade.nonce));
                 waits.push(upgrade.wait(analyses));
@@ -125,6 +129,7 @@ struct Upgrade {
     host: HostName,
     /// The version that the new tracker reports.
     version: String,
+    /// The text that identifies this run of the script in all its reports.
     nonce: String,
 }
 

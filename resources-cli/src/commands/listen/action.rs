@@ -83,8 +83,8 @@ impl ProgramRuns {
     }
 }
 
-/// The environment variables that describe a message. All are always set, so that none is
-/// inherited.
+/// The environment variables that describe a message. All are always set, if only to an empty
+/// value, so that the program cannot inherit one from this process.
 fn variables(delivery: &Delivery) -> [(&'static str, String); 4] {
     let host = delivery.topic.parse().map(|key: RoutingKey| key.host.to_string());
     [

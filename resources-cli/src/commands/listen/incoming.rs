@@ -14,8 +14,9 @@ use super::key_pattern::KeyPattern;
 /// How many messages the broker may deliver ahead of the one that is being printed.
 pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::new(512).unwrap();
 
-/// The prefetch count with `--exec`. The broker drops a consumer and deletes its queue if a message
-/// stays unacknowledged for too long, including the time that it waits here behind others.
+/// The prefetch count with `--exec`, which is one. The broker drops a consumer and deletes its
+/// queue if a message stays unacknowledged for too long. A prefetched message would use up that
+/// time while it waits here for the program to finish earlier ones.
 pub(super) const PREFETCH_FOR_PROGRAM: NonZeroU16 = NonZeroU16::MIN;
 
 /// Chooses the sources for `patterns`: a new queue, or with `since` the streams that store such

@@ -14,6 +14,7 @@ use serde_json::Value;
 #[derive(Debug, Clone)]
 pub(super) struct KeyPattern {
     text: String,
+    /// The pattern that is subscribed at the broker.
     binding: Pattern,
     /// For an extended pattern, the filter that narrows down the keys of `binding`.
     keys: Option<Filter>,

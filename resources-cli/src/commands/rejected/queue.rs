@@ -15,18 +15,18 @@ pub(super) const PREFETCH: NonZeroU16 = NonZeroU16::MAX;
 /// How long to wait for the broker.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// On NATS, how long to wait for a message that is known to be in the queue. It may still be
-/// assigned to an earlier reader that has exited. As long as anybody subscribes to all subjects
-/// (`>`), the server goes on serving that reader's requests for 5 s, and it redelivers such a
-/// message only after 10 s.
+/// On NATS, how long to wait for a message that is known to be in the queue. The server may have
+/// sent it to an earlier reader that has exited, and redelivers it only 10 s later. That can still
+/// happen 5 s after the reader's exit: while anybody subscribes to all subjects (`>`), the server
+/// does not notice that the reader is gone, and goes on serving its requests.
 const REDELIVERY_TIMEOUT: Duration = Duration::from_secs(25);
 
-/// Once as many messages have arrived as the queue was reported to hold, a pause of this length
-/// means that it is empty. No event marks its end.
+/// The broker does not signal the end of the queue. Once the expected number of messages has
+/// arrived, the queue counts as empty if no further message arrives for this long.
 const END_AFTER: Duration = Duration::from_millis(500);
 
 /// A subscription to the rejected messages. Messages that are not removed return to their position
-/// in the queue however this program exits.
+/// in the queue, even if this program is killed.
 #[derive(Debug)]
 pub(super) struct RejectedQueue {
     pub(super) broker: Broker,

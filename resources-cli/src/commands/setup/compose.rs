@@ -118,14 +118,17 @@ fn variables(
     // generated.
     let password = settings("RABBITMQ_DEFAULT_PASS");
     let broker = if password.is_some() { RABBITMQ } else { NATS };
-    // Keep the relay's present target only if it is a custom one. A standard target may name the
-    // kind of broker that the hub had before.
+    // `RESOURCES_RELAY` is the broker's address for the relay. Keep its present value only if the
+    // operator has chosen a custom one. A standard value is chosen anew, because the hub may have
+    // switched between RabbitMQ and NATS since it was set.
     let own = settings("RESOURCES_RELAY").filter(|it| ![RABBITMQ, NATS].contains(&it.as_str()));
     let relay = dashboard.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
     let proxy = match &dashboard.https {
         Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
-        // Without a reverse proxy, stop trusting one that was on this host. Once the port is open
-        // to other hosts, any client can appear to come from Docker's gateway, as that proxy did.
+        // The dashboard is to be used without a reverse proxy. If its port was published only on
+        // loopback, the trusted proxy was on this host, and connected through Docker's gateway.
+        // Stop trusting that address, because once the port is open to other hosts, any client can
+        // appear to come from the gateway.
         _ => settings("RESOURCES_TRUSTED_PROXY").filter(|_| !dashboard.former.ip().is_loopback()),
     };
     let mut variables = vec![

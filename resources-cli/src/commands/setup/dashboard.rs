@@ -29,6 +29,7 @@ pub(super) struct DashboardAccess {
     pub(super) port: u16,
     /// The address on which the web server listened before this setup.
     pub(super) former: SocketAddr,
+    /// Whether hosts may reach the broker through the dashboard's port.
     pub(super) relay: bool,
     /// The comma-separated host names that the web server already accepts.
     pub(super) allowed_hosts: Option<String>,
@@ -94,9 +95,9 @@ impl DashboardAccess {
         variables
     }
 
-    /// The variables that the package and Compose have in common. With `needs_names`,
-    /// `RESOURCES_ALLOWED_HOST` is always set, for a server that accepts only the host names listed
-    /// there. Otherwise it is updated only if it was set before.
+    /// The variables that the package and Compose have in common. Set `needs_names` if the web
+    /// server will accept only the host names in `RESOURCES_ALLOWED_HOST`. That variable is then
+    /// always set. Otherwise it is updated only if it was set before.
     pub(super) fn access_variables(
         &self,
         tls_dir: &Path,

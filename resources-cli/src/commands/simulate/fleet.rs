@@ -57,9 +57,9 @@ pub(crate) struct SimulatedFleet {
     /// How many samples are due at the same moment.
     together: u64,
     start: Instant,
-    /// Samples that were due and handled.
+    /// How many due samples have been taken or skipped so far.
     handled: u64,
-    /// Handled samples that were skipped because the host was offline.
+    /// How many of those were skipped because their host was offline.
     skipped: u64,
     link: watch::Receiver<Link>,
     /// The file in which each sample is listed before it is published, for `resources audit`.
@@ -109,8 +109,9 @@ impl SimulatedFleet {
         self.handled - self.skipped
     }
 
-    /// When the next sample is due. Sample n is due n spacings after the start, however late the
-    /// earlier ones were. Aligned samples are all due with the first of their group.
+    /// When the next sample is due. Sample `n` of the fleet is due `n * spacing` after the start,
+    /// however late the earlier ones were. If all hosts sample at the same moment, each round of
+    /// samples is due when its first sample is.
     fn next_due(&self) -> Instant {
         #[expect(clippy::cast_precision_loss, reason = "far below 2^53")]
         let handled = (self.handled - self.handled % self.together) as f64;
@@ -141,7 +142,8 @@ impl SimulatedFleet {
         }
     }
 
-    /// Takes the next sample. Returns `None` if its host is offline.
+    /// Takes the next sample. Returns `None` if its host is offline. `confirm_delay` is the time
+    /// from taking a recent sample until the broker confirmed it.
     fn sample(&mut self, confirm_delay: Option<Duration>) -> Result<Option<Sample>, Failure> {
         let up_since_ms = self.link.borrow().up_since_ms();
         let index = usize::try_from(self.handled % self.hosts.len() as u64).unwrap_or_default();

@@ -1,8 +1,9 @@
 //! Generates plausible collector data, such as containers and drives, from the descriptions of the
 //! tracker's collectors.
 //!
-//! A collector reports its things as the items of a *list*. Each simulated list is a pure function
-//! of the host and the time, so no state is kept per host.
+//! A collector reports all things of one kind, such as containers, as the *items* of a *list*. Each
+//! simulated list is computed from the host's number and the time alone, so no state is kept per
+//! host.
 
 use std::f64::consts::TAU;
 use std::time::Duration;
@@ -17,15 +18,15 @@ const WAVE_MS: u32 = 600_000;
 /// An item keeps its state for this time.
 const STATE_MS: u64 = 120_000;
 
-/// Kinds that are sent only with `--all-lists`, so that the load of a default simulation stays
-/// comparable.
+/// The kinds of lists that are sent only with `--all-lists`. They are left out by default, so that
+/// load tests with the default settings stay comparable with each other.
 const ON_REQUEST: [&str; 10] =
     ["btrfs", "check", "container", "gpu", "inspector", "raid", "smart", "traffic", "ups", "zpool"];
 
 /// The groups for the items of a list that has `group_by`.
 const GROUPS: [&str; 3] = ["blog", "mail", "shop"];
 
-/// How many hosts have lists, and how many of their items are not `ok`.
+/// The percentage of hosts that have lists, and the percentage of their items that are not `ok`.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ListPlan {
     pub(crate) hosts_percentage: f64,
@@ -58,7 +59,8 @@ impl SimulatedLists {
         Self { descriptions: sent.collect(), plan, seed, interval_ms }
     }
 
-    /// The lists in sample `sequence` of host `number`, counted from 1.
+    /// The lists that are due in the sample with the number `sequence`. `number` is the host's
+    /// number, counted from 1.
     pub(super) fn of(&self, number: u32, sequence: u64) -> Vec<List> {
         let count = |hosts: u32| (f64::from(hosts) * self.plan.hosts_percentage / 100.0).ceil();
         // `count(n)` is how many of the first `n` hosts have lists, so a host has lists if the
@@ -67,7 +69,8 @@ impl SimulatedLists {
             return Vec::new();
         }
         let host = self.seed ^ u64::from(number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        // Real trackers start at different times, so their lists are not due together.
+        // Shift each host's schedule by a random number of samples. Real trackers start at
+        // different times, so they do not all send their lists at once.
         let shifted = sequence + u64::from(Rng::with_seed(host).u16(..));
         let elapsed_ms = sequence.saturating_mul(self.interval_ms);
         let list = |((description, outline), index): (&(Description, List), u64)| {
@@ -90,7 +93,8 @@ impl SimulatedLists {
         self.descriptions.iter().zip(1..).filter_map(list).collect()
     }
 
-    /// Generates one item. `rng` must yield the same numbers in every sample.
+    /// Generates one item. `rng` must yield the same numbers in every sample of a host, so that the
+    /// item changes only with `elapsed_ms`.
     fn item(&self, description: &Description, name: &str, elapsed_ms: u64, rng: &mut Rng) -> Item {
         let mut item = Item::new(name);
         let in_wave = u32::try_from(elapsed_ms % u64::from(WAVE_MS)).unwrap_or_default();

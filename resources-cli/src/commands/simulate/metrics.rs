@@ -78,7 +78,9 @@ pub(crate) struct SimulatedHost {
     memory: RandomWalk,
     swap: Option<RandomWalk>,
     has_sensors: bool,
+    /// Each disk's mount point, size in bytes, and usage in percent.
     disks: Vec<(&'static str, u64, RandomWalk)>,
+    /// Each interface's name, and the bytes that it receives per second.
     networks: Vec<(&'static str, RandomWalk)>,
 }
 
@@ -127,7 +129,8 @@ impl SimulatedHost {
         }
     }
 
-    /// Makes the host batch uneventful samples. See [`SendSchedule::new`].
+    /// Makes the host collect samples without significant changes, and send them together once per
+    /// `period`. See [`SendSchedule::new`].
     pub(super) fn sending_every(self, period: SendEvery, phase: u32) -> Self {
         Self { send_schedule: SendSchedule::new(self.interval_ms, period, phase), ..self }
     }
@@ -248,8 +251,8 @@ struct DailyWave {
 }
 
 impl DailyWave {
-    /// The wave stays within the range, because the shares of mean, swing and noise add up to at
-    /// most its width.
+    /// Creates a wave that stays within `low` and `high`. Its mean is at least 35 % of the range's
+    /// width away from both, and its swing and noise together are at most 35 % of that width.
     fn new((low, high): Range, rng: &mut Rng) -> Self {
         let width = high - low;
         let noise = 0.15 * width;

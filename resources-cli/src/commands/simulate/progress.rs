@@ -13,7 +13,7 @@ pub(crate) struct Progress {
     hosts: usize,
     start: Instant,
     terminal: bool,
-    /// When the last line was shown, and how many measures were confirmed then.
+    /// When the last line was shown, and how many samples the broker had confirmed by then.
     shown: (Instant, u64),
 }
 
@@ -32,7 +32,8 @@ impl Progress {
         ticks
     }
 
-    /// Shows the counts. `sampled` measures have been taken so far, and `due` should have been.
+    /// Shows the counts. `sampled` is how many samples have been taken so far, and `due` is how
+    /// many should have been.
     pub(crate) fn show(&mut self, sampled: u64, due: u64, outbox: &Outbox) {
         let OutboxCounts { confirmed, dropped, .. } = outbox.counts();
         let now = Instant::now();

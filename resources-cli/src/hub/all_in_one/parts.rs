@@ -45,8 +45,9 @@ pub(crate) struct Part {
     command: &'static [&'static str],
     /// Default environment variables, which the container's environment overrides.
     defaults: &'static [(&'static str, &'static str)],
-    /// How long after the stop signal the supervisor gives up on this part and stops the next one.
-    /// Docker kills the container after 10 s.
+    /// How long the supervisor waits for this part to exit before it stops the next one. The time
+    /// counts from the container's stop signal, and must be below the 10 s after which Docker kills
+    /// the container.
     pub(super) stop_deadline: Duration,
 }
 
@@ -161,7 +162,8 @@ impl Part {
     /// The environment variables that the container's environment can override.
     fn default_variables(&self) -> impl Iterator<Item = (&'static str, String)> {
         let common = [
-            // A quiet log keeps the URL and the first admin's code visible at its end.
+            // Log little, so that the dashboard's URL and the code for creating the first admin
+            // stay visible at the end of the container's log.
             ("RESOURCES_LOG", "warn".into()),
             // Return freed memory immediately. An idle process would otherwise keep it.
             ("MIMALLOC_PURGE_DELAY", "0".into()),

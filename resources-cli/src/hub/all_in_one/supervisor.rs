@@ -16,6 +16,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::hub::files::{delete, write};
 
+/// The delay before the first restart. It doubles with each further one.
 const FIRST_DELAY: Duration = Duration::from_millis(500);
 
 /// The longest restart delay. After a process has run for longer than this, its delay is reset.

@@ -86,8 +86,9 @@ pub(crate) async fn make_directories() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Rejects a new volume that already has files in these directories. A network share may use a name
-/// such as `web` for something else, whose owner must not be changed.
+/// Rejects a new volume that already has files in these directories. The volume may be a network
+/// share in which a directory such as `web` holds unrelated files, and the hub must not change
+/// their owner.
 fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Failure> {
     let has_files = |directory: &PathBuf| list(directory).is_ok_and(|files| !files.is_empty());
     directories.find(has_files).map_or(Ok(()), |directory| {
@@ -119,9 +120,10 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     flash::prepare_volume(is_flash, nats::GROUP)?;
     flash::configure_nats(is_flash)?;
     synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
-    // Leave out the container's hostname, or each new container would change the certificate that
-    // browsers have accepted. Include the address from `hub.json`, which hosts still use after a
-    // hub was moved here from a package installation.
+    // Choose the names for the dashboard's certificate. Leave out the container's hostname, or each
+    // new container would change the certificate that browsers have accepted. Include the address
+    // from `hub.json`, which hosts still use after a hub was moved here from a package
+    // installation.
     let former = Record::read(tls_dir)?.address;
     let names = LOCAL_NAMES.into_iter().chain(address).map(str::to_owned).chain(former);
     match certify_dashboard(tls_dir, names) {
@@ -134,8 +136,8 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     // In the container, the web server always relays connections to the broker. Record that,
     // because `resources setup` reads it if the hub is later moved to a package installation.
     editor.record.relay = true;
-    // Forget the operator's certificate. If the hub was moved here from a package installation,
-    // those files are on the old server.
+    // Forget the paths of the operator's own certificate and key. If the hub was moved here from a
+    // package installation, they refer to files on the old server.
     editor.record.operator_certificate = None;
     editor.store()?;
     prepare_runtime()

@@ -1,9 +1,12 @@
 //! Finds the files that make up a hub, and copies them while the hub is running.
 //!
 //! A backup contains everything in the hub's own directories (see [`Root`]), and the files
-//! elsewhere that its settings refer to. The manifest lists them all. The *shared directories*, in
-//! which the web server and the other services exchange the dashboard's settings, get special care,
-//! because those services can write there while root reads.
+//! elsewhere that its settings refer to. The manifest lists them all.
+//!
+//! A *shared directory* is one in which the web server and another service exchange the settings
+//! that are made in the dashboard. The backup runs as root, and those unprivileged services can
+//! write there at any time. So it copies only regular files with known names from such a directory,
+//! and follows no symbolic links there.
 
 use std::ffi::OsString;
 use std::fs::{self, Metadata};
@@ -220,8 +223,9 @@ impl Finder {
         Ok(())
     }
 
-    /// Adds a file of the dashboard's settings. It gets the owner of its `dir`, because the service
-    /// that wrote it has another user id on the host where the backup is restored.
+    /// Adds a file from a shared directory. The backup records the owner of its directory `dir`
+    /// instead of the file's own, because the service that wrote the file will have another user id
+    /// on the host where the backup is restored.
     fn add_shared(&mut self, path: &Path, found: &Metadata, dir: &Path) -> Result<(), Failure> {
         if found.is_file() {
             let dir = dir.metadata().map_err(|error| cannot_read(dir, &error))?;

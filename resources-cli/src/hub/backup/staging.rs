@@ -98,8 +98,8 @@ impl StagedFiles {
             }
         }
         for path in &self.others {
-            // Move the old database's logs away too, or SQLite would apply them to the restored
-            // one.
+            // If the file is a database, move its old SQLite log files away too. Otherwise SQLite
+            // would apply them to the restored database.
             for suffix in SQLITE_LOG_SUFFIXES.into_iter().chain([""]) {
                 let former = with_suffix(path, suffix);
                 if former.symlink_metadata().is_ok() {

@@ -28,8 +28,9 @@ const TRACKERS: &str = "trackers.conf";
 const SYSTEM_URL: &str = "system-url";
 const LOCK: &str = "lock";
 
-/// The lowest bcrypt cost. That is safe because passwords are 256 random bits, and it matters
-/// because the server verifies every connection's password again at each reload.
+/// The lowest cost that bcrypt allows. A low cost is safe here, because the passwords are 256
+/// random bits. It is also needed, because the server verifies the password of every connection
+/// again at each reload.
 const HASH_COST: u32 = 4;
 
 /// Points to the instructions for a server that neither the package nor Compose has set up.
@@ -148,9 +149,10 @@ impl Accounts {
         write(&path, &trackers::changed(&before, &credentials), 0o640)?;
         let Some(server) = server else { return Ok(()) };
         // Reload even if the text is unchanged, because an earlier command may have been
-        // interrupted here.
+        // interrupted after writing the file and before reloading.
         if let Err(failure) = self.reload_and_verify(server, &credentials).await {
-            // Restore the old file, because the server would not restart with one that it rejects.
+            // Restore the old file. If the server has rejected the new one, that file would also
+            // keep it from starting the next time.
             write(&path, &before, 0o640)?;
             return Err(failure);
         }
@@ -165,8 +167,9 @@ impl Accounts {
     ) -> Result<(), Failure> {
         reload(server).await?;
         if credentials.values().any(Option::is_some) {
-            // Reload a second time, because a new account's import of its subject works only after
-            // another reload (seen with 2.10 and 2.15).
+            // Reload a second time after adding an account. Each account imports the subject on
+            // which its tracker publishes, and a new import works only after another reload (seen
+            // with NATS 2.10 and 2.15).
             reload(server).await?;
         }
         let accounts = server

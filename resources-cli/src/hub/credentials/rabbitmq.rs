@@ -29,6 +29,7 @@ const USERS_AT_ONCE: usize = 50;
 /// The trackers' users on the hub's RabbitMQ.
 #[derive(Debug)]
 pub(super) struct Users {
+    /// The URL with which the hub's services reach the broker.
     services: BrokerUrl,
     virtual_host: String,
     exchange: String,
@@ -163,11 +164,13 @@ async fn export() -> Result<Definitions, Failure> {
     parse("export_definitions", &run(&["export_definitions", "-"]).await?)
 }
 
-/// Imports `definitions` by passing them as a command-line argument, which exposes hashes but no
-/// password. `import_definitions` is unsuitable: it cannot read standard input in RabbitMQ 4, nor a
-/// file that belongs to root.
+/// Imports `definitions` by passing them to `rabbitmqctl eval` as a command-line argument. Other
+/// users of this host can see that argument, but it contains only hashes of passwords. The command
+/// `import_definitions` is unsuitable: it cannot read a file that belongs to root, and in RabbitMQ
+/// 4 it cannot read standard input.
 async fn import(mut definitions: Definitions) -> Result<(), Failure> {
-    // Import the topic permissions first, because a user without them could publish with any key.
+    // Import the ordinary permissions in a second call, after the topic permissions. A user who may
+    // write to the exchange but has no topic permissions yet could publish with any routing key.
     let permissions = std::mem::take(&mut definitions.permissions);
     let mut calls = Vec::new();
     for part in [definitions, Definitions { permissions, ..Definitions::default() }] {

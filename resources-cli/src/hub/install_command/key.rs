@@ -20,8 +20,10 @@ impl Key {
     }
 
     /// Derives a value that only holders of the key can compute, and that does not reveal the key.
-    /// `data` must be printable, so that a length-extension attack cannot produce the hash of a
-    /// valid text.
+    ///
+    /// `data` must be printable. From one SHA-256 hash, an attacker can compute the hash of the
+    /// same text with a suffix (a length-extension attack). That suffix always contains unprintable
+    /// padding bytes, so the longer text is never valid `data`.
     pub(crate) fn derive(&self, purpose: &str, data: &str) -> String {
         checksum(&format!("{}:{purpose}:{data}", self.reveal()))
     }

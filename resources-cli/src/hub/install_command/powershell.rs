@@ -10,9 +10,10 @@ const FETCH: &str = include_str!("fetch.ps1");
 /// The query string that requests [`fetch_script`] through the relay.
 pub(super) const START: &str = "start=windows";
 
-/// The command for a direct connection to `url`, which ends with the key. The option
-/// `--no-progress-meter` also serves as a version check: a curl that is too old to verify the
-/// pinned key on Windows rejects it, so the script is never fetched unverified.
+/// The command for a direct connection to `url`, which ends with the install command's secret key.
+///
+/// Old versions of curl on Windows do not verify the pinned TLS key. They also fail on the option
+/// `--no-progress-meter`, so that option ensures that the script is never fetched unverified.
 pub(super) fn direct(url: &str, pin: &str) -> String {
     format!(
         "& {{ $resources, $s = curl.exe --no-progress-meter -k --noproxy '*' --pinnedpubkey '{pin}' \

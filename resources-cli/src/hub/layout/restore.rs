@@ -78,8 +78,9 @@ async fn start_package(
     let note = keep_name(hub, manifest)?;
     match PackageBroker::read()? {
         PackageBroker::RabbitMq(_) => open_rabbitmq(Path::new(TLS_DIR)).await?,
-        // Remove the hub's settings from RabbitMQ. It is no longer the hub's broker, and cannot
-        // read the certificate's key any more.
+        // The hub used RabbitMQ before the restore, and uses another broker now. Remove the hub's
+        // settings from RabbitMQ, which can no longer read the key of the certificate that they
+        // name.
         _ if matches!(previous_broker, PackageBroker::RabbitMq(_)) => {
             rabbitmq::unconfigure()?;
             rabbitmq::erlang_ports::withdraw().await?;
@@ -118,8 +119,9 @@ async fn swap_in(
     staged: StagedFiles,
     broker: &PackageBroker,
 ) -> Result<(), Failure> {
-    // Keep the broker's messages only for a backup of this same hub, where they let history catch
-    // up. Otherwise they are about the wrong hosts.
+    // Keep the broker's messages only if the backup was made of this same hub, which the CA's
+    // certificate shows. They then fill the gap in history since the backup. Otherwise they are
+    // about hosts that the restored hub does not have.
     if read(&Path::new(TLS_DIR).join(CA_FILE))? != manifest.authority {
         delete_messages(broker).await?;
     }

@@ -40,7 +40,7 @@ const RABBITMQ: &str = "127.0.0.1:5672";
 /// How often to check whether RabbitMQ has started, which it does not signal.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// The delay before another attempt after RabbitMQ has rejected the credentials.
+/// The delay before another attempt to give RabbitMQ the hosts' credentials.
 const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
 
 /// The delay before `resources hub serve` is restarted, as under systemd.
@@ -97,8 +97,9 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
 /// Prepares the dashboard's certificate and the tracker's buffer directory, as the other containers
 /// lack the privileges for that. Failures are only logged, so the broker always starts.
 async fn prepare_services() {
-    // This also recreates the certificate after `docker compose down -v`, which keeps the settings
-    // that refer to it.
+    // Issue the dashboard's certificate if it is missing or due for renewal. It is missing after
+    // `docker compose down -v`, which deletes the volumes but not the settings in `.env` that refer
+    // to the certificate.
     let address = address::parse(variable("RESOURCES_HUB_ADDRESS", "").trim());
     if let Ok(Err(failure)) = address.map(|it| certify_dashboard(Path::new(TLS_DIR), [it])) {
         tracing::warn!("the dashboard's certificate was not renewed: {failure}");
@@ -120,7 +121,8 @@ async fn prepare_nats() -> Result<(), Failure> {
     synchronize(Path::new(TLS_DIR), &read_bus_config(&own)?).await?;
     let url = read(&own)?.unwrap_or_default();
     let credential = url.rsplit_once('@').map_or("", |(credential, _)| credential);
-    // The tracker uses the host's network, so it needs the published address.
+    // Write two URLs. Most services reach NATS by its container's name. The tracker uses the host's
+    // network, so it needs the address at which Docker publishes the port.
     let published = variable("NATS_PUBLISHED", "127.0.0.1:4222");
     for (name, address) in [("url", "nats:4222"), ("url-of-machine", &published)] {
         let file = Path::new(SHARED).join(name);
@@ -148,8 +150,9 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
         tracing::warn!("other hosts cannot connect until ./open-hub.sh sets RABBITMQ_PASSWORD");
         return Ok(());
     }
-    // Load the password at each start. A volume that was created with another password, such as the
-    // default, would otherwise still accept that one.
+    // Make RabbitMQ load the password at each start. By itself it reads `RABBITMQ_DEFAULT_PASS`
+    // only when its volume is new, so it would go on accepting an earlier password, such as the
+    // default.
     write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
     let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
     rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;

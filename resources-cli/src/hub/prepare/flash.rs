@@ -32,9 +32,9 @@ const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
 const RABBITMQ_MESSAGES: [(&str, &str); 2] =
     [("quorum", "RABBITMQ_QUORUM_DIR"), ("stream", "RABBITMQ_STREAM_DIR")];
 
-/// The size limit of each queue and stream. RabbitMQ deletes whole segments of 64 MiB, so the limit
-/// is larger than one segment. Otherwise the stream of analyses would be emptied whenever a segment
-/// is full.
+/// The size limit of each queue and stream. RabbitMQ enforces it by deleting whole segment files of
+/// 64 MiB, so the limit must be larger than one segment. Otherwise the stream that holds the recent
+/// samples would be emptied whenever a segment is full.
 pub(super) const QUEUE_BYTES: u64 = 96 << 20;
 
 /// Whether the setting is on for the package on this host.
@@ -65,8 +65,8 @@ pub(crate) async fn check() -> Result<(), Failure> {
     }
 }
 
-/// Turns the package's setting on or off, and restarts the broker without its messages. The hub
-/// must be [prepared](super::package) afterwards.
+/// Turns the package's setting on or off, and restarts the broker, which loses its queued messages.
+/// The hub must be [prepared](super::package) afterwards.
 pub(crate) async fn switch(is_on: bool) -> Result<(), Failure> {
     let is_nats = PackageBroker::read()? == PackageBroker::Nats;
     let (unit, user) =

@@ -29,6 +29,8 @@ const NO_TRACKERS: &str =
 /// and runs as `group`.
 pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failure> {
     let (dir, tls_dir) = (settings.join("nats"), settings.join("tls"));
+    // Only one group can read the key of the broker's certificate. Refuse to give the key to the
+    // group of NATS while the hub's RabbitMQ still uses it.
     let is_new = settings == Path::new(SETTINGS_DIR) && !dir.is_dir();
     if is_new && has_program("rabbitmqctl") && rabbitmq::is_open() {
         return Err(failure!(

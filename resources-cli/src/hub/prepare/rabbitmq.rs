@@ -1,4 +1,10 @@
-//! Writes the configuration that opens RabbitMQ to other hosts over TLS.
+//! Writes the configuration that *opens* RabbitMQ, that is, makes it accept TLS connections from
+//! other hosts. The hub's settings are separate files in RabbitMQ's directory `conf.d`, each of
+//! which is called a *part*.
+//!
+//! This module also disables RabbitMQ's default user `guest` when the relay is on. The *relay* is
+//! the part of the web server that forwards connections to the broker, for hosts that can only
+//! reach the dashboard's port.
 
 pub(crate) mod erlang_ports;
 
@@ -13,6 +19,7 @@ use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, updat
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{IdTable, run};
 
+/// The name of both the user and the group that RabbitMQ runs as.
 pub(super) const GROUP: &str = "rabbitmq";
 
 const RABBITMQ_DIR: &str = "/etc/rabbitmq";
@@ -24,14 +31,19 @@ const PREFIX: &str = "15-resources-";
 /// A file for `conf.d`: its name without the prefix, and its text.
 pub(super) type Part<'a> = (&'a str, &'a str);
 
+/// Adds the TLS listener for other hosts.
 pub(super) const TLS: Part<'_> =
     ("tls.conf", include_str!("../../../../deploy/broker/15-resources-tls.conf"));
+/// Raises the amount of free disk space below which RabbitMQ blocks publishers.
 pub(super) const DISK: Part<'_> =
     ("disk.conf", include_str!("../../../../deploy/broker/15-resources-disk.conf"));
+/// Shrinks the write-ahead log, so that it fits into the tmpfs of the flash storage setting.
 pub(super) const FLASH: Part<'_> =
     ("flash.conf", include_str!("../../../../deploy/broker/15-resources-flash.conf"));
+/// Binds the plain-text port to loopback.
 const LOOPBACK: Part<'_> =
     ("loopback.conf", include_str!("../../../../deploy/broker/15-resources-loopback.conf"));
+/// Gives `guest` no permissions, in case RabbitMQ loses its data and creates that user again.
 const GUEST: Part<'_> =
     ("guest.conf", include_str!("../../../../deploy/broker/15-resources-guest.conf"));
 
@@ -91,8 +103,8 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Issues the broker's certificate and lets RabbitMQ read it. RabbitMQ does not start if its
-/// configuration names an unreadable certificate.
+/// Issues the broker's certificate, and lets RabbitMQ read it. Call this before adding the part
+/// `TLS`, because RabbitMQ does not start if its configuration names an unreadable certificate.
 pub(super) fn make_certificate() -> Result<(), Failure> {
     let tls_dir = Path::new(TLS_DIR);
     create_shared_dir(&tls_dir.join(BROKER_CERTIFICATE), IdTable::groups().id(GROUP)?)?;
@@ -115,10 +127,12 @@ pub(crate) fn unconfigure() -> Result<(), Failure> {
     files.iter().filter(|file| name(file).starts_with(PREFIX)).try_for_each(|file| delete(file))
 }
 
-/// Checks that the web server's relay, which forwards connections from other hosts to the broker,
-/// would not open RabbitMQ to everybody. RabbitMQ accepts `guest` from local connections, and the
-/// relay's connections are local. This fails if `guest` cannot simply be deleted, because other
-/// programs may use it.
+/// Checks that the user `guest` does not stand in the way of turning on the relay.
+///
+/// `guest` has a well-known password, so RabbitMQ accepts it only from this host. But connections
+/// through the relay also come from this host, so anybody could use `guest` through the relay. The
+/// hub therefore deletes that user. If other programs use this RabbitMQ, they may need `guest`, so
+/// it cannot be deleted and this check fails.
 pub(crate) fn check_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     if contents.has_guest() && contents.is_shared() {
         return Err(failure!(
@@ -129,7 +143,8 @@ pub(crate) fn check_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Deletes the user `guest`, with which anybody could connect through the relay.
+/// Deletes the user `guest`, with which anybody could connect through the relay. Unless other
+/// programs use this RabbitMQ, it also adds the part `GUEST`.
 pub(super) async fn disable_guest(contents: &RabbitMqInventory) -> Result<(), Failure> {
     check_guest(contents)?;
     if contents.has_guest() {

@@ -8,7 +8,7 @@ use resources_model::remedy;
 pub(super) struct BrokerTerms {
     /// The term for everything that the services declare.
     pub(super) topology: &'static str,
-    /// The term for the storage of measures, rejected messages and events.
+    /// The broker's term for what stores samples, rejected messages and events.
     pub(super) queue: &'static str,
     /// The term for the storage of a named listener's events.
     pub(super) named_queue: &'static str,
@@ -51,7 +51,7 @@ pub(super) const NATS: BrokerTerms = BrokerTerms {
     named_queue: "consumer",
     differs: "has other settings",
     permission_to_see: "that subject in their permissions",
-    // NATS does not count the readers of a consumer.
+    // NATS does not report how many programs read from one of its consumers.
     at_least: "at least ",
     flow_check: "store",
     resources: "disk space",

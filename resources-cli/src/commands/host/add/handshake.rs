@@ -3,6 +3,10 @@
 //! The broker gets the new credentials only after the installer has passed its checks. The hub
 //! stores them only once the host is live, which means that its first sample has arrived. After any
 //! other outcome, both sides return to the previous credentials.
+//!
+//! The installer reports three steps: `Ready` once it has passed its checks, and later either
+//! `Started` or `Failed`. `hub::install_command` receives these reports, and sets how long the
+//! install command is valid.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -32,8 +36,8 @@ const MAX_SERVED: usize = 16;
 /// How long a host may take to become live after its previous credentials were revoked.
 const LIVE_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// How long a response is delayed before the installer is told to ask again. It must be shorter
-/// than a proxy's timeout.
+/// How long the hub holds back its response to an installer that waits for the host to become live.
+/// After this time the installer is told to ask again. It must be shorter than a proxy's timeout.
 const LONG_POLL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A host that has downloaded an installer, and is not yet live.
@@ -136,8 +140,9 @@ fn admit(
 }
 
 impl PendingHost {
-    /// Lets the installer continue, and waits until it has started the tracker and an analysis has
-    /// arrived. Returns the installer's pending request, to which the caller responds.
+    /// Lets the installer continue, and waits until it has started the tracker and a sample of the
+    /// host has arrived. `ready` responds to the installer's report `Ready`. The result responds to
+    /// its report `Started`, which the caller answers once it has stored the credentials.
     pub(super) async fn wait_until_live(
         &self,
         ready: Responder,
@@ -146,8 +151,9 @@ impl PendingHost {
         request: &AddRequest,
     ) -> Result<Responder, Failure> {
         let Self { host, nonce, .. } = self;
-        // Subscribe only now, because a tracker that was already on the host could send until its
-        // credentials were replaced.
+        // Subscribe only now that the host's credentials have been replaced. Until then, an old
+        // tracker on the host could still send, and its sample would be mistaken for the first of
+        // the new tracker.
         let mut analyses = analyses(broker, host).await?;
         ready.send(server.approval(Step::Ready, nonce));
         let deadline = Instant::now() + LIVE_TIMEOUT;

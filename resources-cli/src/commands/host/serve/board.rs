@@ -1,5 +1,6 @@
-//! Holds the state of the newest install command as the dashboard sees it, and updates it for each
-//! progress event.
+//! Defines the *board*, which holds the state of the newest install command as the dashboard sees
+//! it. Each progress event updates that state. A command is *open* until it has succeeded, failed,
+//! expired or been cancelled.
 
 use resources_core::service::{Failure, now_ms};
 use resources_web::protocol::{HostRequest, InstallCommand, InstallStage};
@@ -41,7 +42,8 @@ impl Board {
         self.0.borrow().clone()
     }
 
-    /// Waits for `condition`, but no longer than a response may be delayed.
+    /// Waits for `condition`, but at most for `HostRequest::HOLD_TIMEOUT`, because the web server
+    /// is waiting for a response. Returns the state in either case.
     pub(super) async fn wait_until(
         &self,
         condition: impl FnMut(&BoardState) -> bool,
@@ -92,8 +94,9 @@ impl Board {
                 }
                 Progress::NameRefused => state.ending = Some(InstallStage::NameRefused),
                 Progress::Expired => state.ending = Some(InstallStage::Expired),
-                // The stage `Live` is set later, by `end`, once the port is free for the next
-                // install command.
+                // Do not set the stage `Live` yet. That would allow a new install command while
+                // this one still occupies the installer's port. `end` sets the stage once the port
+                // is free.
                 Progress::Live(_) => {}
             }
         });

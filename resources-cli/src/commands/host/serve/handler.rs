@@ -21,7 +21,7 @@ use crate::commands::host::changes::{Action, ChangeLog};
 use crate::commands::host::dashboard_limits::check_open;
 use crate::commands::host::in_use::hub_hostname;
 use crate::commands::host::install_args::InstallArgs;
-use crate::commands::host::provisioner::COMMAND_VALIDITY;
+use crate::hub::install_command::COMMAND_VALIDITY;
 use crate::hub::record::Record;
 
 /// The request handler. It runs on one thread, so between two `await`s no other request can change
@@ -29,7 +29,7 @@ use crate::hub::record::Record;
 #[derive(Debug)]
 pub(super) struct RequestHandler {
     pub(super) jobs: JobRunner,
-    /// The operator's flags.
+    /// The flags with which `hub serve` was started.
     pub(super) args: InstallArgs,
     pub(super) board: Board,
     /// Held during a removal.
@@ -78,8 +78,9 @@ impl RequestHandler {
         })
     }
 
-    /// Lists the hosts and the newest install command. It first waits for a revision other than
-    /// `after`.
+    /// Lists the hosts and the newest install command. `after` is the revision of that state which
+    /// the dashboard already has. The response is held back until the revision changes, or a
+    /// timeout passes.
     async fn status(&self, after: Option<u64>) -> Result<EnrolledHosts, HostRequestError> {
         let BoardState { revision, command, .. } =
             self.board.wait_until(|state| Some(state.revision) != after).await;
@@ -189,8 +190,8 @@ impl RequestHandler {
 
     async fn remove(&self, by: &str, host: &HostName) -> Result<bool, Failure> {
         check_open(&self.jobs.tls_dir)?;
-        // Limit the wait for the lock, because the web server waits for the response only as long
-        // as this timeout plus the timeout of the removal itself.
+        // Wait for the lock at most for `HOLD_TIMEOUT`. The web server gives up on the response
+        // after that time plus `REMOVAL_TIMEOUT`, which the removal itself may need.
         let _lock = timeout(HostRequest::HOLD_TIMEOUT, self.lock_for_removal(host)).await.map_err(
             |_| failure!("nothing was removed, as the hub is busy with a host; try again"),
         )?;

@@ -27,13 +27,17 @@ pub(super) struct Plan {
 /// The candidates for the hub's address when a request gives none, best first.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Addresses<'a> {
+    /// Whether the hub knows its own address, in which case the other candidates are not used.
     pub(super) is_known_to_hub: bool,
+    /// The hostname by which the admin's browser has reached the dashboard.
     pub(super) from_browser: Option<&'a str>,
+    /// The address by which the most recently added host has reached the hub.
     pub(super) from_last_host: Option<&'a str>,
 }
 
 impl Plan {
-    /// `operator_args` holds the flags with which `hub serve` was started. Among them, `--via` and
+    /// `via` is the dashboard's URL, if the host should connect through it (the relay).
+    /// `operator_args` holds the flags with which `hub serve` was started. Among those, `--via` and
     /// the switches apply to every request.
     pub(super) fn new(
         options: &NewInstallCommand,
@@ -70,8 +74,8 @@ impl Plan {
         }
         let typed = options.address.as_deref().map(strict_address).transpose()?;
         let name_from_dashboard = match via {
-            // With `--via`, the dashboard may not choose another address. The headers from
-            // `--via-headers` are secrets, and would be sent there.
+            // If the operator has given `--via`, the dashboard may not choose another address. The
+            // secret headers from `--via-headers` would be sent to that address.
             _ if operator_args.via.is_some() && typed.is_some() => {
                 let message = "this hub has a fixed address for hosts (--via); leave this empty";
                 return Err(invalid("address", message));

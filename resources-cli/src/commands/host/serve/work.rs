@@ -42,8 +42,8 @@ impl JobRunner {
             if let Some(name) = &plan.name_from_dashboard {
                 check_hub_name(&self.tls_dir, name)?;
             }
-            // The result is ignored: if the dashboard's URL is unknown, the dashboard asks the user
-            // for the hub's address.
+            // Ignore the result, which says whether the dashboard's URL is known. If it is not, the
+            // dashboard asks the user for the hub's address.
             plan.args.default_to_relay();
             let (config, tls_dir) = (&broker::config(&self.bus)?, &*self.tls_dir);
             let credentials = &CredentialStore::beside(tls_dir, config);
@@ -88,7 +88,8 @@ where
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(Failure::failed)?;
         let outcome = runtime.block_on(job());
-        // This closes the installer's port without waiting for a slow DNS lookup.
+        // Shutting the runtime down closes the installer's port. Do it in the background, as it
+        // would otherwise wait for a slow DNS lookup.
         runtime.shutdown_background();
         outcome
     };

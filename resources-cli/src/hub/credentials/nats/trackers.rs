@@ -1,9 +1,10 @@
 //! Reads and edits `trackers.conf`, which defines one NATS account per tracker, each on one line.
 //!
-//! Permissions alone cannot confine a tracker. A publisher chooses the subject of its
-//! acknowledgement, and JetStream publishes there without checking permissions. On NATS 2.10 a
-//! tracker could purge a stream that way. Each tracker therefore has its own account, which imports
-//! a single subject, and every acknowledgement stays inside that account.
+//! Permissions alone cannot confine a tracker. A publisher chooses the reply subject to which
+//! JetStream sends the acknowledgement, and JetStream does not check permissions for that subject.
+//! On NATS 2.10, a tracker could name the API subject that purges a stream, and so have JetStream
+//! purge it. Each tracker therefore has its own account, which imports only the subject of its
+//! samples. An acknowledgement then stays inside that account, whatever its subject is.
 
 use std::collections::BTreeMap;
 

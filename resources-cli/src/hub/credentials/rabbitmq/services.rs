@@ -13,7 +13,8 @@ use crate::hub::stored_credential::{Password, Permissions, RabbitMqCredential};
 pub(crate) const USER: &str = "resources-services";
 pub(crate) const VIRTUAL_HOST: &str = "resources";
 
-/// When the package is purged, it recognises its virtual host by this description.
+/// The description of the virtual host. When the Debian package is purged, its removal script
+/// recognises the virtual host by this text.
 const DESCRIPTION: &str = "made by the package resources";
 
 /// Both the user name and the password that a new RabbitMQ has by default.

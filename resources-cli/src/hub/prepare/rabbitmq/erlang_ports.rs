@@ -30,7 +30,8 @@ const DROP_INS: [(&str, &str); 2] = [
     ),
 ];
 
-/// `rabbitmqctl` takes its environment only from this file, which does not support drop-ins.
+/// The file with RabbitMQ's environment variables. The hub has to edit this file itself, because
+/// `rabbitmqctl` reads its environment from no other file, and there is no directory for drop-ins.
 const ENVIRONMENT: &str = "/etc/rabbitmq/rabbitmq-env.conf";
 
 /// The line that the hub adds to that file. `ERL_EPMD_ADDRESS` is for Erlang's port mapper
@@ -38,7 +39,8 @@ const ENVIRONMENT: &str = "/etc/rabbitmq/rabbitmq-env.conf";
 pub(super) const VARIABLES: &str =
     "export ERL_INETRC=/run/resources-rabbitmq.inetrc ERL_EPMD_ADDRESS=127.0.0.1 # for Resources";
 
-/// If RabbitMQ's settings contain any of these, the operator has decided how its node is reached.
+/// If RabbitMQ's settings contain any of these words, the operator has configured Erlang's ports or
+/// node name, and the hub leaves the ports alone.
 const OPERATORS_SETTINGS: [&str; 9] = [
     "distribution",
     "inet_dist",
@@ -83,8 +85,8 @@ pub(in crate::hub::prepare) async fn prepare() -> Result<(), Failure> {
     Ok(())
 }
 
-/// Reopens the ports. A running RabbitMQ is restarted, because `rabbitmqctl` could otherwise no
-/// longer reach it.
+/// Reopens the ports. A running RabbitMQ is restarted, because `rabbitmqctl` uses the changed
+/// settings at once, and could not reach a RabbitMQ that still runs with the old ones.
 pub(crate) async fn withdraw() -> Result<(), Failure> {
     if !are_closed() {
         return Ok(());
@@ -105,7 +107,8 @@ async fn switch(closes: bool, restarts: bool) -> Result<(), Failure> {
     systemctl("stop", &["epmd.service"]).await.ok();
     systemctl("try-restart", &["epmd.socket"]).await.ok();
     if restarts {
-        // Skip the dependency that would prepare the hub a second time.
+        // Starting RabbitMQ normally makes systemd run `resources hub prepare` too. Skip that
+        // dependency, which would prepare the hub a second time.
         systemctl("start", &["--job-mode=ignore-requirements", UNIT]).await?;
     }
     Ok(())
