@@ -25,8 +25,8 @@ pub struct Check {
     pub every: Duration,
     /// The deadline of one attempt.
     pub timeout: Duration,
-    /// The time within which a first failure is confirmed by a retry and reported; `None` if it
-    /// counts immediately.
+    /// The time within which a first failure is confirmed by a retry and reported; `None` if a
+    /// first failure counts immediately. The module `schedule` decides when the retry runs.
     pub retry: Option<Duration>,
     /// The response time above which a passing check is a warning.
     pub slow: Option<Duration>,

@@ -184,7 +184,8 @@ fn table_of_check<'a>(
     name: &str,
     value: &'a Spanned<DeValue<'a>>,
 ) -> Result<&'a DeTable<'a>, String> {
-    // A name of only dots would be normalised out of the URL of the check's dashboard page.
+    // Reject a name of only dots, such as `..`. The name is part of the URL of the check's
+    // dashboard page, and browsers remove such a part from a path.
     if name.len() > MAX_NAME_CHARS
         || !name.chars().all(is_in_name)
         || name.chars().all(|c| c == '.')

@@ -1,4 +1,6 @@
-//! Converts the results of the checks into the list that the tracker sends.
+//! Converts the results of the checks into the *list* that the tracker sends to the hub. A list is
+//! a table with one row, or *item*, for each check. An item has a state, numeric values, and
+//! *facts*, which are named texts such as the check's target.
 
 use std::time::Duration;
 
@@ -23,8 +25,8 @@ pub(crate) fn outline() -> List {
     checks::outline(PERIOD.as_secs() * 1_000)
 }
 
-/// Builds the item for `check`. `start_ms` is the Unix time at which the monotonic clock showed
-/// zero.
+/// Builds the item for `check`. The times in `confirmed` are on the schedule's monotonic clock.
+/// `start_ms` is the Unix time at which that clock showed zero, and so converts them to Unix time.
 pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64) -> Item {
     let mut item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
     for (fact, text) in [(checks::DISPLAY_NAME, &check.display_name), (checks::GROUP, &check.group)]
@@ -32,8 +34,9 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
     }
     if check.failures > 1 {
-        // Convert the required number of failures into a hold time. It lies halfway between the
-        // duration of one failure too few and the duration of enough failures.
+        // The hub decides by the length of an outage, so convert the required number of failures
+        // into a hold time. An outage of N failures lasts N intervals. Subtracting half an interval
+        // puts the hold time midway between N - 1 failures and N.
         let hold = check.every * u32::from(check.failures) - check.every / 2;
         item = item.with_fact(checks::HOLD_MS, &hold.as_millis().to_string());
     }

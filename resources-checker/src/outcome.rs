@@ -26,7 +26,7 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// The value for the list's column `number`, at `now_ms`.
+    /// The value of the metric `number`, at `now_ms`.
     pub fn number(&self, number: Number, now_ms: u64) -> Option<f64> {
         let time = |time: Option<Duration>| time.map(|it| it.as_secs_f64() * 1_000.0);
         let value = match number {
@@ -45,8 +45,9 @@ impl Outcome {
         Some((value * scale).round() / scale)
     }
 
-    /// Whether the target responded at all, even with an error. The hub derives the same from the
-    /// list with [`Reach`](resources_model::checks::Reach). `None` if the check could not be run.
+    /// Whether the target responded at all, even with an error; `None` if the check could not be
+    /// run. The hub derives the same information from the reported result, with
+    /// [`Reach`](resources_model::checks::Reach).
     pub(crate) fn reaches(&self) -> Option<bool> {
         let Phases { connect, response, .. } = self.phases;
         match &self.status {
@@ -98,7 +99,7 @@ impl Status {
         }
     }
 
-    /// The state of the check's item.
+    /// The state that is reported to the hub for the check.
     pub const fn state(&self) -> ItemState {
         match self {
             Self::Passed => ItemState::Ok,
@@ -235,10 +236,12 @@ impl Certificate {
         self.left_ms(now_ms) / 86_400_000.0
     }
 
-    /// Computes the remaining lifetime. `days` is the check's threshold. It is ignored for a
-    /// certificate whose whole lifetime is shorter, as that would always alert.
+    /// Computes the remaining lifetime. `days` is the check's `certificate_days`: the alert is
+    /// raised when fewer days are left. That threshold is ignored if the certificate's whole
+    /// lifetime is shorter, because the alert would then never end.
     pub(crate) fn expiry(&self, days: Option<u16>, now_ms: u64) -> Expiry {
-        // Issuers backdate certificates by up to an hour.
+        // Issuers backdate certificates by up to an hour, so do not count the first hour as part of
+        // the lifetime.
         let usable_days = self.days_left(self.from_ms.saturating_add(3_600_000));
         Expiry {
             percent_left: self.percent_left(now_ms),

@@ -1,4 +1,5 @@
-//! Writes the checker's list into the directory from which the tracker reads it.
+//! Writes the checker's *list*, the JSON file with the results of all checks, into the directory
+//! from which the tracker reads it.
 
 use std::fs::{self, TryLockError};
 use std::io;

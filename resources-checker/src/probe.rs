@@ -1,5 +1,7 @@
 //! Makes one attempt at a check's target. The submodules implement each protocol, and record their
 //! progress in a [`Trace`].
+//!
+//! Whether a failed attempt is retried, and when, is decided in the module `schedule`.
 
 pub(crate) mod content;
 pub(crate) mod dns;
@@ -57,7 +59,8 @@ impl Probe {
         let mut trace = Trace::new(timeout);
         trace.certificate_days = self.certificate_days;
         let (route, deadline) = (&self.route, trace.deadline);
-        // Box the attempt, so that a check that is waiting for its turn takes no memory for it.
+        // Box the attempt's large future, so that its memory is allocated only while the attempt
+        // runs.
         let attempt = match &self.kind {
             Kind::Http(http) => http.attempt(route, &mut trace).boxed(),
             Kind::Stream(stream) => stream.attempt(route, &mut trace).boxed(),

@@ -10,7 +10,8 @@
 //! - After an outage in which no target responded, a recovery is reported only once all checks have
 //!   been tried again.
 //!
-//! To keep these waits short, the other checks are run ahead of their schedule.
+//! To keep these waits short, other checks are run ahead of their schedule. Those that are run to
+//! find out whether the network works are called *controls*.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -35,8 +36,8 @@ const CONTROL_CHECKS: usize = 2;
 /// controls.
 const FREQUENT_INTERVAL: Duration = Duration::from_secs(60);
 
-/// The longest time that a result is held back. In an outage, it takes three timeouts until all
-/// checks have failed.
+/// The longest time that a result is held back. It must cover three timeouts in a row, which an
+/// outage needs to fail the first check, then the controls, and then all other checks.
 const MAX_HOLD_MS: u64 = 60_000;
 
 /// How often a check is tried while this host is disconnected, so that a reconnect is noticed
@@ -47,9 +48,9 @@ const DISCONNECTED_EVERY_MS: u64 = 5_000;
 #[derive(Debug)]
 pub(crate) struct CheckResult {
     pub(crate) outcome: Outcome,
-    /// When the current run of passed, failed or unknown attempts started.
+    /// When the check's result last changed between passed, failed and unknown.
     pub(crate) since_ms: u64,
-    /// When the current run of attempts started in which the target always responded, or never did.
+    /// When the target last changed between responding and not responding.
     pub(crate) reach_since_ms: u64,
     /// When this attempt started.
     pub(crate) read_ms: u64,
@@ -95,8 +96,10 @@ struct Slot {
     running_ms: Option<u64>,
     /// A first failure, which only counts if the retry fails too.
     unconfirmed: Option<Arc<CheckResult>>,
+    /// The latest result that counts, because it needed no retry or a retry has confirmed it.
     confirmed: Option<Arc<CheckResult>>,
-    /// The result in the list. It lags behind `confirmed` while that is held back.
+    /// The result that is reported to the hub. It lags behind `confirmed` while a result is held
+    /// back.
     reported: Option<Arc<CheckResult>>,
 }
 
@@ -124,6 +127,8 @@ impl Slot {
         newest.filter(|_| is_new).map(|it| it.reach_since_ms)
     }
 
+    /// Whether the check can serve as a control: its target responded last time, or it has no
+    /// result yet.
     fn may_reach(&self) -> bool {
         self.confirmed.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
     }
@@ -152,7 +157,7 @@ pub(crate) struct Schedule {
     slots: Vec<Slot>,
     /// The start of the newest attempt to which a target responded.
     reached_ms: Option<u64>,
-    /// When held results are reported even if the other checks have not decided them.
+    /// When held results are reported even if it is still unclear whether the network works.
     held_until_ms: Option<u64>,
     has_changes: bool,
 }
@@ -315,7 +320,8 @@ impl Schedule {
     }
 
     /// Runs control checks early, to find out whether the network works. `open` contains the
-    /// indexes of the slots whose failures wait for that answer.
+    /// indexes of the slots whose failures wait for that answer. `is_confirmed` is whether any of
+    /// those failures no longer awaits its retry.
     fn run_controls(&mut self, open: &[usize], is_confirmed: bool, now_ms: u64) {
         let since_ms = open.iter().filter_map(|at| self.slots[*at].lost_ms()).max();
         let failing = Arc::clone(&self.slots[open[0]].check);
@@ -326,11 +332,13 @@ impl Schedule {
         };
         let mut controls: Vec<&mut Slot> = self.slots.iter_mut().filter(can_tell).collect();
         if open.len() <= CONTROL_CHECKS {
+            // Prefer checks that were already started as controls, then idle ones, then those with
+            // another host than the failing check, and then frequent ones.
             controls.sort_by_key(|slot| {
-                let is_called = slot.early_ms.is_some() || slot.running_ms >= since_ms;
-                let is_beside =
+                let is_started = slot.early_ms.is_some() || slot.running_ms >= since_ms;
+                let has_same_host =
                     host_of_target(&slot.check.target) == host_of_target(&failing.target);
-                (!is_called, slot.running_ms.is_some(), is_beside, slot.check.every)
+                (!is_started, slot.running_ms.is_some(), has_same_host, slot.check.every)
             });
             controls.truncate(CONTROL_CHECKS);
         }

@@ -1,5 +1,6 @@
 //! Runs the checker's main loop: it starts the attempts that are due, reloads the checks, and
-//! writes the list.
+//! writes the *list*, the file with all results that the tracker reads. The module `schedule`
+//! decides what is due, including retries.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -86,6 +87,9 @@ impl Checker {
         outcome
     }
 
+    /// Runs the checks. Returns `Ok` after a time jump of more than `JUMP_MS`, so that the caller
+    /// starts over. `steady_ms` is the monotonic time since this call, and `start_ms` is the Unix
+    /// time at which `steady_ms` was zero.
     async fn run_until_jump(&mut self) -> Result<(), Failure> {
         let (start, mut start_ms) = (Instant::now(), now_ms());
         let mut schedule = Schedule::default();
@@ -165,6 +169,7 @@ impl Checker {
 struct Pace {
     /// The time between two regular writes; `None` if there are no checks.
     period_ms: Option<u64>,
+    /// When the list was last written.
     written_ms: u64,
     has_changes: bool,
 }

@@ -15,8 +15,9 @@ use crate::program::Program;
 #[derive(Debug, Clone)]
 pub(crate) struct Host {
     root: PathBuf,
-    /// The directories in `PATH`. Even with `--host-root` these are the container's directories,
-    /// because programs need the libraries that are installed with them.
+    /// The directories in `PATH`. They are not looked up below `--host-root`: an inspector in a
+    /// container runs the container's programs, because the host's programs would not find their
+    /// libraries there.
     programs: Vec<PathBuf>,
     state: Option<PathBuf>,
 }
@@ -108,8 +109,9 @@ impl Host {
         if !path.starts_with("/bin/") {
             return fs::write(target, text).unwrap();
         }
-        // Write it from a shell. If we had it open, a child of another test could inherit the
-        // descriptor, and the file could then not be executed.
+        // Write the program from a shell. If this process had the file open for writing, a child
+        // process of another test could inherit the descriptor, and executing the file would then
+        // fail.
         let script = r#"printf %s "$1" > "$0" && chmod 755 "$0""#;
         let mut shell = std::process::Command::new("sh");
         assert!(shell.args(["-c", script]).arg(target).arg(text).status().unwrap().success());

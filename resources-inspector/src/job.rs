@@ -1,5 +1,6 @@
 //! Defines the [`Job`] trait. A job inspects one kind of thing, such as drives, and yields an item
-//! for each. This module turns the items into a list that fits into a file for the tracker.
+//! for each. This module turns the items into a *list*: a table with one row per item, which must
+//! fit into a file for the tracker.
 
 use std::time::Duration;
 
@@ -20,8 +21,8 @@ pub(crate) const MAX_WITH_LOGS: usize = 16;
 /// The size limit that the tracker applies to a file.
 const MAX_BYTES: usize = 1 << 20;
 
-/// Inspects all things of one kind. The tracker's collector of that kind describes and publishes
-/// them.
+/// Inspects all things of one kind. The tracker has a collector of the same kind, which reads the
+/// results and sends them to the hub.
 pub(crate) trait Job: Send {
     /// The name of the job's collector, and of its file.
     fn kind(&self) -> &'static str;

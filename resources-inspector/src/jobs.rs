@@ -1,4 +1,5 @@
-//! Registers the inspector's jobs, one for each kind of list.
+//! Registers the inspector's jobs. Each job inspects one kind of thing, such as containers or
+//! drives.
 
 pub(crate) mod container;
 pub(crate) mod gpu;

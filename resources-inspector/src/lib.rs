@@ -1,5 +1,5 @@
-//! The inspector reads the data that requires root, and writes it as lists into the tracker's
-//! directory.
+//! The inspector reads the data that requires root, and writes it into the tracker's directory.
+//! Each file has one *list*: a table of things of one kind, such as containers or drives.
 //!
 //! The tracker uses the network, and so has no privileges. The inspector has privileges, and so has
 //! no network and reads nothing that the tracker can write. Each of its `jobs` runs on its own

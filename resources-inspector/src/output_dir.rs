@@ -1,5 +1,6 @@
 //! Writes the inspector's lists into the subdirectory `inspector` of the tracker's directory. The
-//! inspector never reads from there.
+//! inspector never reads from there. A *list* is one job's result, such as all containers, in the
+//! file `KIND.json`.
 //!
 //! Other users' scripts may write to the parent directory. So the subdirectory is opened without
 //! following a symbolic link, must belong to the inspector's user, and all its files are accessed
@@ -114,7 +115,8 @@ impl OutputDir {
         Ok(fs::utimensat(&self.handle, list_file(kind), &times, AtFlags::SYMLINK_NOFOLLOW)?)
     }
 
-    /// Removes the files of `kind`, which ends that list.
+    /// Removes the files of `kind`, after which the tracker stops reporting the inspector's data of
+    /// that kind.
     pub(crate) fn remove(&self, kind: &str) -> io::Result<()> {
         self.unlink(&logs_file(kind))?;
         self.unlink(&list_file(kind))

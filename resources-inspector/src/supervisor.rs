@@ -1,5 +1,5 @@
-//! Runs each job on a thread, writes its list, and keeps touching the file while the list is
-//! current.
+//! Runs each job on a thread, and writes its result, a *list* such as that of all drives, to a
+//! file. The file is touched regularly for as long as the list is current.
 //!
 //! The tracker therefore needs only one rule: if a file is old, its list is unknown. That covers an
 //! inspector that is dead, frozen or unable to write. If a single job hangs, the supervisor writes
@@ -24,9 +24,11 @@ type Finding = (usize, Option<List>);
 /// The state of one job's file.
 #[derive(Debug)]
 struct JobFile {
+    /// The job's list without items.
     outline: List,
     /// The maximum time between two results before the job counts as hung.
     hang_timeout: Duration,
+    /// When the job last returned a result.
     found: Instant,
     /// The current list; `None` before the first result, and if the host has nothing for this job.
     list: Option<List>,
@@ -48,8 +50,9 @@ pub(crate) fn run(jobs: Vec<Box<dyn Job>>, host: &Host, dir: &OutputDir) -> Resu
         let thread = thread.spawn(move || repeat(index, job, &host, &sender));
         threads.push(thread.map_err(Failure::failed)?);
     }
-    // The list `service` is the inspector's heartbeat. The jobs' files cannot serve as one, because
-    // each stays stale until the job's first inspection ends.
+    // The empty list `service` is the inspector's heartbeat. The jobs' files cannot serve as one:
+    // after a restart, each stays stale until its job's first inspection ends, which can take
+    // minutes.
     let heartbeat_list = List::new("service", HEARTBEAT.as_millis() as u64);
     let mut heartbeat = JobFile::new(heartbeat_list.clone(), Duration::MAX);
     heartbeat.take(Some(heartbeat_list), dir);

@@ -130,7 +130,8 @@ struct ProcessUse {
     memory_bytes: u64,
 }
 
-/// If the CPU counters stand still for this long, samples are taken without CPU usage.
+/// While the CPU counters stand still, samples are skipped. After this long, they are taken without
+/// CPU usage instead.
 const MAX_CPU_GAP: Duration = Duration::from_secs(3);
 
 /// Reads the built-in metrics of this host, which have their own fields in a measure.

@@ -1,5 +1,5 @@
-//! Registers the collectors. Each collector reports one kind of list, such as batteries or
-//! containers.
+//! Registers the collectors. Each collector reports one *list*: a table of things of one kind, such
+//! as batteries or containers, with an *item* for each thing.
 //!
 //! To add one, write `collectors/disk_health.rs` with a type `DiskHealth` that implements `Default`
 //! and [`Collector`], and add `mod disk_health;` below. `build.rs` registers every such line.

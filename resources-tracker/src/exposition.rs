@@ -34,7 +34,7 @@ pub(crate) fn value_column() -> Column {
     Column::new("value", "")
 }
 
-/// Returns `value` if a list can carry it. NaN, infinities and huge values become unknown.
+/// Returns `value` if a sample can carry it. NaN, infinities and huge values become unknown.
 pub(crate) fn known(value: f64) -> Option<f64> {
     Some(value).filter(|value| value.abs() <= MAX_INTEGER as f64)
 }

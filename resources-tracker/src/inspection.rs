@@ -1,4 +1,5 @@
-//! Reads the lists that the inspector writes for the tracker, one file for each kind.
+//! Reads the files that the inspector writes for the tracker. Each file has one *list*: a table of
+//! things of one kind, such as `container` or `smart`.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -137,8 +137,9 @@ pub async fn run(settings: Settings, bus: Bus, stop: CancellationToken) -> Resul
 /// Logs how many samples can be buffered during an outage, and estimates their size from `sample`.
 fn log_capacity(settings: &Settings, sample: &Sample) {
     let samples = settings.outbox.capacity;
-    // The first sample carries every list, but most later samples carry none. So leave the lists
-    // out of the estimate.
+    // The first sample carries the lists of all collectors, but most later samples carry none, as
+    // collectors are read less often than samples are taken. So leave the lists out of the
+    // estimate.
     let body = &sample.message.body;
     let lists_bytes = serde_json::to_vec(&List::all_of_body(body)).map_or(0, |json| json.len());
     let sample_bytes = body.len().saturating_sub(lists_bytes) as u64 + outbox::OVERHEAD_BYTES;

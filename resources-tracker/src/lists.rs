@@ -78,6 +78,7 @@ struct Schedule {
     /// A multiple of the sampling interval, as only samples carry lists.
     period: Duration,
     timeout: Duration,
+    /// When a reading was last requested.
     requested: Option<Instant>,
     /// When the source's lists were last sent with an error because the current reading takes too
     /// long.
@@ -111,8 +112,9 @@ impl Lists {
         }
     }
 
-    /// Reports in the next sample that a list has ended, in case an earlier run of the tracker sent
-    /// it.
+    /// Tells the hub in the next sample that the list `outline` has ended, that is, will no longer
+    /// be sent. This is for a source that is turned off, whose list an earlier run of the tracker
+    /// may have sent.
     pub(crate) fn end(&mut self, outline: List) {
         self.kinds.end(outline);
     }
@@ -135,8 +137,9 @@ impl Lists {
             let late = schedule.late.take();
             let lists = match self.readers.take(index, now) {
                 Progress::Read(lists) => lists,
-                // Nine tenths of the timeout are enough. A reading starts slightly less than
-                // `TIMEOUT` before its sample, which would otherwise just miss the timeout.
+                // Treat the reading as hung after nine tenths of the timeout. A reading starts
+                // slightly less than `TIMEOUT` before its sample, so the full timeout would not
+                // have passed yet, and the error would be sent one sample later.
                 Progress::ReadingSince(since)
                     if now >= since + schedule.timeout * 9 / 10
                         && schedule.is_due(schedule.timed_out, now, self.interval) =>

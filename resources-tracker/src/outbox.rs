@@ -62,8 +62,8 @@ pub struct OutboxSettings {
     pub replay_rate: NonZeroU32,
     /// The maximum number of backlog samples in one message.
     pub replay_together: usize,
-    /// The longest time that a deferred sample waits for a later sample of its host, which may
-    /// never come.
+    /// The longest time that a deferred sample waits for a later sample of its host. The limit is
+    /// needed because that later sample may never come.
     pub max_wait: Duration,
     /// The maximum number of messages in flight, at least 2. The backlog may have at most half as
     /// many samples in flight. Keep it well below `capacity`, or a full outbox drops samples in
@@ -89,7 +89,8 @@ impl OutboxSettings {
 
     /// Adapts the settings to `--send-every`. The backlog samples that are replayed within one
     /// second then share a message. With a `period` of zero, each message has one sample, because a
-    /// consumer may not know the field `earlier`, which carries the additional samples.
+    /// service that reads the messages may not know the field `earlier`, which carries the
+    /// additional samples.
     pub fn sending_every(self, period: Duration) -> Self {
         let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
         Self { replay_together, max_wait: period, ..self }
@@ -174,6 +175,7 @@ pub struct Outbox {
     backlog_in_flight: usize,
     /// The rate limit of the backlog; `None` while the tracker is stopping.
     pace: Option<Pace>,
+    /// The growing wait before publishing is retried after the broker did not accept a message.
     backoff: Backoff,
     confirm_delay: Option<Duration>,
     problem: Option<PublishProblem>,
@@ -191,8 +193,8 @@ impl Outbox {
     /// When the spool directory cannot be used. Without a spool it never fails.
     pub fn open(bus: &Bus, settings: OutboxSettings) -> Result<Self, SpoolError> {
         let spool = settings.spool.as_ref().map(Spool::open).transpose()?;
-        // Watch the publisher's own link, so that a broken subscription on the same bus does not
-        // stop it.
+        // Watch the publisher's own link, and not the link of the whole bus, so that a broken
+        // subscription on the same bus does not stop publishing.
         let publisher = bus.publisher();
         let link = publisher.link();
         Ok(Self {

@@ -24,7 +24,8 @@ pub(crate) fn read(path: &Path, listed: &Metadata, max_bytes: u64) -> io::Result
     };
     check(listed)?;
     let mut options = OpenOptions::new();
-    // The file may have been replaced since it was listed, even by a named pipe, which would block.
+    // The file may have been replaced since it was listed. So do not follow a symbolic link, and do
+    // not block, as opening a named pipe would. The opened file is checked again below.
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::custom_flags(&mut options, {
         use rustix::fs::OFlags;

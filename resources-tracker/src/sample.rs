@@ -29,9 +29,9 @@ struct Period {
     sample_interval_ms: Option<u64>,
 }
 
-/// Rewrites a sample from the spool for `host`, if it carries another host name. That happens if
-/// the host was renamed after the sample was stored, and its credentials may publish only under the
-/// new name.
+/// Rewrites a sample from the spool (the buffer on disk) for `host`, if the sample carries another
+/// host name. That happens if the host was renamed after the sample was stored. The host's
+/// credentials may then publish only under the new name.
 pub(crate) fn renamed(message: Message, host: &HostName) -> Message {
     let topic = Topic::from(RoutingKey::new(host.clone(), Kind::Measure));
     if message.topic == topic {

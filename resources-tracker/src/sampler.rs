@@ -91,8 +91,9 @@ impl SystemSchedule {
     /// Whether the sample that is taken `elapsed` after the start includes them. `up_since_ms` is
     /// when the link came up, or `None` while it is down. Call this once for each sample.
     ///
-    /// `wait_after` is [`SendSchedule::wait_after`] for the sample. With it, the description is
-    /// repeated in a sample that is published anyway, and causes no extra message.
+    /// `wait_after` is [`SendSchedule::wait_after`] for the sample, which is `Some` only if the
+    /// sample is published immediately anyway. The description is repeated only in such a sample,
+    /// so that it causes no extra message with `--send-every`.
     pub fn is_due(
         &mut self,
         elapsed: Duration,
@@ -182,9 +183,9 @@ impl Sampler {
     pub(crate) async fn tick(&mut self) {
         while let Step::Wait(ms) = self.grid.step(now_ms()) {
             let left = Duration::from_millis(self.grid.next_ms.saturating_sub(now_ms()));
-            // The readings of lists start `lists::TIMEOUT` before the tick, so sleep no longer than
-            // that. Once they have started, wake up every second in case one is queued behind a
-            // slow one. With an interval of up to 1 s, neither needs an extra wake-up.
+            // The readings of lists start `lists::TIMEOUT` before the tick, so wake up at that
+            // time. Once they have started, wake up every second in case a reading is queued behind
+            // a slow one. With an interval of up to 1 s, neither case needs an extra wake-up.
             let max_sleep = match left.checked_sub(lists::TIMEOUT) {
                 Some(until_readings) if !until_readings.is_zero() => until_readings,
                 _ if self.lists.prepare(Instant::now()) && ms > 1_500 => Duration::from_secs(1),
@@ -218,7 +219,8 @@ impl Sampler {
         }
         let cpu_percentage = measure.cpu_percentage;
         let lists = self.lists.take(Instant::now());
-        // After an outage the last lists are in the backlog or were dropped, so send them again.
+        // If the link has come up again, send all lists again. Lists are sent only now and then,
+        // and the samples with the latest ones are in the backlog or were dropped.
         if up_since_ms.is_some_and(|now| self.up_since_ms.replace(now).is_some_and(|it| it != now))
         {
             self.lists.send_again();
@@ -383,7 +385,8 @@ const LEVEL_BYTES: usize = 256;
 fn fits_with_analysis(encoded: &Message, measure: &Measure) -> bool {
     let bytes = encoded.body.len();
     let level_bytes = LEVEL_BYTES * (measure.disks.len() + 3);
-    // The names are part of the message, so its size is an upper bound that settles most cases.
+    // The disks' names are part of the message, so they cannot be larger than it. If three times
+    // the message fits, there is no need to measure the names.
     if 3 * bytes + level_bytes <= MAX_BODY_BYTES {
         return true;
     }

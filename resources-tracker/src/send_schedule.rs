@@ -1,5 +1,9 @@
 //! Implements `--send-every`: decides which samples are published immediately, and which wait for a
 //! later one.
+//!
+//! The *period* is the time between two regular messages, and the *interval* is the time between
+//! two samples. `changes` decides which samples are too significant to wait, and `congestion`
+//! chooses the period for `auto`.
 
 mod changes;
 mod congestion;
@@ -60,8 +64,9 @@ pub struct SendSchedule {
     interval_ms: u64,
     /// The number of samples in one period; at least 1.
     samples: u64,
-    /// The offset that is added to a sample's sequence number. An early message does not shift it,
-    /// so the hosts of a fleet stay spread out.
+    /// The offset that is added to a sample's sequence number to decide whether that sample ends a
+    /// period. It differs between hosts, so that a fleet does not publish all at once. A message
+    /// that is sent early does not change it.
     phase: u64,
     changes: ChangeDetector,
     /// `None` when the period is fixed.

@@ -1,4 +1,5 @@
-//! Creates the sources of lists that the settings select: collectors, exporters and script files.
+//! Creates the sources of lists that the settings select: collectors, exporters and script files. A
+//! *list* is a table of things of one kind, such as containers.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -13,8 +14,8 @@ use crate::{collectors, scrape};
 /// root. With the real root, any user could create `\proc` or `\sys` and feed them false data.
 const NO_ROOT: &str = "/|";
 
-/// Creates the [`Lists`] with all sources of a tracker. Lists that are turned off are reported as
-/// ended.
+/// Creates the [`Lists`] with all sources of a tracker. For each source that is turned off, the hub
+/// is told that its list has ended, in case an earlier run of the tracker sent that list.
 pub(crate) fn lists(settings: &Settings, host_reader: &HostReader, store: &Store) -> Lists {
     let collect = &settings.collect;
     let root = if cfg!(windows) { Path::new(NO_ROOT) } else { collect.root() };

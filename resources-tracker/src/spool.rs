@@ -36,8 +36,9 @@ pub(crate) use self::segment::Location;
 /// How long to wait before retrying after a failed write.
 const RETRY_PERIOD: Duration = Duration::from_secs(5);
 
-/// The size of a full segment. At most this much is published twice after a crash during a replay,
-/// and at most this much is dropped at once when the spool is full.
+/// The size of a full segment. It bounds two losses. A segment is deleted only once all its samples
+/// are confirmed, so a crash makes the tracker publish up to this much again. And a full spool
+/// drops this much at once.
 const SEGMENT_BYTES: u64 = 256 << 10;
 
 /// Segments are sized so that a spool holds at least this many. Dropping one then loses little.

@@ -126,8 +126,8 @@ impl Textfiles {
 
     fn read_at(&mut self, now_ms: u64) -> Vec<List> {
         // An invalid file is normally reported only after a grace period, as it may be
-        // half-written. The first reading needs none, because no list can flap yet and `--once`
-        // must show every error.
+        // half-written. The first reading has no grace period: there is no earlier state that could
+        // flap, and `--once` must show every error.
         let grace_ms = if self.listed_ms.is_some() { GRACE_MS } else { 0 };
         // List the directory once a minute even without an event. inotify reports nothing if a
         // filesystem is mounted over the directory, or if another host writes to it.
@@ -138,8 +138,8 @@ impl Textfiles {
         self.read_ms = now_ms;
         self.entries.retain_mut(|entry| {
             entry.file.settle(now_ms, grace_ms);
-            // A removed file frees its kind and its share of the lists for another file, so list
-            // the directory again.
+            // The number of lists is limited, and each kind can be used only once. So removing a
+            // file may let another file become a list. List the directory again to find out.
             self.has_changed |= entry.file.is_gone() && entry.kind.is_some();
             !entry.file.is_gone()
         });

@@ -22,8 +22,8 @@ pub(crate) const STATUS: RangeInclusive<u64> = 100..=599;
 /// The checker's default timeout, which need not be written.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The other tools' default number of redirects. This number is not imported, so the checker's own
-/// default applies.
+/// The other tools' default number of redirects. If the source has this number, `redirects` is not
+/// written, so the checker's own default applies.
 const REDIRECTS: u64 = 10;
 
 /// The ranges and limits that the checker accepts.
@@ -66,6 +66,8 @@ impl Draft {
         Self { title: title.into(), ..Self::default() }
     }
 
+    /// Gives the draft its final `name`. If the source's title would be lost, it is kept in a
+    /// comment. A display name that only repeats `name` is removed.
     pub(crate) fn take_name(&mut self, name: String, tool: &str) {
         if name != self.title && !self.has("display_name", &self.title) {
             self.comments.insert(0, format!("In {tool}: {}", self.title));
@@ -115,12 +117,13 @@ impl Draft {
         }
     }
 
+    /// Records a setting that was kept with a different meaning; see the field `differences`.
     pub(crate) fn differs(&mut self, difference: &'static str) {
         self.differences.insert(difference);
     }
 
-    /// Disables a check that would fail or behave differently because the checker lacks the feature
-    /// `lacking`.
+    /// Disables a check that would fail or behave differently without a feature. `lacking` names
+    /// that feature, which the checker does not have.
     pub(crate) fn disable(&mut self, lacking: &str) {
         self.is_disabled = true;
         self.note(format!("written with enabled = false, as the checker has no {lacking}"));
@@ -327,7 +330,8 @@ impl Draft {
         Ok(())
     }
 
-    /// Turns the draft into a job. It gets a new token unless `token` is one that the hub accepts.
+    /// Turns the draft into a job. The job keeps `token` if the hub would accept that token, and
+    /// otherwise gets a new one.
     pub(crate) fn job(&mut self, token: Option<Value>) -> Result<(), String> {
         self.kind = Kind::Job;
         let is_valid = |token: &Value| match token {
@@ -364,7 +368,8 @@ impl Draft {
             }
         }
         // A trial, which is the test parse of the converted entry, omits `enabled = false`. The
-        // parser would skip a disabled check, but somebody may enable it later.
+        // parser skips the keys of a disabled check, but they must be validated too, because
+        // somebody may enable the check later.
         if self.is_disabled && purpose == Purpose::Output {
             text += "enabled = false\n";
         }

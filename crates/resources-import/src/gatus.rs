@@ -24,6 +24,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// The longest period that a job can have.
 const MAX_JOB_PERIOD: Duration = Duration::from_secs(366 * 86_400);
 
+/// The keys without which the request would fail, each with the feature that the checker lacks for
+/// it. A check with such a key is imported as disabled.
 const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
     ("client.tunnel", "SSH tunnel"),
     ("client.oauth2", "OAuth 2 authentication"),
@@ -113,7 +115,7 @@ fn job(
     Ok(())
 }
 
-/// Converts one endpoint. `names` has its name and its group.
+/// Converts one endpoint. `names` has the endpoint's name and the name of its group.
 fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(), String> {
     let written = endpoint.text("url").ok_or("it has no url")?;
     let conditions = endpoint.texts("conditions");
@@ -142,7 +144,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     });
     // Consume these keys for every type of endpoint, so that they get no note where they do not
     // apply. Gatus also ignores settings that do not fit an endpoint's type.
-    let (is_insecure, stays) =
+    let (is_insecure, ignores_redirects) =
         (endpoint.is_on("client.insecure"), endpoint.is_on("client.ignore-redirect"));
     let files = ["certificate-file", "private-key-file"]
         .map(|it| endpoint.text(&format!("client.tls.{it}")));
@@ -164,13 +166,13 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
         draft.set("proxy", proxy);
     }
     match kind {
-        EndpointType::Http => request(draft, endpoint, body, stays)?,
+        EndpointType::Http => request(draft, endpoint, body, ignores_redirects)?,
         EndpointType::WebSocket => {
             if body.is_some() {
                 draft.note("its body is not sent: the checker only opens the WebSocket");
             }
             draft.websocket();
-            request(draft, endpoint, None, stays)?;
+            request(draft, endpoint, None, ignores_redirects)?;
         }
         EndpointType::Ssh => {
             draft.push("contains", "SSH-");

@@ -15,7 +15,8 @@ pub(crate) fn convert(text: &str) -> Option<Report> {
     let mut report = Report::new("healthchecks");
     for check in checks {
         let name = text_of(check, "name").or(text_of(check, "slug")).unwrap_or("job");
-        // Name the job after the slug, since a URL with a ping key finds it by that.
+        // Name the job after the check's slug. A ping URL of the form `PING_KEY/SLUG` then still
+        // finds the job, because the hub takes its last part as the job's name.
         report.add(text_of(check, "slug").unwrap_or(name), |draft| {
             let tag = text_of(check, "tags").and_then(|tags| tags.split_whitespace().next());
             fill(draft, check).map(|()| draft.display_as(name, tag))

@@ -112,8 +112,8 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
             let group = group.and_then(|group| group.get("name")?.as_str()).map(without_secrets);
             draft.display_as(&title, group.as_deref());
             // A paused group pauses its monitors.
-            let mut line = std::iter::successors(Some(row), |row| parent(row)).take(MAX_PARENTS);
-            draft.is_disabled |= line.any(|row| row.get("active").is_some_and(|it| it == "0"));
+            let mut lineage = std::iter::successors(Some(row), |row| parent(row)).take(MAX_PARENTS);
+            draft.is_disabled |= lineage.any(|row| row.get("active").is_some_and(|it| it == "0"));
             let is_set = |column: &String| {
                 let is_neutral =
                     ["0", "[]", "none", "null"].iter().any(|value| row[column] == *value);
@@ -155,6 +155,7 @@ fn without_secrets(name: &str) -> String {
     url.as_ref().and_then(url::Url::host_str).unwrap_or(name).to_owned()
 }
 
+/// How many days before a certificate expires Kuma first warns, according to its table `setting`.
 fn certificate_days(settings: &[Row]) -> Option<u64> {
     let is_it = |row: &&Row| row.get("key").is_some_and(|key| key == "tlsExpiryNotifyDays");
     let days = settings.iter().find(is_it)?.get("value")?.as_str()?;
@@ -225,15 +226,16 @@ fn add_retries(draft: &mut Draft, every: Duration, tolerance: Duration) {
     if tolerance.is_zero() {
         return draft.set("retry", "off");
     }
-    // The checker retries a first failure halfway through the time `retry`.
+    // The checker retries a first failure after half of the time `retry`. So `retry` must be twice
+    // the tolerance.
     if tolerance.saturating_mul(2) <= every.min(*EVERY_RANGE.end()) {
         return draft.set("retry", tolerance.saturating_mul(2));
     }
     // For a longer tolerance, use `failures`. The checker repeats a failing check at its normal
     // interval, not at Kuma's retry interval, so the count differs from Kuma's.
-    let (patience_ms, every_ms) = (tolerance.as_millis(), every.as_millis().max(1));
-    draft.failures(u64::try_from(patience_ms.div_ceil(every_ms) + 1).unwrap_or(u64::MAX));
-    if !patience_ms.is_multiple_of(every_ms) {
+    let (tolerance_ms, every_ms) = (tolerance.as_millis(), every.as_millis().max(1));
+    draft.failures(u64::try_from(tolerance_ms.div_ceil(every_ms) + 1).unwrap_or(u64::MAX));
+    if !tolerance_ms.is_multiple_of(every_ms) {
         draft.note(format!(
             "Kuma's retries took {}, which `failures` rounds up to whole intervals; the rule `hold` \
              takes any time",
@@ -269,8 +271,9 @@ fn job(
     Ok(())
 }
 
-/// Converts a port or SMTP monitor. A port monitor uses TLS only if it watches the certificate,
-/// which means that `days` is above 0.
+/// Converts a port or SMTP monitor. `days` is how many days before its expiry the certificate
+/// raises an alert, or 0 if the monitor does not watch the certificate. A port monitor uses TLS
+/// only if it watches the certificate.
 fn port(draft: &mut Draft, monitor: &mut Fields, is_smtp: bool, days: u64) -> Result<(), String> {
     let port = monitor.number("port").or(is_smtp.then_some(25)).ok_or("it has no port")?;
     let security = monitor.text("smtp_security").filter(|_| is_smtp || days > 0);

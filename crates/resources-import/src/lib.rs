@@ -5,9 +5,9 @@
 //! gets a note. So a key from a newer version is never dropped silently. Notes name keys, but never
 //! a value that may be a secret.
 //!
-//! This is a separate crate so that the checker needs neither YAML nor SQLite. It does not depend
-//! on the checker or the observer, because the web server links it. A caller that does link them
-//! passes their parsers as a [`Parser`], to validate the result.
+//! This is a separate crate so that the checker needs neither YAML nor SQLite. The web server links
+//! this crate but not the checker or the observer, so this crate does not depend on them. A caller
+//! that does link them can pass their parsers as a [`Parser`], to validate the result.
 
 mod blackbox;
 mod draft;

@@ -10,7 +10,8 @@ use crate::draft::Draft;
 use crate::entry::{Entry, Kind};
 use crate::value::Purpose;
 
-/// The start of the error when a service rejects a file whose entries it accepted one by one.
+/// The start of the error for a converted file that the parser rejects as a whole, although it
+/// accepted each entry alone.
 pub(crate) const REJECTED: &str = "the converted file is refused";
 
 /// A source with more entries is rejected.

@@ -15,8 +15,8 @@ pub(crate) enum Value {
     /// host.
     External {
         written: Box<Value>,
-        /// A similar plain text that replaces the value in a trial. Without one, the trial omits
-        /// the key.
+        /// A similar plain text that replaces the value in a trial (see `Purpose::Trial`). Without
+        /// such a text, the trial omits the key.
         stand_in: Option<String>,
     },
 }

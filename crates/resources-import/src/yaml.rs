@@ -1,8 +1,8 @@
 //! Parses YAML into a tree in which every scalar is a string.
 //!
-//! The other tools know the type of each key, so they do not read the password `1.10` as the number
-//! 1.1. To preserve such values too, a first pass finds the file's structure, and a second reads
-//! each scalar as it is written.
+//! A generic YAML parser reads the unquoted password `1.10` as the number 1.1. The tools whose
+//! files are imported do not, because they know the type of each key. To preserve such values here
+//! too, a first pass finds the file's structure, and a second reads each scalar as it is written.
 
 use std::fmt;
 

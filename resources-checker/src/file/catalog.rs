@@ -25,8 +25,8 @@ pub(super) struct Key {
     pub(super) is_address: bool,
     /// Restricts the key to fewer schemes than its group.
     only: Option<&'static [Scheme]>,
-    /// The default, in Markdown. If it starts with a value in backticks, that is the form's
-    /// placeholder.
+    /// The default, in Markdown. If this text starts with a value in backticks, the dashboard's
+    /// form uses that value as the field's placeholder.
     default: &'static str,
     meaning: &'static str,
     field: Option<Field>,

@@ -1,5 +1,6 @@
 //! Defines how the dashboard may edit checks. The dashboard keeps its checks in a file of its own.
-//! They are added to the checks in the operator's file, and never change those.
+//! Those checks are added to the ones in the operator's file (the checks file that is written by
+//! hand), and never change them.
 
 use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, overlay};
 use toml::{Table, Value};
@@ -34,8 +35,8 @@ impl Editable for ChecksFile {
                 );
                 return Err(EditError::at(&[CHECK, name], reason));
             }
-            // The dashboard may not name files. Test that here, because the parser skips the values
-            // of paused checks.
+            // The dashboard may not name files. Test that here and not in the parser, which skips
+            // the keys of a paused check.
             let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
             if let Some((key, _)) = files.find(|(key, _)| check.get(key.name).is_some()) {
                 let key = key.name;

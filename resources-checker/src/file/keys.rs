@@ -100,7 +100,9 @@ fn dotted_name(table: &DeTable<'_>) -> Option<String> {
 /// The table of one check, or `[default]`.
 pub(super) struct Keys<'a> {
     table: &'a DeTable<'a>,
+    /// The byte offset of the table's header, where an error about a missing key is reported.
     header_at: usize,
+    /// The directory of the checks file, from which relative paths are resolved.
     dir: &'a Path,
 }
 
@@ -275,7 +277,8 @@ impl<'a> Value<'a> {
         if !self.toml().is_array() {
             return Ok(self.one_secret()?.reveal().to_owned());
         }
-        // A list of only plain strings is probably meant as several values.
+        // Reject a list of only plain strings. Its author probably meant several values, and not
+        // one concatenated text.
         if self.items().all(|part| part.toml().is_str()) {
             return Err("write one text; a list joins texts and secrets, as in \
                         [\"Bearer \", { env = \"TOKEN\" }]"

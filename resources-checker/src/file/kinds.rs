@@ -87,7 +87,8 @@ impl CaFiles {
 }
 
 fn pem(path: &Path) -> Result<String, String> {
-    // Such a "path" is the PEM content itself. It may be a private key, so do not quote it.
+    // Detect PEM content that was written in place of a path. It may be a private key, so the error
+    // does not quote it.
     let shown = path.to_string_lossy();
     if shown.contains("-----BEGIN") || shown.contains('\n') || shown.len() > 255 && !path.exists() {
         return Err("save this text in a file, and write the path of that file".to_owned());
@@ -98,7 +99,8 @@ fn pem(path: &Path) -> Result<String, String> {
 fn retry(value: Value<'_>) -> Result<Option<Duration>, String> {
     match &*value.word() {
         "0" | "0s" => Ok(None),
-        // People mistake `retry` for the number of attempts.
+        // Reject a number without a unit, because people mistake `retry` for the number of
+        // attempts.
         word if word.parse::<f64>().is_ok() => {
             Err("this is a time, not a count; write one such as \
                                                     \"3s\", or set `failures`"
@@ -177,8 +179,8 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
         }
         route.family = None;
     }
-    // The source address must have the target's address family, unless there is a proxy. The source
-    // then connects only to the proxy.
+    // The source address must have the same address family as the target. That does not apply with
+    // a proxy, because the connection from the source address then goes to the proxy.
     let needed =
         route.fixed_address().map(Family::of).or(route.family).filter(|_| route.proxy.is_none());
     if let Some((source, needed)) = route.source.zip(needed)

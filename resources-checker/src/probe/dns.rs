@@ -215,7 +215,7 @@ pub(super) fn read_reply(bytes: &[u8], question: &Message) -> Option<Reply> {
         return Some(Reply::Truncated);
     }
     let Ok(reply) = Message::from_vec(bytes) else { return Some(Reply::Invalid) };
-    // Servers omit the question from some error replies.
+    // Servers omit the question from some error replies, so accept such a reply by its id alone.
     let is_error =
         reply.queries.is_empty() && reply.metadata.response_code != ResponseCode::NoError;
     let is_ours = is_error || reply.queries == question.queries;
@@ -238,7 +238,8 @@ async fn over_udp(
     let socket = UdpSocket::bind(SocketAddr::new(source.unwrap_or(any), 0)).await.map_err(cause)?;
     socket.connect(address).await.map_err(cause)?;
     let bytes = encode(question)?;
-    // Some servers send more than the size that we advertised.
+    // The buffer is larger than `DATAGRAM_BYTES`, because some servers send more than the size that
+    // we advertised.
     let mut buffer = vec![0; 4096];
     loop {
         socket.send(&bytes).await.map_err(cause)?;

@@ -75,8 +75,8 @@ async fn response(mut bytes: &[u8]) {
     assert_eq!(body.kept.map(|it| it.len()), Some(body.count.min(64)));
 }
 
-/// Asserts that a condition and its opposite never both hold, and that no cause grows with the
-/// body.
+/// Asserts that a condition and its opposite never both hold, and that the cause of a mismatch
+/// stays short, however large the body is.
 fn json(bytes: &[u8]) {
     let Ok(json) = serde_json::from_slice(bytes) else { return };
     for path in ["$", "a", "[0]"] {

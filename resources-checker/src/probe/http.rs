@@ -40,7 +40,8 @@ const PUBLIC_HEADERS: [HeaderName; 6] = [
 pub(crate) struct Http {
     pub(crate) url: Url,
     pub(crate) method: Method,
-    /// Like the body, these are sent only to the origin of `url`, except for [`PUBLIC_HEADERS`].
+    /// The check's own headers. Like the body, they are sent only to the origin of `url`, and not
+    /// to another origin after a redirect. The exceptions are [`PUBLIC_HEADERS`].
     pub(crate) headers: Box<[(HeaderName, HeaderValue)]>,
     pub(crate) body: Bytes,
     pub(crate) statuses: Box<[RangeInclusive<u16>]>,
@@ -79,7 +80,11 @@ impl Http {
         parts
     }
 
-    pub(super) async fn attempt(&self, first: &Route, trace: &mut Trace) -> Result<(), Status> {
+    pub(super) async fn attempt(
+        &self,
+        check_route: &Route,
+        trace: &mut Trace,
+    ) -> Result<(), Status> {
         let mut hop = Hop {
             url: self.url.clone(),
             method: self.method.clone(),
@@ -87,7 +92,7 @@ impl Http {
             cookies: Cookies::default(),
         };
         for _ in 0..=self.redirects {
-            let Some((status, next)) = self.call(&mut hop, first, trace).await? else {
+            let Some((status, next)) = self.call(&mut hop, check_route, trace).await? else {
                 return Ok(());
             };
             self.follow_redirect(&mut hop, status, next, trace)?;
@@ -96,19 +101,23 @@ impl Http {
         Err(failed("too many redirects"))
     }
 
+    /// Connects, and makes the request of `hop`. `check_route` is the route to the check's own URL.
+    /// After a redirect to another host, the check's fixed address, TLS server name and client
+    /// certificate no longer apply.
     async fn call(
         &self,
         hop: &mut Hop,
-        first: &Route,
+        check_route: &Route,
         trace: &mut Trace,
     ) -> Result<Redirect, Status> {
-        let (mut route, mut tls) = (first.clone(), self.tls.clone());
-        route.port = hop.url.port_or_known_default().unwrap_or(first.port);
+        let (mut route, mut tls) = (check_route.clone(), self.tls.clone());
+        route.port = hop.url.port_or_known_default().unwrap_or(check_route.port);
         if let Some(host) = hop.url.host().filter(|host| Some(host) != self.url.host().as_ref()) {
             (route.host, route.address) = (host.to_owned(), None);
             (tls.server_name, tls.identity) = (None, None);
         }
-        // Box each exchange, so that an attempt that cannot connect takes no memory for it.
+        // Box the large future of each exchange, so that its memory is allocated only once there is
+        // a connection.
         if hop.url.scheme() == "http" {
             let proxy = route.tunnel().filter(|it| it.forwards());
             let stream = match proxy {
@@ -119,20 +128,23 @@ impl Http {
             };
             return Box::pin(self.exchange(Box::new(stream), proxy, hop, trace)).await;
         }
-        let (result, has_agreed) = match tls.connect(&route, None, Some(b"http/1.1"), trace).await {
+        let (result, chose_http1) = match tls.connect(&route, None, Some(b"http/1.1"), trace).await
+        {
             Ok(stream) => {
-                let has_agreed = stream.get_ref().1.alpn_protocol().is_some();
+                let chose_http1 = stream.get_ref().1.alpn_protocol().is_some();
                 (
                     Box::pin(self.exchange(watched(stream, trace), None, hop, trace)).await,
-                    has_agreed,
+                    chose_http1,
                 )
             }
+            // After a failed handshake, the absence of an ALPN choice is no sign of HTTP/2.
             Err(status) => (Err(status), true),
         };
         match &result {
             // The failure may mean that the server speaks only HTTP/2. Find out with a second
-            // handshake, because the check's state is then unknown instead of failed.
-            Err(status @ Status::Failed(cause)) if may_need_http2(cause.kind, has_agreed) => {
+            // handshake that offers only HTTP/2. If the server accepts it, the fault lies with the
+            // checker, so the check's state is unknown instead of failed.
+            Err(status @ Status::Failed(cause)) if may_need_http2(cause.kind, chose_http1) => {
                 trace.timeout_status = Some(status.clone());
                 let stream =
                     Box::pin(tls.connect(&route, None, Some(b"h2"), &mut trace.detached())).await;
@@ -233,7 +245,8 @@ impl Http {
         let is_followed = self.redirects > 0 && matches!(status, 301..=303 | 307 | 308);
         if let Some(location) = head.headers.get(header::LOCATION).filter(|_| is_followed) {
             hop.cookies.store(&hop.url, &head.headers);
-            // Percent-encode non-ASCII bytes unchanged, regardless of their charset.
+            // The charset of the header is unknown, so percent-encode its non-ASCII bytes as they
+            // are, without decoding them.
             let location = percent_encode(location.as_bytes(), &AsciiSet::EMPTY).to_string();
             let next = hop.url.join(&location).ok();
             let next = next.filter(|url| matches!(url.scheme(), "http" | "https"));
@@ -283,15 +296,16 @@ fn bad_redirect() -> Status {
     failed("redirect to an invalid URL")
 }
 
-/// Whether a server that speaks only HTTP/2 could fail with `cause`. `has_agreed` is whether it has
-/// agreed to HTTP/1.1 through ALPN.
-fn may_need_http2(cause: CauseKind, has_agreed: bool) -> bool {
+/// Whether a failure with `cause` could come from a server that speaks only HTTP/2. `chose_http1`
+/// is false if the TLS handshake succeeded, but the server did not select HTTP/1.1 through ALPN.
+fn may_need_http2(cause: CauseKind, chose_http1: bool) -> bool {
     use CauseKind::{ConnectionReset, HttpStatus, NoProtocol, NoResponse, NotHttp};
     match cause {
         NoProtocol | NotHttp | HttpStatus(464 | 505) => true,
-        // Older versions of Node.js respond with 403. WebSocket servers respond with 426 in any
-        // HTTP version.
-        NoResponse | ConnectionReset | HttpStatus(403 | 426) => !has_agreed,
+        // These failures also have ordinary causes, so they point to HTTP/2 only if the server did
+        // not select HTTP/1.1. An HTTP/2 server in older versions of Node.js responds with 403.
+        // Status 426 (Upgrade Required) is also what any WebSocket server responds with.
+        NoResponse | ConnectionReset | HttpStatus(403 | 426) => !chose_http1,
         _ => false,
     }
 }

@@ -39,7 +39,8 @@ impl<T: AsyncBufRead + Unpin + Send> Input for T {}
 pub(super) fn request(method: &Method, target: &str, headers: &HeaderMap, body: &[u8]) -> Vec<u8> {
     let mut bytes = format!("{method} {target} HTTP/1.1\r\n").into_bytes();
     for (name, value) in headers {
-        // Some embedded devices understand only the usual capitalisation.
+        // Capitalise the name, as in `Content-Type`, because some embedded devices do not
+        // understand it in lower case.
         let mut previous = b'-';
         for byte in name.as_str().bytes() {
             bytes.push(if previous == b'-' { byte.to_ascii_uppercase() } else { byte });

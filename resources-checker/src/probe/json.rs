@@ -64,7 +64,8 @@ impl Field {
             Some(found) => self.condition.flaw(found)?,
             None if self.condition == Condition::Exists(false) => return None,
             None => {
-                // In the table form, `{ count = { above = 1 } }` means the field `count.above`.
+                // The user may have meant an operator: the table form reads
+                // `json = { count = { above = 1 } }` as the field `count.above`.
                 if self.steps.last().is_some_and(|last| OPERATORS.contains(&&**last)) {
                     remedy = "; operators need the list form, json = [{ path = \"a\", above = 1 }]";
                 }
@@ -86,8 +87,8 @@ impl Condition {
         let (holds, flaw) = match self {
             Self::OneOf(values) => (values.iter().any(|it| equals(it, found)), "differs"),
             Self::NoneOf(values) => {
-                // Compare in both directions, so that a forbidden number also matches if the body
-                // has it as a string.
+                // `equals` converts a string to a number only in its first argument. Call it both
+                // ways, so that a forbidden number also matches if the body has it as a string.
                 (
                     !values.iter().any(|it| equals(it, found) || equals(found, it)),
                     "has a forbidden value",

@@ -16,8 +16,9 @@ use tokio::sync::oneshot;
 use super::trace::{cause, failed, unknown};
 use crate::outcome::Status;
 
-/// The maximum number of names in flight. It is high enough for every check to hang without
-/// affecting another. Further lookups make their checks unknown.
+/// The maximum number of names that are being looked up at once. It is high enough for the lookups
+/// of all checks to hang at the same time. A check that needs a lookup beyond this limit becomes
+/// unknown.
 const MAX_NAMES: usize = 2 * List::MAX_CHECKS;
 
 /// A thread exits after being idle for this long.

@@ -27,7 +27,8 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
     let addresses = route.addresses(trace).await?;
     trace.begin(Phase::Response);
     trace.timeout_status = Some(failed("no reply"));
-    // Stop shortly before the deadline, which would otherwise discard the replies so far.
+    // Stop shortly before the deadline. At the deadline the attempt is cancelled, and the replies
+    // so far would be lost.
     let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
     let first_reply = |address| async move {
         let mut series = Series::new(address, route.source, count, end)?;
@@ -59,10 +60,13 @@ pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Resu
 struct Series {
     socket: UdpSocket,
     is_v6: bool,
+    /// The random payload of each ping, by which replies are recognised.
     token: Token,
     count: usize,
     spacing: Duration,
+    /// When the next ping is due.
     next_at: Instant,
+    /// When to stop waiting for replies.
     end: Instant,
     /// When each ping was sent; `None` once it has a reply, so that a duplicate does not count.
     sent: Vec<Option<Instant>>,

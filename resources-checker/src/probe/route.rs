@@ -135,7 +135,8 @@ impl Route {
 
     pub(super) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
         match self.tunnel() {
-            // Box the future, so that checks without a proxy take no memory for it.
+            // Box the tunnel's large future, so that checks without a proxy do not need memory for
+            // it.
             Some(tunnel) => Box::pin(tunnel.open(trace)).await,
             None => self.connect_directly(trace).await,
         }
@@ -167,7 +168,8 @@ pub(super) async fn connect(
     socket.connect(address).await.map_err(cause)
 }
 
-/// Alternates between IPv4 and IPv6, so that a dead family costs only one head start.
+/// Orders the addresses so that IPv4 and IPv6 alternate. If one family does not work, that delays
+/// the connection by only one `HEAD_START`.
 fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
     let mut wanted = addresses.first().copied().map(Family::of);
     let next = move || {
@@ -209,7 +211,8 @@ pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
                     let shown = address.to_string();
                     trace.step(format!("{}: {cause}", shown.trim_end_matches(":0")));
                 }
-                // A failure of the target is more informative than a limitation of this host.
+                // Of several errors, report a failure of the target (`Failed`) rather than a
+                // limitation of this host (`Unknown`), as it is more informative.
                 if !matches!(worst, Some(Status::Failed(_))) {
                     worst = Some(status);
                 }

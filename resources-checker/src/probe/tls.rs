@@ -58,8 +58,8 @@ impl Identity {
             "the private key is not supported; use RSA with 2048 to 4096 bits, P-256, P-384 or Ed25519"
         })?;
         let identity = CertifiedKey::new(chain, key);
-        // Ignore other errors. They come from parsing a version 1 certificate, which servers may
-        // accept.
+        // Reject only a key mismatch. The other errors of `keys_match` mean that rustls cannot
+        // parse a version 1 certificate, which servers may still accept.
         if identity.keys_match() == Err(rustls::InconsistentKeys::KeyMismatch.into()) {
             return Err("the private key belongs to another certificate; correct `client_key`");
         }
@@ -111,7 +111,7 @@ impl Tls {
                 .map_err(|_| unknown("the host is no valid name for TLS; set `server_name`"))?,
         };
         let handshake = Handshake { tls: self, route, starttls, protocol, name };
-        // Box the future, so that an attempt that hangs in another phase takes no memory for a
+        // Box the handshake's large future, so that its memory is allocated only during the
         // handshake.
         Box::pin(handshake.run(stream, trace)).await
     }
@@ -126,9 +126,10 @@ struct Handshake<'a> {
 }
 
 impl Handshake<'_> {
-    /// Performs the handshake. If the server rejects it, two more connections tell a broken server
-    /// from a limitation of the checker. The first also offers rare signature schemes. The second
-    /// is a survey, which offers everything that curl does only to see what the server chooses.
+    /// Performs the handshake. If the server rejects it, up to two more connections find out
+    /// whether the server is broken or needs something that the checker lacks. The first is a retry
+    /// that also offers the rare signature schemes that the checker cannot verify. The second is a
+    /// *survey*, which offers everything that curl does, only to see what the server chooses.
     async fn run(
         &self,
         mut stream: TcpStream,
@@ -139,8 +140,8 @@ impl Handshake<'_> {
         loop {
             let verifier = self.verifier(rejection.is_some());
             let error = match (self.connect(stream, &verifier, trace).await, &rejection) {
-                // The retry was verified without needing a rare scheme, so the first failure was
-                // the server's fault.
+                // The retry succeeded although the checker cannot verify rare schemes, so the
+                // server did not need one. The first rejection was therefore the server's fault.
                 (Ok(_), Some(first)) if self.tls.verify => return Err(Status::clone(first)),
                 (Ok(stream), _) => {
                     trace.end();

@@ -30,7 +30,7 @@ pub(crate) struct Trace {
     /// The status to report if the current phase times out, instead of the default for the phase.
     pub(super) timeout_status: Option<Status>,
     pub(super) certificate_days: Option<u16>,
-    /// The addresses that were last tried.
+    /// The IP addresses that the attempt last tried to reach.
     pub(super) called: Vec<IpAddr>,
     /// Set while a TLS 1.2 server is waiting for a renegotiation, which explains any failure.
     pub(super) is_stalled: Option<Arc<AtomicBool>>,
@@ -85,7 +85,8 @@ impl Trace {
         self.deadline.saturating_duration_since(Instant::now())
     }
 
-    /// Records a certificate, and keeps the one that is closest to its alert.
+    /// Records a certificate. Of several, as after a redirect, the one that is closest to its
+    /// expiry alert is kept.
     pub(super) fn see(&mut self, seen: Certificate) {
         let now_ms = now_ms();
         let margin = |it: Certificate| {

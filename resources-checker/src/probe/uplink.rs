@@ -22,8 +22,9 @@ const ANYWHERE: [IpAddr; 2] = [
 /// absence does not mean that the host is disconnected.
 static HAD_DEFAULT_ROUTE: AtomicBool = AtomicBool::new(false);
 
-/// Turns a failure into `Unknown` if this host has lost its uplink and had no route to the `called`
-/// addresses. `called` is empty if the name lookup failed.
+/// Turns a failure into `Unknown` if this host has lost its uplink and has no route to the target.
+/// `called` has the IP addresses that the attempt tried to reach, and is empty if the name lookup
+/// failed.
 pub(super) fn blame_lost_uplink(mut outcome: Outcome, called: &[IpAddr]) -> Outcome {
     if !HAD_DEFAULT_ROUTE.load(Ordering::Relaxed)
         && ANYWHERE.iter().any(|it| source_for(*it).is_ok())
@@ -40,22 +41,24 @@ pub(super) fn blame_lost_uplink(mut outcome: Outcome, called: &[IpAddr]) -> Outc
 fn is_disconnected(called: &[IpAddr]) -> bool {
     let Ok(mut links) = if_addrs::get_if_addrs() else { return false };
     links.retain(|link| !link.is_loopback());
-    let has_no_way = |target: &IpAddr| match source_for(*target) {
-        // A manually configured route remains when its link loses the carrier.
+    let has_no_route = |target: &IpAddr| match source_for(*target) {
+        // A route exists, but a manually configured route remains when its link loses the carrier.
+        // So also test whether that link is up.
         Ok(source) => {
             source != *target && links.iter().any(|link| link.ip() == source && !link.is_oper_up())
         }
         Err(kind) => target.is_ipv6() || kind == ErrorKind::NetworkUnreachable,
     };
     let has_lost_uplink = if HAD_DEFAULT_ROUTE.load(Ordering::Relaxed) {
-        ANYWHERE.iter().all(has_no_way)
+        ANYWHERE.iter().all(has_no_route)
     } else if links.is_empty() {
-        // A host with only loopback can only have a local name server, so a failed lookup is real.
+        // This host has only loopback. If `called` is empty, the name lookup failed. The name
+        // server must be local here, so a lost uplink is not the cause.
         !called.is_empty()
     } else {
         !links.iter().any(Interface::is_oper_up)
     };
-    has_lost_uplink && called.iter().all(has_no_way)
+    has_lost_uplink && called.iter().all(has_no_route)
 }
 
 /// The local address from which the kernel would connect to `target`. Connecting a datagram socket

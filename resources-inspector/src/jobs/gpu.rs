@@ -187,7 +187,8 @@ impl Gpu {
     }
 }
 
-/// Queries the cards that are `due`. With `is_all`, the command names no address.
+/// Queries the cards at the PCI addresses in `due`. `is_all` means that all cards are due, so
+/// `nvidia-smi` is run without `--id`.
 fn query_due(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
     let mut items = query(program, if is_all { &[] } else { due })?;
     // Older versions of `nvidia-smi` stop at the first lost card, so query the rest again.
@@ -242,9 +243,9 @@ fn attribute(host: &Host, address: &str, name: &str) -> String {
     host.text(&format!("{PCI}/{address}/{name}")).unwrap_or_default()
 }
 
-/// The configuration space of an unresponsive PCI device reads as all ones. Eight bytes are
-/// compared, because the first four are also all ones on a healthy virtual function. Reading the
-/// configuration space wakes the card.
+/// Whether the card no longer responds on the PCI bus. The configuration space of such a device
+/// reads as all ones. Eight bytes are compared, because the first four are also all ones on a
+/// healthy virtual function. Reading the configuration space wakes the card.
 fn is_off_the_bus(host: &Host, address: &str) -> bool {
     let (file, mut head) = (File::open(host.path(&format!("{PCI}/{address}/config"))), [0; 8]);
     file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]

@@ -32,9 +32,11 @@ pub(super) struct Journal {
 #[derive(Default)]
 struct FailedRun {
     unit: String,
+    /// The id that systemd gave to the run that failed.
     invocation: String,
     at_ms: u64,
     lines: LogLines,
+    /// How often the log lines of this failure have been read.
     readings: u8,
 }
 
@@ -111,7 +113,8 @@ impl FailedRun {
         let mut entries = query(journalctl, 2 * LogLines::MAX_COUNT, &[&until, &unit])?;
         entries.retain(|entry| match entry["_SYSTEMD_INVOCATION_ID"].as_str() {
             Some(id) => id == invocation,
-            // An entry has no id if its process had exited before the journal could look it up.
+            // An entry has no invocation id if its process had exited before the journal could look
+            // the id up. Keep such an entry if it is close in time to the failure.
             None => time_ms(entry).is_some_and(|ms| ms.abs_diff(*at_ms) < 5_000),
         });
         if entries.is_empty() {
@@ -136,7 +139,8 @@ impl FailedRun {
 /// Reads the `count` newest entries, newest first. Errors never quote the output.
 fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Value>, String> {
     let count = format!("--lines={count}");
-    // Do not use `--boot`. In a system container, the unit's sandbox sees the outer host's boot id.
+    // Do not use `--boot`. In a system container such as LXC, the inspector's systemd sandbox sees
+    // the outer host's boot id, which is not the id in the container's journal.
     let options = ["--quiet", "--all", "--reverse", "--output=json", FIELDS, &count];
     let output = journalctl.run(&[&options, filter].concat(), TIMEOUT)?;
     if output.code != Some(0) && !output.stderr.is_empty() {

@@ -35,8 +35,9 @@ const REST_MS: u64 = 2 * 3_600_000;
 const NO_PROGRAM: &str = "smartctl is not installed; install the package smartmontools";
 
 pub(super) struct Smart {
+    /// The devices that the operator has named with `--smart-device`.
     named: Vec<SmartDevice>,
-    /// The last usable result of `--scan`.
+    /// The last usable result of `smartctl --scan`.
     scanned: Vec<SmartDevice>,
     /// The stored state, which is loaded at the first inspection.
     disks: Option<Disks>,
@@ -65,7 +66,8 @@ impl Job for Smart {
     }
 
     fn period(&self) -> Duration {
-        // With the default hold time of a minute, an alert is raised within five minutes.
+        // Four minutes here, plus the default hold time of one minute, raise the alert within five
+        // minutes of a failure.
         Duration::from_secs(4 * 60)
     }
 
@@ -129,7 +131,8 @@ impl Smart {
             disks.expect_none_at(&devices::without_link(host, ignored).path);
         }
         if smartctl.is_none() {
-            // Only `smartctl --scan` finds the disks behind a RAID controller.
+            // Without `smartctl`, the disks behind a RAID controller cannot be found. They must not
+            // be reported as having disappeared.
             disks.expect_none_behind_controllers();
         }
         let items = disks.evaluate(responses, now_ms);
@@ -141,6 +144,8 @@ impl Smart {
 }
 
 impl LastQuery {
+    /// Whether the query can be skipped, because the hard disk has not been used since its last
+    /// query and `REST_MS` has not passed yet.
     fn may_rest(&self, device: &Device, host: &Host, now_ms: u64) -> bool {
         self.activity.is_some()
             && self.activity == device.activity(host)
@@ -165,7 +170,8 @@ impl LastQuery {
                 response = second;
             }
         }
-        // USB enclosures put their disks into deep sleep on their own.
+        // Deep sleep may also mean that a disk does not respond. But USB enclosures put their disks
+        // into deep sleep on their own, so there it counts as ordinary sleep.
         if device.is_removable && response == DriveResponse::DeepSleep {
             response = DriveResponse::Asleep;
         }

@@ -24,8 +24,8 @@ const KIND: &str = "zpool";
 const ERROR_HISTORY: &str = "zpool-errors";
 const EXPECTED: &str = "zpool-expected";
 
-/// The timeout for `zpool` and `zfs`. Without `/dev/zfs` they wait for 10 s before they report
-/// that.
+/// The timeout for `zpool` and `zfs`. It is long because they wait 10 s for `/dev/zfs` before they
+/// report that it is missing.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// When each pool was last scrubbed, in seconds since 1970. It is stored because `zpool` forgets it
@@ -182,7 +182,8 @@ fn item(pool: &Pool, space: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item 
         .with_value(space.map(|[_, free]| free))
         .with_value(pool.device_errors())
         .with_value(pool.data_errors)
-        // Round down to whole hours, so that the list of a quiet pool does not change.
+        // Round down to whole hours. Otherwise the age would change at each inspection, and the
+        // file for the tracker would be rewritten each time.
         .with_value(scrub_age_s.map(|age_s| (age_s - age_s % 3600) as f64))
         .with_value(pool.progress);
     if !pool.scan.is_empty() {

@@ -18,8 +18,8 @@ const HUNG: Duration = Duration::from_secs(3);
 /// most stack. Unused pages take no memory.
 const STACK_BYTES: usize = 512 * 1024;
 
-/// A thread that turns each request `Q` into a response `A`. It ends once this handle is dropped
-/// and its current reading has returned.
+/// A thread that turns each request `Q` into a response `A`. The thread ends once this handle is
+/// dropped and the reading in progress has returned.
 #[derive(Debug)]
 pub(crate) struct Background<Q, A> {
     requests: SyncSender<Q>,

@@ -23,6 +23,8 @@ pub(crate) fn moved<const N: usize>(before: [u64; N], now: [u64; N]) -> Option<[
     Some(std::array::from_fn(|at| step(before[at], now[at]).unwrap_or(0) as f64))
 }
 
+/// How far one counter advanced; `None` if that is implausible. A decrease counts as a 32-bit
+/// wraparound if the resulting step is small.
 fn step(before: u64, now: u64) -> Option<u64> {
     let step = match now.checked_sub(before) {
         Some(step) => Some(step).filter(|step| *step < TOO_FAR),

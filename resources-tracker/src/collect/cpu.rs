@@ -169,7 +169,8 @@ fn between(before: &Snapshot, now: &Snapshot, max_ticks: u64) -> Option<CpuUse> 
             let add = |sum: Ticks, core: Ticks| std::array::from_fn(|at| sum[at] + core[at]);
             cores().flatten().reduce(add)
         })?;
-    // The list of cores cannot have gaps, so one unknown core leaves it empty.
+    // A sample identifies each core by its position in `cores_percentage`. So if the usage of one
+    // core is unknown, the usage of all cores is left out.
     let each = has_same_cores.then(|| cores().map(|core| share(&core?)).collect()).flatten();
     Some(CpuUse {
         percentage: share(&all)?,
@@ -203,7 +204,8 @@ fn moved(before: &Ticks, now: &Ticks, max_ticks: u64) -> Option<Ticks> {
         if ticks <= max_ticks || ESSENTIAL.contains(&at) { ticks } else { 0 }
     });
     let total = moved.iter().copied().fold(0, u64::saturating_add);
-    // The essential counters decrease by a tick at most, unless they were reset.
+    // A counter may decrease by a tick without a reset. So assume a reset only if the decrease is
+    // large compared with the ticks that have passed.
     let fallen = ESSENTIAL.map(|at| before[at].saturating_sub(now[at]));
     let is_reset = fallen.into_iter().fold(0, u64::saturating_add) > total / 10;
     ((1..TOO_MANY_TICKS).contains(&total) && is_readable(now) && !is_reset).then_some(moved)

@@ -36,9 +36,11 @@ pub(super) struct Disks {
     table: ProcFile,
     filter: NameFilter,
     host_root: Option<PathBuf>,
+    /// When the mount table was last read.
     listed: Option<Instant>,
     readers: DiskReaders,
     pools: Pools,
+    /// When the disks were last measured.
     read: Option<Instant>,
     last: Vec<Disk>,
     warned: bool,
@@ -182,7 +184,8 @@ fn inodes(total: u64, free: u64) -> Option<Inodes> {
 /// ordinary users can write no more.
 fn usage(block_bytes: u64, blocks: u64, free: u64, available: u64) -> Option<Usage> {
     let used = blocks.checked_sub(free)?;
-    // On some filesystems the available blocks are negative once root has used its reserve.
+    // On some filesystems the available blocks are negative once root has used its reserve. That
+    // shows here as a huge unsigned number, which is treated as 0.
     let available = if i64::try_from(available).is_ok() { available } else { 0 };
     let total = used.checked_add(available)?;
     let total_bytes = total.checked_mul(block_bytes).filter(|bytes| *bytes <= MAX_INTEGER)?;

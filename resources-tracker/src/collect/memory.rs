@@ -101,7 +101,7 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
             "MemTotal" => total = bytes().unwrap_or(0),
             "MemFree" => free = bytes(),
             "MemAvailable" => available = bytes(),
-            // `free` adds up the same lines for its column "buff/cache".
+            // The program `free` adds up the same lines for its column "buff/cache".
             "Buffers" | "Cached" | "SReclaimable" => {
                 cached = cached.saturating_add(bytes().unwrap_or(0));
             }

@@ -47,8 +47,8 @@ impl Chip {
 /// One sensor.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Sensor {
-    /// A name that is unique on the host. It includes the chip's number, which can change, only if
-    /// nothing else makes it unique.
+    /// A name that is unique on the host. The chip's number can change, so the name includes it
+    /// only if nothing else makes the name unique.
     pub(crate) label: Box<str>,
     input: PathBuf,
     /// The file that contains 1 while the sensor is broken.
@@ -228,7 +228,8 @@ fn sleep(device: &Path, disk: Option<PathBuf>) -> Sleep {
     let is_managed = power("control").is_none_or(|control| control != "on");
     match power("runtime_status") {
         Some(status) if is_managed && status != "unsupported" => {
-            // The delay is negative for a device that stays on.
+            // The delay is negative for a device that stays on. It then fails to parse, and counts
+            // as 0.
             let delay = power("autosuspend_delay_ms").and_then(|delay| delay.parse().ok());
             Sleep::WhenIdle {
                 status: device.join("power/runtime_status"),

@@ -28,10 +28,13 @@ const DISK_PERIOD: Duration = Duration::from_secs(600);
 /// Reads the temperature sensors of this host.
 #[derive(Debug)]
 pub(super) struct Temperatures {
+    /// The directory `/sys/class`.
     class: PathBuf,
     chips: Vec<ChipState>,
     readers: Vec<SensorThread>,
+    /// When the sensors were last discovered.
     listed: Option<Instant>,
+    /// When readings were last requested.
     read: Option<Instant>,
 }
 
@@ -87,7 +90,8 @@ impl Temperatures {
         let latest = self.chips.iter().filter_map(|state| state.fresh(now)).flatten();
         let mut temperatures: Vec<Temperature> = latest.cloned().collect();
         if temperatures.len() > MAX_LISTED {
-            // A large server has a sensor for each core. The coolest ones matter least.
+            // There are too many sensors, as on a large server with one for each core. Keep the
+            // hottest.
             temperatures.sort_by(|a, b| b.celsius.total_cmp(&a.celsius));
             temperatures.truncate(MAX_LISTED);
         }
@@ -100,7 +104,8 @@ impl Temperatures {
         for reader in &mut self.readers {
             let Some((at, mut response)) = reader.thread.response(until) else { continue };
             if let Some(dedicated_to) = &reader.dedicated_to {
-                // Another thread has read the other chips in the meantime.
+                // Keep only the values of the chip that hung. Another thread has read the other
+                // chips in the meantime, so it has newer values for them.
                 response.retain(|(dir, _)| dir == dedicated_to);
             }
             for (dir, temperatures) in response {

@@ -3,8 +3,9 @@
 //! The error counters are stored on the disks, so a count may be years old and is only a warning. A
 //! count that grows is a failure for one day, as with a drive's SMART errors.
 //!
-//! A filesystem's errors are reported as a separate item, `NAME errors`. Each item has only one
-//! alert, so on a shared item an alert about errors would hide the loss of a device.
+//! A filesystem's errors are reported as a separate item, `NAME errors`. An item can have only one
+//! alert. If the errors were on the filesystem's own item, their alert would hide the later loss of
+//! a device.
 
 use std::time::Duration;
 

@@ -30,6 +30,7 @@ pub(super) struct Check {
     /// When to read the file again even if it has not changed.
     again: Option<Instant>,
     hint: Option<Box<str>>,
+    /// Whether the checker has marked its list as ended, because it has no checks.
     has_ended: bool,
 }
 

@@ -65,8 +65,9 @@ struct NameState {
     /// When the name was last listed with metrics or as failed.
     settled: Option<Instant>,
     kills: Kills,
-    /// Whether a container of this name was ever killed. Only then can there be an alert, which
-    /// needs the state `Ok` to clear.
+    /// Whether the OOM killer has ever hit a container of this name. Such a container is reported
+    /// as `Ok` even if no engine reports its state, because the alert about the kill is cleared
+    /// only by that state.
     was_killed: bool,
 }
 
@@ -87,8 +88,9 @@ impl Collector for Container {
         let is_unhealthy = item.facts.get("health").is_some_and(|it| &**it == "unhealthy");
         let action =
             if is_unhealthy { "inspect -f '{{json .State.Health}}'" } else { "logs --tail 50" };
-        // Prefer the name, which is easy to type and outlives the container. The name of a swarm
-        // task is listed without its last part, so a name with a dot needs the id.
+        // Prefer the name, which is easy to type and outlives the container. But use the id if the
+        // name has a dot: it may be that of a swarm task, which is listed without its task id, and
+        // the engine would not know that shortened name.
         let name = user.map_or(&*item.name, |(_, name)| name);
         Some(format!(
             "{sudo}{engine} {action} {}",
@@ -133,7 +135,8 @@ impl Container {
             return Err(ReadError::Failed(error.to_string()));
         }
         let reported = inspection.as_ref().map_or(&[][..], |it| &it.list.items);
-        // A container that has just started may not be among the known cgroups yet.
+        // If an engine reports a container that has just started and whose cgroup is not known yet,
+        // `is_missing` forces a new search for cgroups.
         let is_missing = |item: &Item| {
             item.state.is_some()
                 && item.since_ms.is_some_and(|ms| now_ms.abs_diff(ms) < SETTLED.as_millis() as u64)
@@ -208,8 +211,8 @@ impl Container {
         let Self { names, unexplained, guessed, .. } = self;
         let mut items = Vec::new();
         for found in &inspection.list.items {
-            // An item without an id stands for an engine, or for a container of which only the name
-            // is known.
+            // An item without an id stands for an engine itself, or for a container of which only
+            // the name is known. It has no cgroup to be matched with.
             let Some(id) = id(found) else {
                 let unknown = |error| found.clone().with_state(ItemState::Unknown).with_text(error);
                 items.push(inspection.list.error.as_deref().map_or_else(|| found.clone(), unknown));

@@ -88,7 +88,8 @@ impl ChipState {
             self.items.clear();
             self.items = fans.map(|fan| self.measure(fan)).collect::<Result<_, _>>()?;
         } else if chip.is_off() || self.items.is_empty() {
-            // A sleeping device is normal, but a fan that had failed stays failed.
+            // The device sleeps, which is normal, so its fans get no state. Only a fan that had
+            // failed before stays failed.
             let item = |fan: &Sensor| {
                 let failed = self
                     .items

@@ -177,8 +177,9 @@ fn measure(host: &Host, device: &str, name: &str) -> Item {
     }
 }
 
-/// The configuration space of an unresponsive PCI device reads as all ones. Eight bytes are
-/// compared, because the first four are also all ones on a healthy virtual function.
+/// Whether the card no longer responds on the PCI bus. The configuration space of such a device
+/// reads as all ones. Eight bytes are compared, because the first four are also all ones on a
+/// healthy virtual function.
 fn is_off_the_bus(host: &Host, device: &str) -> bool {
     let (file, mut head) = (File::open(host.path(&format!("{device}/config"))), [0; 8]);
     file.and_then(|mut file| file.read_exact(&mut head)).is_ok() && head == [0xff; 8]

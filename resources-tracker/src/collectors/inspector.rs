@@ -1,5 +1,6 @@
-//! Reports whether the inspector is working. The lists that the inspector supplies would eventually
-//! raise alerts by going stale, but this collector notices sooner and names the cause.
+//! Reports whether the inspector is working. If it stops, the data that it supplies, such as
+//! containers and drives, would eventually raise alerts by going stale. This collector notices
+//! sooner, and names the cause.
 
 use std::time::Duration;
 
@@ -10,6 +11,7 @@ use crate::lists::{Collector, Description, Host, Inspection, ReadError};
 /// The kind of the inspector's heartbeat file, and the name of the item that reports it.
 const SERVICE: &str = "service";
 
+/// The kinds of all files that the inspector writes: its heartbeat, and one for each job.
 const FILES: [&str; 6] = [SERVICE, "container", "gpu", "journal", "smart", "zpool"];
 
 #[derive(Default)]
@@ -63,7 +65,8 @@ impl Collector for Inspector {
         for Inspection { list, is_stale } in found.iter().filter(|it| &*it.list.kind != SERVICE) {
             let item = Item::new(&list.kind);
             items.push(match &list.error {
-                // With the same text as the item `service`, the hub merges both into one alert.
+                // The whole inspector is down. Give this item the same text as the item `service`,
+                // because the hub merges items with the same cause into one alert.
                 Some(error) if is_dead => item.with_state(ItemState::Unknown).with_text(error),
                 _ if *is_stale => {
                     item.with_state(ItemState::Unknown).with_text("not inspected lately")

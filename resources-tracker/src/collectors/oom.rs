@@ -14,8 +14,8 @@ use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, c
 
 /// How long a kill counts as recent.
 const RECENT: Duration = Duration::from_secs(600);
-/// How long the item stays failed after a kill. A kill is a single event, and must not look like an
-/// outage of ten minutes.
+/// How long the item stays failed after a kill. This is shorter than `RECENT`, because a kill is a
+/// single event and should not look like an outage of ten minutes.
 pub(super) const FAILED_MS: u64 = 5 * 60_000;
 
 const COLUMNS: &[ColumnDescription] = &[column(
@@ -35,6 +35,7 @@ pub(super) struct Oom {
     /// The time of each rise, the rise of `total`, and the rise of `in_containers`. There is at
     /// most one entry per reading within [`RECENT`].
     recent: VecDeque<(Instant, u32, u32)>,
+    /// Since when the item has been failed; `None` while it is not.
     failed_ms: Option<u64>,
 }
 

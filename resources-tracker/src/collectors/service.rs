@@ -82,7 +82,8 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
         let reason = "systemd no longer answers on D-Bus; run `systemctl daemon-reexec`";
         return Err(ReadError::Failed(reason.into()));
     }
-    // End restart loops here, because no signal announces that a unit has run for long enough.
+    // End the restart loops whose time is up. The D-Bus thread cannot do that, because it wakes
+    // only for signals, and no signal announces that a unit has run for long enough.
     let (units, now_ms) = (systemd.units.as_mut().ok_or(ReadError::Absent)?, now_ms());
     for unit in &mut *units {
         unit.unconfirmed.take_if(
@@ -136,7 +137,8 @@ fn item(unit: &Unit) -> Item {
         _ if unit.awaits_restart() && unit.result == "success" => {
             (Ok, "finished, and waits for its next run")
         }
-        // With `Restart=` a unit that keeps crashing may never be `failed`.
+        // With `Restart=`, a unit that keeps crashing may never reach systemd's state `failed`. So
+        // waiting for a restart after a crash also counts as failed.
         _ if unit.awaits_restart() => {
             (Failed, &*format!("{}, and waits for its restart", cause(unit)))
         }

@@ -1,8 +1,8 @@
 //! Reports this month's network traffic, which hosting providers bill.
 //!
 //! The collector is on by default. If counting began only when somebody needed it, the count would
-//! be incomplete until the next month. It costs one list per minute and one small file write per
-//! hour.
+//! be incomplete until the next month. It costs little: one small addition to a sample per minute,
+//! and one small file write per hour.
 
 mod calendar;
 mod count;

@@ -1,7 +1,8 @@
 //! Reports the uninterruptible power supplies that the NUT server on this host manages.
 //!
-//! The battery of a UPS is reported as a separate item, because each item has only one alert. On a
-//! shared item, an alert about a worn battery could last for weeks and hide every power cut.
+//! The battery of a UPS is reported as a separate item, because an item can have only one alert. An
+//! alert about a worn battery can last for weeks, and on the UPS's own item it would hide every
+//! power cut in that time.
 
 mod status;
 
@@ -37,8 +38,8 @@ pub(super) struct Ups {
     /// The server from `--nut-address`, if that is set.
     server: Option<SocketAddr>,
     /// Whether the server on the default port last had a UPS; loaded at the first reading. It is
-    /// stored on disk because the tracker may start before NUT after a power cut. The UPS would
-    /// then count as removed, which would end its alert.
+    /// stored on disk because the tracker may start before NUT after a power cut. Without this
+    /// memory, the UPS would then count as removed, which would end its alert.
     had_ups: Option<bool>,
     /// The state from earlier readings, by the name of the UPS.
     trends: BTreeMap<String, Trend>,
@@ -109,7 +110,8 @@ impl Ups {
         }
         let devices = match response {
             Ok(devices) if devices.is_empty() => return Err(ReadError::Absent),
-            // `/run/nut` also exists on a host that has only the NUT client.
+            // `/run/nut` also exists on a host that has only the NUT client. So a refused
+            // connection is not an error, unless a server was configured or had a UPS before.
             Err(error) if self.server.is_none() && !had_ups && is_refused(&error) => {
                 return Err(ReadError::Absent);
             }

@@ -109,8 +109,8 @@ impl Collector for Zpool {
 fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
     let at = items.iter().position(|item| &*item.name == name);
     let is_failed = at.is_some_and(|at| items[at].state == Some(ItemState::Failed));
-    // The inspector uses the same severities, but increases that of a degraded pool for its lost
-    // disks.
+    // These severities match the inspector's, so that the two can be compared. The inspector's
+    // severity for a degraded pool may be higher, as it grows with each lost disk.
     let (problem, severity) = match state {
         "ONLINE" | "TRANSITIONING" | "" => (None, 0),
         "DEGRADED" => (Some("is degraded"), 2),

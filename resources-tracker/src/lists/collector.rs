@@ -9,9 +9,9 @@ use super::Source;
 use super::host::{Host, ReadError};
 use crate::collect::CollectSettings;
 
-/// How long a collector that found nothing is paused. The value is just under 30 s, so that
-/// collectors for absent hardware are next read together with those that run every 30 s, and cause
-/// no extra wake-up of the thread.
+/// How long a collector that found nothing is paused. The value is just under 30 s, so that the
+/// pause is over when the collectors with a period of 30 s next run. The paused collector is then
+/// read together with them, and causes no extra wake-up of the thread.
 const ABSENT_PAUSE: Duration = Duration::from_millis(29_500);
 
 /// Reports all things of one kind on this host, such as batteries or RAID arrays.

@@ -122,7 +122,9 @@ impl Kinds {
         let kind = &mut self.known[at];
         kind.log(list.error.as_deref().map(str::to_owned).or(error));
         let pause = Duration::from_millis(list.every_ms).min(MAX_PAUSE);
-        // An unchanged list can wait for the next reading if that comes before `pause` has passed.
+        // `pause` is the longest allowed time between two lists of this kind. An unchanged list
+        // need not be sent now if the next reading, one `period` from now, is still within that
+        // time.
         let can_wait = kind.sent.is_some_and(|(sent, hash_sent)| {
             hash == hash_sent && now.saturating_duration_since(sent) + period <= pause
         });

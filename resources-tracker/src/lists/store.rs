@@ -22,7 +22,8 @@ impl Store {
         Self { dir, ..Self::default() }
     }
 
-    /// Disables saving. `--once` needs that, as a tracker may be running at the same time.
+    /// Disables saving. `--once` needs that, because it must not overwrite the state of a tracker
+    /// that is running at the same time.
     pub(crate) fn read_only(self) -> Self {
         Self { is_read_only: true, ..self }
     }

@@ -76,8 +76,8 @@ impl Buffer {
         let Recovered { samples, dropped } = recovered.unwrap_or_default();
         for stored in samples {
             let id = buffer.queue.push(Entry::new(None, Some(stored.location), stored.dropped));
-            // Assume that all samples are from one host. `can_join` verifies that before they are
-            // joined.
+            // Link each sample to the previous one, so that they can share a message. This assumes
+            // that all are from one host, which `can_join` verifies before they are joined.
             id.checked_sub(1).into_iter().for_each(|before| buffer.queue.link(before, id));
         }
         for stored in dropped {
@@ -101,6 +101,8 @@ impl Buffer {
         let id = self.queue.next_id();
         let (before, group) = self.hosts.add(&sample.message.topic, id, now);
         self.queue.push(Entry::new(Some(Box::new(sample)), None, reported_drops));
+        // Every sample begins as deferred. If it must not wait, it is released below, together with
+        // the deferred samples of its host.
         self.queue.start(id);
         if let Some(before) = before {
             self.queue.link(before, id);
@@ -135,7 +137,8 @@ impl Buffer {
     }
 
     /// Makes the newest sample and all later ones live, and all others backlog. Deferred samples
-    /// stay live, because the alert rules would ignore them if they arrived after a newer sample.
+    /// stay live too. As backlog they would arrive after a newer sample, and the alert rules would
+    /// then ignore them.
     pub(super) fn newest_is_live(&mut self) {
         self.queue.newest_is_live();
         if let Some((first, _)) = self.hosts.oldest() {

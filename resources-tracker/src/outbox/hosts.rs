@@ -18,14 +18,17 @@ pub(super) struct Hosts {
 
 #[derive(Debug)]
 struct HostSamples {
+    /// The id of the host's newest sample.
     newest: u64,
     /// The id of the host's newest group, which may have been released already.
     group: u64,
 }
 
-/// Deferred samples of one host, which are released together.
+/// Deferred samples of one host. They are *released* together, which makes them ready to be
+/// published.
 #[derive(Debug)]
 struct Group {
+    /// When the first of the samples was added.
     since: Instant,
     ids: Vec<u64>,
 }

@@ -24,7 +24,8 @@ impl Pace {
 
     /// The earliest time at which the next sample may pass; `None` means immediately.
     pub(super) fn next_at(&self) -> Option<Instant> {
-        // Just after boot the subtraction can underflow. There is then nothing to wait for.
+        // An `Instant` counts from the host's boot, so the subtraction can underflow just after it.
+        // There is then nothing to wait for.
         self.due.and_then(|due| due.checked_sub(AHEAD))
     }
 

@@ -86,8 +86,8 @@ impl<T> Queue<T> {
         if self.in_memory.len() < self.capacity {
             return None;
         }
-        // This search is short. It skips only samples in flight and deferred ones, which are the
-        // newest of their hosts.
+        // This linear search is short. It skips only samples in flight, whose number is limited,
+        // and deferred samples, which are the newest of their hosts and so come late in this order.
         let waiting = self.in_memory.iter().find(|id| self.waiting.contains(*id));
         waiting.or_else(|| self.in_memory.first()).copied()
     }

@@ -47,7 +47,8 @@ impl Timer {
         // A time of zero would turn the timer off.
         let it_value = time.max(Duration::from_nanos(1)).try_into().map_err(io::Error::other)?;
         let once = Itimerspec { it_value, it_interval: Timespec::default() };
-        // This resets the count of expirations, so the file is never read.
+        // Setting the timer also resets its count of expirations, so there is no need to read the
+        // file to clear that count.
         timerfd_settime(&*file, TimerfdTimerFlags::empty(), &once)?;
         file.readable().await?.clear_ready();
         Ok(())

@@ -38,15 +38,16 @@ pub(super) fn fetch(exporter: &Exporter, timeout: Duration) -> Result<SeriesSet,
     };
     let (origin, begun) = (format!("http://{}", exporter.address), Instant::now());
     let get = |path: &str| {
-        // With this header, a probing exporter reports an unresponsive target before our timeout
-        // ends.
+        // This header tells the exporter our timeout. An exporter that probes other targets, such
+        // as blackbox_exporter, then gives up on an unresponsive target in time to report it.
         let request = ureq::http::Request::get(format!("{origin}{path}"))
             .header("X-Prometheus-Scrape-Timeout-Seconds", timeout.as_secs());
         let request = agent.configure_request(request.body(&[][..])?);
         agent.run(request.timeout_global(Some(timeout.saturating_sub(begun.elapsed()))).build())
     };
     let mut response = get(&exporter.path).map_err(failed)?;
-    // Many frameworks redirect `/metrics` to `/metrics/`.
+    // Follow redirects within the same origin, because many frameworks redirect `/metrics` to
+    // `/metrics/`.
     for _ in 0..MAX_REDIRECTS {
         let location =
             response.headers().get("location").and_then(|it| it.to_str().ok()).unwrap_or_default();

@@ -27,6 +27,8 @@ struct Thresholds {
     high: [f64; 2],
     /// A change of the highest value by this much since the last published sample is significant.
     jump: f64,
+    /// Calls its second argument with each value of the metric in a measure, such as the usage of
+    /// each disk.
     values: fn(&Measure, &mut dyn FnMut(f64)),
 }
 
@@ -137,8 +139,8 @@ impl ChangeDetector {
         let measure = &sample.measure;
         let now_ms = measure.timestamp_ms;
         let has_clock_jumped = self.advance_clock(now_ms, interval_ms);
-        // The first sample of a run and of each connection carries `system`, and the last sample is
-        // `stopping`. Neither may wait.
+        // The first sample after the tracker starts or reconnects has the field `system`, and the
+        // last sample before it stops has `stopping`. Neither may wait.
         let is_boundary = measure.system.is_some() || measure.stopping;
         let mut findings = Findings::default();
         self.compare_states(sample, &mut findings);
@@ -164,7 +166,8 @@ impl ChangeDetector {
             self.holds_end_ms.clear();
             self.values.iter_mut().for_each(|values| values.alert_until_ms = 0);
         }
-        // After a suspend, the hub may consider the host offline.
+        // A long gap means that the host was suspended. The hub may consider it offline by now, so
+        // the sample must not wait.
         let has_resumed = before_ms > 0 && now_ms > before_ms + 3 * interval_ms;
         is_set_back || has_resumed
     }

@@ -37,10 +37,13 @@ pub(super) struct Congestion {
     /// The index of the current period in [`PERIODS_MS`].
     level: usize,
     round_trip: Duration,
+    /// Since when the broker has been slow, counted anew after each step up.
     slow_since_ms: Option<u64>,
+    /// When the next step down is due.
     step_down_ms: Option<u64>,
     /// When the last step was taken, if it was a step down.
     stepped_down_ms: Option<u64>,
+    /// The current base of the random wait before a step down.
     wait_ms: u64,
     random: fastrand::Rng,
 }

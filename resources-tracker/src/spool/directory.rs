@@ -55,7 +55,8 @@ pub(super) fn lock(dir: &Path) -> Result<Option<FileLock>, SpoolError> {
         Err(TryLockError::Error(error)) if accepts_nothing(&error) => return Ok(None),
         Err(TryLockError::Error(error)) => return Err(unusable(error)),
     };
-    // The lock file may be writable even if the directory is not.
+    // Also test that a file can be created, because an existing lock file may be writable even if
+    // the directory is not.
     let probe = dir.join("probe");
     match fs::write(&probe, b"").and_then(|()| fs::remove_file(&probe)) {
         Err(error) if !accepts_nothing(&error) => Err(unusable(error)),

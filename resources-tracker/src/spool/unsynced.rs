@@ -13,8 +13,8 @@ use super::directory;
 /// The minimum time between two syncs.
 pub(super) const SYNC_PERIOD: Duration = Duration::from_secs(5);
 
-/// The maximum number of full segments that wait for a sync. If a disk is slower than that, the
-/// kernel writes back the others by itself within half a minute.
+/// The maximum number of full segments that are kept open for the next sync. Further segments are
+/// not synced, but the kernel writes them back by itself within half a minute.
 const MAX_FULL_SEGMENTS: usize = 16;
 
 /// The files that the next sync must cover, and the time of the last sync.

@@ -12,7 +12,8 @@ use crate::exposition::{Parser, SeriesSet};
 /// The period of a script whose file does not state one.
 const DEFAULT_PERIOD: &str = "1h";
 
-/// The list of an unchanged file is sent at least this often, for hub services that start later.
+/// The list of an unchanged file is sent at least this often, so that a hub service that has just
+/// started receives it too.
 pub(super) const RESEND: Duration = Duration::from_secs(60);
 
 /// The extensions that editors, package managers and scripts give to temporary files.

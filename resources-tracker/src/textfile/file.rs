@@ -58,6 +58,7 @@ pub(super) enum FileReading {
 /// The state of one file in the scripts' directory.
 #[derive(Debug)]
 pub(super) struct File {
+    /// The reading that is reported.
     shown: FileReading,
     /// A newer reading that may be a partial write, and the time since which the file has looked
     /// incomplete.
@@ -117,6 +118,9 @@ impl File {
         self.accept(found, now_ms);
     }
 
+    /// Reports `found` immediately if it looks complete, and otherwise holds it back as
+    /// `unconfirmed`. It looks incomplete if the file is invalid or missing, or was rewritten in
+    /// place and has lost items.
     fn accept(&mut self, found: FileReading, now_ms: u64) {
         let (is_whole, since_ms) = match (&found, &self.shown) {
             (

@@ -104,8 +104,8 @@ fn item(written: WrittenItem) -> Result<Item, &'static str> {
     Ok(item)
 }
 
-/// Parses a state. An unknown state is an error here. Messages tolerate one because they may come
-/// from a newer version, but a script's file does not.
+/// Parses a state; `None` for an unrecognised word. Messages tolerate such a word, because it may
+/// come from a newer version. In a script's file it is an error.
 pub(super) fn state(word: &str) -> Option<ItemState> {
     let states = [ItemState::Ok, ItemState::Warning, ItemState::Failed, ItemState::Unknown];
     states.into_iter().find(|state| state.as_str().eq_ignore_ascii_case(word))

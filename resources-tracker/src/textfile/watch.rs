@@ -59,9 +59,9 @@ impl Watch {
             // itself.
             inotify::remove_watch(&self.file, old).ok();
         }
-        // If an ancestor is watched, the next directory on the way to `dir` was missing. Changes
-        // may go unnoticed if it exists after all, because it appeared just before the watch began
-        // or is a dangling link.
+        // If an ancestor is watched, `below` is the missing directory inside it, whose creation
+        // will cause an event. If `below` exists after all, no such event will come: it appeared
+        // just before the watch began, or is a dangling link.
         self.watched.is_some() && below.is_none_or(|path| path.symlink_metadata().is_err())
     }
 

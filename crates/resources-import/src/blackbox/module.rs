@@ -12,6 +12,8 @@ use crate::value::Value;
 /// The exporter ends a probe this long before Prometheus's scrape timeout.
 const TIMEOUT_OFFSET: Duration = Duration::from_millis(500);
 
+/// The keys without which the request would fail, each with the feature that the checker lacks for
+/// it. A check with such a key is imported as disabled.
 const NEEDED_FOR_REQUEST: [(&str, &str); 3] = [
     ("oauth2", "OAuth 2 authentication"),
     ("tls_config.ca", "inline CA certificate; save it as a file, and name that in `authority`"),
@@ -90,9 +92,9 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
         let body = secret_in(draft, None, file);
         draft.set("body", body);
     }
-    let stays =
+    let ignores_redirects =
         probe.is_on("no_follow_redirects") | (probe.switch("follow_redirects") == Some(false));
-    if stays {
+    if ignores_redirects {
         draft.redirects(0);
     }
     let codes =
@@ -101,7 +103,7 @@ fn http(draft: &mut Draft, probe: &mut Fields, target: &Target) -> Result<(), St
         draft.status(&codes)?;
     }
     for (key, expects_tls) in [("fail_if_not_ssl", true), ("fail_if_ssl", false)] {
-        if probe.is_on(key) && !(stays && is_https == expects_tls) {
+        if probe.is_on(key) && !(ignores_redirects && is_https == expects_tls) {
             draft.note(format!(
                 "{key} is not checked: the checker accepts either scheme after redirects"
             ));
@@ -172,6 +174,7 @@ fn authentication(draft: &mut Draft, probe: &mut Fields) {
     }
 }
 
+/// A secret that the checker reads from `file`, with `prefix` before the file's content.
 fn secret_in(draft: &mut Draft, prefix: Option<String>, file: String) -> Value {
     draft.note_file(&file);
     let parts = prefix.map(Value::from).into_iter().chain([Value::table([("file", file.into())])]);
@@ -227,7 +230,7 @@ fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
         );
     }
     // The checker sends once and then reads, so it can reproduce a dialogue only up to its first
-    // `expect`.
+    // `expect`. `first_lost` is the index of the first step that is not reproduced completely.
     let (mut sent, mut first_lost) = (String::new(), None);
     for (index, step) in steps.iter().enumerate() {
         let mut step = Fields::new(step.clone()).unwrap_or_default();
@@ -235,7 +238,8 @@ fn tcp(draft: &mut Draft, probe: &mut Fields, target: &Target) {
         step.allow("starttls", &["false"]);
         let is_plain = step.rest(1).is_empty();
         if let Some(pattern) = expect {
-            // The exporter matches each line separately, without its line ending.
+            // The exporter matches each line separately, without its line ending. The flags `(?mR)`
+            // have the same effect: `^` and `$` match at each line, whether it ends in LF or CRLF.
             let is_whole =
                 draft.matches(format!("(?mR){pattern}")).is_ok() && send.is_none() && is_plain;
             first_lost = Some(index + usize::from(is_whole));

@@ -54,7 +54,7 @@ impl Target {
         }
     }
 
-    /// The target's host and port. The rest of a URL may be secret.
+    /// The target's host and port. The rest of a URL is left out, as it may be secret.
     pub(super) fn host(&self) -> String {
         let rest = self.address.split_once("://").map_or(&*self.address, |(_, rest)| rest);
         let url = Url::parse(&format!("any://{}", in_url(rest))).ok();
@@ -65,8 +65,9 @@ impl Target {
     }
 }
 
-/// The targets of a group whose job is unknown. Jobs usually take the module from the label
-/// `module`.
+/// The targets of a group (a table with `targets` and `labels`) that is given without its scrape
+/// job. The job's relabelling rules are then unknown, so this assumes the usual rule, which takes
+/// the module from the label `module`.
 pub(super) fn targets_of_group(group: Value, report: &mut Report) -> Option<Vec<Target>> {
     let (addresses, mut labels) = read_group(group, report)?;
     if let Some(module) = labels.remove("module") {

@@ -1,5 +1,5 @@
-//! Reads a targets file, which is a plain list, groups as in `file_sd_configs`, or Prometheus
-//! scrape jobs.
+//! Reads a targets file. It contains a plain list of targets, target groups as in
+//! `file_sd_configs`, or Prometheus scrape jobs.
 
 use std::path::Path;
 

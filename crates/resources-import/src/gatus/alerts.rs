@@ -15,8 +15,8 @@ const SUCCESSES: u64 = 2;
 /// The maximum length of a number, boolean or duration.
 const MAX_VALUE_BYTES: usize = 100;
 
-/// Copies an alert's threshold settings. Overlong values are not copied. All alerts of a provider
-/// read the same `default-alert`, so such a value would be copied for each of them and could
+/// Copies an alert's threshold settings, except for overlong values. All alerts of a provider share
+/// one `default-alert`, so an overlong value there would be copied once for each alert, which could
 /// exhaust memory.
 fn thresholds(alert: &Value) -> Fields {
     let keys = ["enabled", "failure-threshold", "success-threshold", "minimum-reminder-interval"];
@@ -29,7 +29,7 @@ fn thresholds(alert: &Value) -> Fields {
 }
 
 /// Applies `alerts` to `draft`. `providers` is the table `alerting`, whose `default-alert` supplies
-/// what an alert leaves out.
+/// what an alert leaves out. `heartbeat` is the interval at which an external endpoint must report.
 pub(super) fn add(
     draft: &mut Draft,
     alerts: &[Value],
@@ -70,7 +70,8 @@ pub(super) fn add(
             draft.note(format!(
                 "a reported failure alerts immediately, where Gatus waited for {first}"
             ));
-            // In Gatus, each further interval without a report counted as one more failure.
+            // In Gatus, each interval without a report counted as one failure. So the failures
+            // after the first become a grace time of one interval each.
             if let Some(every) = heartbeat {
                 draft
                     .set("grace", every.saturating_mul((first - 1).try_into().unwrap_or(u32::MAX)));

@@ -79,7 +79,8 @@ impl<'a> Condition<'a> {
     /// Parses a condition.
     ///
     /// # Errors
-    /// Says why the checker cannot express it, without quoting it.
+    /// Says why the checker cannot express the condition. The error never quotes the condition,
+    /// which may contain a secret.
     pub(super) fn parse(text: &'a str) -> Result<Self, &'static str> {
         let (sign, operator) = OPERATORS
             .into_iter()

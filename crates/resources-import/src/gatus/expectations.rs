@@ -41,9 +41,13 @@ const MAX_CONDITIONS: usize = 100;
 struct Expected {
     /// The accepted status codes. Gatus accepts all of them unless a condition says otherwise.
     status: BTreeSet<u64>,
+    /// The maximum response time.
     slowest: Option<Duration>,
+    /// The minimum remaining lifetime of the certificate.
     certificate: Duration,
+    /// Whether a condition has set the expected DNS response code.
     has_rcode: bool,
+    /// Whether a condition requires a record in the DNS response.
     needs_record: bool,
 }
 
@@ -181,7 +185,7 @@ fn time(value: &str) -> Result<Duration, &'static str> {
 
 fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str> {
     let (operator, value) = match (condition.function, &condition.operand) {
-        // Gatus treats a field with the value null as missing.
+        // Gatus treats a field with the value null as missing, so `has()` becomes "is not null".
         (Some(Function::Has), _) if condition.wants_any() => ("not", "null".into()),
         (Some(Function::Has), _) if condition.truth().is_some() => {
             draft.differs(

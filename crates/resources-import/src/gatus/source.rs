@@ -21,7 +21,8 @@ pub(crate) struct Source {
 }
 
 impl Source {
-    /// Adds the YAML documents in `text`, and returns them, as they may belong to another tool.
+    /// Adds the YAML documents in `text`. They are also returned, so that the caller can try other
+    /// tools' formats if they are not a Gatus configuration.
     pub(crate) fn add(&mut self, text: &str) -> Result<Vec<Value>, String> {
         // Replace the environment variables with marks first, as a text with `${NAME}` need not be
         // valid YAML.

@@ -31,8 +31,9 @@ impl Database {
     pub(super) fn open(file: &Path) -> Result<Self, String> {
         let mut file = file.canonicalize().map_err(|error| error.to_string())?;
         let (has_log, has_index) = (beside(&file, "-wal").exists(), beside(&file, "-shm").exists());
-        // Work on a copy if the write-ahead log has no index file. SQLite would create that file,
-        // and a Kuma that runs as another user could not open it.
+        // Work on a copy if the write-ahead log has no index file (`-shm`). SQLite would otherwise
+        // create that file in Kuma's directory under our user, and Kuma could not open it if it
+        // runs as another user.
         let mut copy = None;
         if has_log && !has_index {
             let dir =

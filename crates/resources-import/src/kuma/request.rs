@@ -42,7 +42,8 @@ pub(super) fn fill(
     if let Some(codes) = monitor.text("accepted_statuscodes_json") {
         draft.status(&accepted(&codes).ok_or("its accepted status codes cannot be read")?)?;
     }
-    // Add the custom headers first, as they override the headers for authentication and the body.
+    // Add the custom headers first. The first header of a name wins, and custom headers must
+    // override those that are added below for authentication and the body.
     let mut has_authorization = false;
     if let Some(headers) = monitor.text("headers").filter(|text| !text.trim().is_empty()) {
         let headers = serde_json::from_str(&headers).ok().and_then(|it| fields::pairs(&it));
@@ -102,7 +103,7 @@ fn proxy(draft: &mut Draft, mut proxy: Fields) {
         let (host, port) = (in_url(&proxy.text("host")?), proxy.number("port")?);
         let mut url = Url::parse(&format!("{scheme}://{host}:{port}")).ok()?;
         if proxy.is_on("auth") {
-            // The setters do not escape a percent sign.
+            // `set_username` and `set_password` do not escape a percent sign, so escape it here.
             let mut part = |key| proxy.text(key).unwrap_or_default().replace('%', "%25");
             url.set_username(&part("username")).ok()?;
             url.set_password(Some(&part("password"))).ok()?;
@@ -161,7 +162,8 @@ fn authentication(draft: &mut Draft, monitor: &mut Fields, has_authorization: bo
 
 fn keyword(draft: &mut Draft, monitor: &mut Fields) {
     let Some(keyword) = monitor.text("keyword") else { return };
-    // JSON may escape these characters, or have spaces around them.
+    // In a JSON response these characters may be escaped, or have spaces around them. The checker
+    // would then not find the keyword, so add a note.
     if keyword.contains(|it: char| !it.is_ascii() || "\"\\/<>&'+=:,[]{}".contains(it)) {
         draft.differs(
             "keywords in JSON: Kuma searched JSON after decoding escapes such as \\u00f6 and removing \
@@ -186,7 +188,7 @@ fn query(draft: &mut Draft, monitor: &mut Fields) -> Result<(), &'static str> {
     }
     let number = || Value::number(expected.trim()).ok_or("its expected value is no number");
     let text = || if counted.is_some() { number() } else { Ok(expected.as_str().into()) };
-    // Without a path, the response need not be JSON.
+    // The path `$` means the whole response, which then need not be JSON. So it is matched as text.
     let is_whole = path == "$" && counted.is_none();
     let (operator, value) = match &*operator {
         "==" if is_whole => return draft.matches(format!(r#"^\s*"?{}"?\s*$"#, escape(&expected))),

@@ -73,7 +73,8 @@ fn is_stream(content_type: &[u8]) -> bool {
     STREAMS.iter().any(|begin| content_type.starts_with(begin.as_bytes()))
 }
 
-/// Decompresses the first `limit` bytes of the content, and returns whether there are more.
+/// Decompresses `packed`, up to `limit` bytes of output. `is_cut` means that `packed` was itself
+/// truncated. Returns the output and whether it is incomplete, or `None` if the data is invalid.
 pub(in crate::probe) fn unpack(
     mut packed: &[u8],
     is_gzip: bool,
@@ -91,7 +92,8 @@ pub(in crate::probe) fn unpack(
             _ => Box::new(DeflateDecoder::new(&mut packed)),
         };
         let read = decoder.take((limit + 1 - body.len()) as u64).read_to_end(&mut body);
-        // Another gzip member may follow, or stray output from a script.
+        // Continue only if another gzip member follows. Anything else, such as stray output from a
+        // script on the server, is ignored.
         if read.is_err() || body.len() > limit || !packed.starts_with(&[0x1f, 0x8b]) {
             break read.is_ok();
         }

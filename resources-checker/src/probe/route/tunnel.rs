@@ -115,8 +115,8 @@ impl Tunnel<'_> {
                     trace.step(format!("the proxy connected to {host}:{}", self.route.port));
                     return Ok(stream);
                 }
-                // A failure of the target is more informative than an address family that the proxy
-                // rejects.
+                // Keep an earlier failure of the target. It is more informative than a later error,
+                // such as the proxy rejecting the other address family.
                 Err(_) if matches!(worst, Some(Status::Failed(_))) => {}
                 Err(status) => worst = Some(status),
             }
@@ -151,9 +151,9 @@ impl Tunnel<'_> {
         trace: &mut Trace,
     ) -> Result<Head, Status> {
         trace.timeout_status = Some(blame_proxy(failed("timed out")));
-        // A proxy is silent both when it waits for a dead target and when it hangs itself. Halfway
-        // to the deadline, test whether it still responds. If it does, a timeout is the target's
-        // fault.
+        // A proxy sends nothing while it waits for a dead target, but also when the proxy itself
+        // hangs. To tell these apart, test halfway to the deadline whether the proxy still responds
+        // on another connection. If it does, a timeout is the target's fault.
         let watch = async {
             tokio::time::sleep(trace.time_left() / 2).await;
             if self.responds(trace).await.is_some() {
@@ -182,8 +182,8 @@ impl Tunnel<'_> {
         }
     }
 
-    /// Tests whether the proxy works, with a request that has no target and that it must handle
-    /// itself.
+    /// Tests whether the proxy works, with a request that names no target, so that the proxy must
+    /// respond by itself.
     async fn responds(self, trace: &Trace) -> Option<()> {
         let mut stream = self.dial(trace).await.ok()?;
         stream.write_all(b"OPTIONS * HTTP/1.0\r\nMax-Forwards: 0\r\n\r\n").await.ok()?;
@@ -217,8 +217,9 @@ impl Tunnel<'_> {
             Host::Ipv6(address) => (4, address.octets().into()),
         };
         let request = [&[5, 1, 0, kind], &address[..], &self.route.port.to_be_bytes()].concat();
-        // The proxy has shown that it works, so from here on a timeout is the target's fault. So is
-        // a closed connection, which is how OpenSSH reports a dead target.
+        // The proxy has shown that it works, so from here on a timeout is the target's fault. A
+        // closed connection is also blamed on the target, because that is how the SOCKS proxy of
+        // OpenSSH reports a dead target.
         trace.timeout_status = Some(failed("timed out"));
         let reply =
             exchange(stream, &request).await.map_err(|_| unreachable("connection closed"))?;

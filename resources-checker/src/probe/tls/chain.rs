@@ -16,7 +16,7 @@ use rustls::{CertificateError, Error};
 use super::certificate::Fields;
 use crate::outcome::Certificate;
 
-/// The system's CAs are read again after this time, as updates change them.
+/// The system's CAs are read again after this time, as package updates change them.
 const SYSTEM_KEPT: Duration = Duration::from_secs(600);
 
 /// The maximum number of signatures that the path search verifies, since a server could send a
@@ -75,8 +75,8 @@ impl CaCertificates {
     pub(super) fn system() -> Arc<Self> {
         static SYSTEM: Mutex<Option<(Instant, Arc<CaCertificates>)>> = Mutex::new(None);
         let mut kept = SYSTEM.lock().unwrap_or_else(PoisonError::into_inner);
-        // Reading can also fail for lack of file descriptors, so an empty result is cached only
-        // briefly.
+        // An empty result may only mean that the process had no free file descriptor, so it is
+        // cached only briefly.
         let time = |it: &Self| if it.is_empty() { Duration::from_secs(1) } else { SYSTEM_KEPT };
         kept.take_if(|(read, authority)| read.elapsed() > time(authority));
         let read = || (Instant::now(), Arc::new(Self::new(Trust::of_system().certificates())));
@@ -137,8 +137,10 @@ impl CaCertificates {
     }
 }
 
-/// Finds the path to a trusted certificate that expires last, because an expiring cross-signature
-/// is harmless if there is another path.
+/// Finds the paths from the certificate `from` to a trusted certificate, and returns the path that
+/// stays valid longest. An expiring cross-signature is harmless if there is another path. `issuers`
+/// has the candidates, each with whether it is trusted. `budget` is the number of signatures that
+/// may still be verified.
 fn longest_lasting(
     from: &Fields<'_>,
     issuers: &[(&Fields<'_>, bool)],

@@ -11,6 +11,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
 
+/// A TLS stream that records requests for a renegotiation.
 pub(in crate::probe) struct Watched {
     pub(in crate::probe) stream: TlsStream<TcpStream>,
     /// Whether the server has requested a renegotiation, and has sent no data since.
@@ -25,7 +26,8 @@ impl AsyncRead for Watched {
     ) -> Poll<io::Result<()>> {
         let (had_output, filled) = (self.stream.get_ref().1.wants_write(), buffer.filled().len());
         let read = Pin::new(&mut self.stream).poll_read(context, buffer);
-        // The only message that a read can queue for sending is the refusal of a renegotiation.
+        // If the read has left rustls with something to send, the server has requested a
+        // renegotiation: the refusal is the only message that a read can queue.
         if !had_output && self.stream.get_ref().1.wants_write() {
             self.is_stalled.store(true, Ordering::Relaxed);
             drop(Pin::new(&mut self.stream).poll_flush(context));

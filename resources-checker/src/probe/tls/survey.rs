@@ -25,6 +25,8 @@ pub(super) const SUPPORTED_GROUPS: [u16; 3] = [29, 23, 24];
 /// P-521, X448, the finite fields, and X25519MLKEM768.
 const OTHER_GROUPS: [u16; 8] = [25, 30, 256, 257, 258, 259, 260, 0x11ec];
 
+/// The size limit of the *flight*: the handshake messages with which the server replies to the
+/// ClientHello.
 const MAX_FLIGHT_BYTES: usize = 128 * 1024;
 
 const KEY_SHARE: u16 = 51;
@@ -44,8 +46,8 @@ fn sized(width: usize, bytes: &[u8]) -> Vec<u8> {
     [&(bytes.len() as u32).to_be_bytes()[4 - width..], bytes].concat()
 }
 
-/// Builds the ClientHello record. It has no key share, so a TLS 1.3 server names the group that it
-/// wants.
+/// Builds the ClientHello record. It has no key share, which makes a TLS 1.3 server reply with the
+/// key exchange group that it wants.
 pub(super) fn hello(name: &ServerName<'_>, schemes: &[u16]) -> Vec<u8> {
     let list = |width, parts: &[&[u16]]| {
         sized(width, &parts.concat().into_iter().flat_map(u16::to_be_bytes).collect::<Vec<_>>())

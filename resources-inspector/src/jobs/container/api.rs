@@ -118,8 +118,8 @@ impl Container {
         self.config.as_ref()?.labels.as_ref()
     }
 
-    /// Whether a person is typing into the container. Compose services often have a terminal that
-    /// nobody uses.
+    /// Whether a person is typing into the container. Compose and swarm services often have a
+    /// terminal that nobody uses, so they count only if a client is attached to their input.
     pub(super) fn is_interactive(&self) -> bool {
         let is_service = self.labels().is_some_and(|it| it.project.is_some() || it.task.is_some());
         self.config.as_ref().is_some_and(|it| {

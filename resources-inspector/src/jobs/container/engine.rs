@@ -84,8 +84,9 @@ impl Engine {
     }
 
     /// Lists the engine's containers, and the engine itself while it does not respond.
-    /// `failed_before` is set if the engine had containers when it last responded, and names the
-    /// containers that may have an active alert.
+    /// `failed_before` has the names of the containers that were failed when the engine last
+    /// responded, and so may have an active alert. It is `None` if the engine had no containers
+    /// then, or is rootless.
     pub(super) fn items(&self, failed_before: Option<&[Box<str>]>, now_ms: u64) -> Listing {
         let (mut known, engine) = (lock(&self.known), self.socket.engine);
         known.containers.values_mut().for_each(|it| it.resume(failed_before.unwrap_or_default()));
@@ -149,7 +150,8 @@ impl Engine {
         let item = Item::new(&format!("{prefix}{engine} engine")).with_fact("engine", engine);
         match &known.error {
             Some((error, since_ms)) => {
-                // The socket may be left over from an engine that is no longer used.
+                // A refused connection is only a warning if the engine had no containers, because
+                // the socket may be left over from an engine that is no longer used.
                 let is_unused = !was_in_use && error.kind() == io::ErrorKind::ConnectionRefused;
                 let is_minor = is_unused || self.socket.user.is_some();
                 let item = item.with_state(match is_minor {
@@ -185,6 +187,9 @@ struct Watcher {
 impl Watcher {
     fn run(&self) {
         while self.known.strong_count() > 0 {
+            // For a socket-activated engine, `run` identifies its current invocation. If the engine
+            // closes the connection, it may be shutting down, and connecting would start it again.
+            // So the inner loop waits until that invocation has ended, for at most `SHUTDOWN`.
             let run = self.socket.activation().filter(|it| *it != Activation::Stopped);
             let is_closed = match self.watch() {
                 Ok(()) if run.is_none() => false,

@@ -19,7 +19,7 @@ pub(super) const LOOPING: &str = "keeps restarting";
 /// state raises an alert.
 const UNKNOWN_MS: u64 = 5 * 60_000;
 
-/// Podman reports a container as exited for a moment before it restarts it.
+/// How long a restart may take. Podman reports the container as exited during that time.
 const RESTART_TAKES_MS: u64 = 5_000;
 
 /// An exit within this time of a stop request is intended. A container may be slow to shut down.
@@ -35,17 +35,20 @@ pub(super) struct History {
     /// The last response about the container; `None` while only events are known.
     container: Option<Container>,
     restarts: Restarts,
-    /// The start of the current run, if the container was first seen with many restarts. That run
-    /// may be part of a loop.
+    /// When the container last started, if it already had many restarts when the inspector first
+    /// saw it. Whether it is still in a restart loop is then not known yet.
     unconfirmed_run_ms: Option<u64>,
-    /// When somebody last asked the engine to stop the container, since it was started.
+    /// When somebody last asked the engine to stop the container. It is cleared when the container
+    /// starts.
     stop_ms: Option<u64>,
-    /// Whether somebody has sent the container a signal since it was started. Docker then ignores
-    /// `unless-stopped`.
+    /// Whether somebody has sent the container a signal since it was started. Docker then does not
+    /// restart it, even with the restart policy `unless-stopped`.
     was_signalled: bool,
     /// The last exit code, which an engine forgets at a restart.
     exit_code: Option<i64>,
+    /// The time of the last OOM kill that the engine reported.
     killed_ms: Option<u64>,
+    /// The time of the last exit by `SIGKILL` that nobody requested from the engine.
     sigkill_ms: Option<u64>,
     /// Whether the inspector has seen the container exit. If the container exited before the
     /// inspector started, it is unknown whether somebody requested that.
@@ -80,6 +83,8 @@ impl History {
     pub(super) fn update(&mut self, container: Container, now_ms: u64) {
         let (count, state) = (container.restart_count, &container.state);
         let is_new = time_ms(&container.created).is_some_and(|ms| ms + LOOP_WINDOW_MS > now_ms);
+        // `before` is the restart count that is already accounted for. If the container is seen for
+        // the first time, its restarts count as recent only if it is restarting now or is new.
         let before = match &self.container {
             Some(before) => before.restart_count,
             None if &*state.status == "restarting" => 0,
@@ -90,7 +95,8 @@ impl History {
                 count
             }
         };
-        // A manual start resets the count.
+        // A lower restart count means that somebody started the container by hand, which resets the
+        // count. Its earlier crashes are then forgotten.
         if count < before {
             (self.restarts, self.unconfirmed_run_ms) = (Restarts::default(), None);
         }
@@ -270,9 +276,9 @@ impl History {
     pub(super) fn is_looping(&self, now_ms: u64) -> bool {
         let Some(container) = &self.container else { return false };
         let ended_ms = time_ms(&container.state.finished_at).unwrap_or_default();
-        let is_on_its_way = matches!(&*container.state.status, "running" | "restarting")
+        let is_up_or_restarting = matches!(&*container.state.status, "running" | "restarting")
             || (!self.is_intended(ended_ms) && now_ms.abs_diff(ended_ms) < RESTART_TAKES_MS);
-        is_on_its_way && self.restarts.is_looping(self.is_steady(now_ms), now_ms)
+        is_up_or_restarting && self.restarts.is_looping(self.is_steady(now_ms), now_ms)
     }
 
     /// Derives the state and its text. A container that was stopped on purpose has no state.
@@ -319,8 +325,8 @@ impl History {
         (state, text.to_owned())
     }
 
-    /// Explains why the container is down although it has a restart policy. Returns `None` unless
-    /// there is a known reason why the policy did not restart it, because the container must then
+    /// Explains why the container is down although it has a restart policy. Returns `None` if no
+    /// reason is known why the policy did not restart it. Without such a reason, the container must
     /// have been stopped on purpose.
     fn failure(&self, container: &Container, ended_ms: u64) -> Option<String> {
         let RestartPolicy { name, maximum_retry_count: max_retries } =

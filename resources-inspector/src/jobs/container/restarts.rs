@@ -8,8 +8,8 @@ use std::collections::VecDeque;
 pub(super) const LOOP_RESTARTS: usize = 3;
 pub(super) const LOOP_WINDOW_MS: u64 = 10 * 60_000;
 
-/// If a container crashes again within this time, its earlier loop continues. That loop then ends
-/// only after this long without a crash.
+/// If a container crashes again within this time of a loop's last crash, that is a *relapse*, and
+/// the earlier loop continues. It then ends only after this long without a crash.
 const RELAPSE_MS: u64 = 60 * 60_000;
 /// Crashes that all fall within this time are a burst, and may only mean that the container is
 /// waiting for a dependency, such as a starting database.
@@ -48,6 +48,8 @@ impl Restarts {
         (self.first_ms, self.is_loop) = (0, true);
     }
 
+    /// Whether the container is in a restart loop at `now_ms`. `is_steady` means that it is
+    /// running, and is healthy or has run for `STEADY_MS`.
     pub(super) fn is_looping(&self, is_steady: bool, now_ms: u64) -> bool {
         self.times_ms.front().is_some_and(|last_ms| {
             let was_burst = is_steady && last_ms.abs_diff(self.first_ms) < BURST_MS;

@@ -45,8 +45,9 @@ impl Socket {
         self.activation() == Some(Activation::Stopped)
     }
 
-    /// The maximum number of watched containers; the newest are kept. It is lower for rootless
-    /// engines, because any user can pretend to be one.
+    /// The maximum number of watched containers; the newest are kept. The limit is lower for a
+    /// rootless engine, because any user can create such a socket and report made-up containers on
+    /// it.
     pub(super) const fn max_containers(&self) -> usize {
         if self.user.is_some() { 128 } else { 2048 }
     }
@@ -67,8 +68,9 @@ impl Socket {
         // full.
         sockopt::set_socket_timeout(&socket, Timeout::Send, Some(timeout))?;
         rustix::net::connect(&socket, &SocketAddrUnix::new(&self.path)?)?;
-        // Check who is listening, because the user could have replaced the path with a link to a
-        // socket that only root may use.
+        // For a rootless engine, check that its own user is listening. That user could have
+        // replaced the path with a link to a socket that only root may use, and the inspector runs
+        // as root.
         let listener = sockopt::socket_peercred(&socket).map(|peer| peer.uid.as_raw());
         if self.user.as_ref().is_some_and(|(uid, _)| listener != Ok(*uid)) {
             return Err(io::Error::other("another user listens on its socket"));

@@ -1,5 +1,6 @@
-//! Merges the tasks of a Docker swarm service into one item. A swarm restarts a service by creating
-//! a new container with the same name.
+//! Merges the tasks of a Docker swarm service into one item. A *task* is one container of a
+//! service. A swarm does not restart a task, but replaces it with a new one, which the inspector
+//! lists under the same name.
 
 use resources_model::contract::{Item, ItemState};
 
@@ -31,7 +32,8 @@ fn slot(tasks: &[(&History, Item)], now_ms: u64) -> Option<(Item, bool)> {
     let crashes: Vec<_> = crashes.filter(|(ms, _)| is_in_window(*ms, now_ms)).collect();
     let mut restarts = Restarts::default();
     crashes.iter().for_each(|(ms, _)| restarts.add(*ms));
-    // A swarm keeps only five tasks, so the first crashes may have been removed.
+    // A swarm keeps only the last five tasks. With this many crashes, earlier ones may already have
+    // been removed, so treat the start of the loop as unknown.
     if crashes.len() > LOOP_RESTARTS {
         restarts.continue_loop();
     }

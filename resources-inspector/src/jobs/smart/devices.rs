@@ -156,7 +156,8 @@ impl Device {
         self.text(host, "queue/rotational").filter(|turns| turns == "1")?;
         let counters = self.text(host, "stat")?;
         let mut counters = counters.split_whitespace();
-        // Use the sector counts, because some kernels count a `smartctl` command as a request.
+        // Use the counts of sectors read and written. The counts of requests would not do, because
+        // some kernels count a `smartctl` command as a request.
         Some(format!("{} {}", counters.nth(2)?, counters.nth(3)?))
     }
 
@@ -187,8 +188,8 @@ pub(super) fn all(host: &Host, scanned: &[SmartDevice], named: &[SmartDevice]) -
             devices.push(found);
         }
     }
-    // Cheap enclosures can share an identifier, as do two paths to one disk. Use their labels
-    // instead.
+    // Keys must be unique, but cheap enclosures can share an identifier, as do two paths to one
+    // disk. Such devices get their labels as keys instead.
     let keys: Vec<String> = devices.iter().map(|device| device.key.clone()).collect();
     for device in &mut devices {
         if keys.iter().filter(|key| **key == device.key).count() > 1 {

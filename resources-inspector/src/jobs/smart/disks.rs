@@ -22,8 +22,8 @@ pub(super) const COLUMNS: &[&str] = &[
     "media_errors",
 ];
 
-/// How long the counts of an absent disk are kept. It may just be late after a boot, or be a backup
-/// disk.
+/// How long the error counts of an absent disk are kept. The disk may just be late after a boot, or
+/// be a backup disk that is attached only now and then.
 const KEPT_DAYS: u64 = 30;
 
 /// How long a built-in disk that has disappeared stays listed.
@@ -104,7 +104,8 @@ impl Disks {
         for (device, response) in responses {
             if let DriveResponse::Report(report) = response {
                 let mut name = name_of(&report, device);
-                // Some controllers give all their disks one serial number.
+                // Some controllers give all their disks one serial number. If the World Wide Names
+                // show that this is another disk, add the device's label to its name.
                 let wwn = wwns.entry(name.clone()).or_insert_with(|| report.wwn.clone());
                 if wwn.is_some() && report.wwn.is_some() && *wwn != report.wwn {
                     name = format!("{name} ({})", device.label());
@@ -155,7 +156,8 @@ impl Disks {
     }
 
     /// The items for the expected disks that are not in `items`. `newcomers` has the labels of the
-    /// built-in disks that are new in this inspection.
+    /// built-in disks that are new in this inspection. `has_unnamed_sleeper` is whether a device is
+    /// asleep and has not been identified.
     fn missing_items(
         &mut self,
         items: &BTreeMap<String, Item>,
@@ -223,8 +225,9 @@ impl Disk {
         self.item.facts.get("device").map_or("", |label| label)
     }
 
-    /// The disk's item while it is absent. `may_sleep` means that an unidentified disk is asleep,
-    /// and may be this disk at another path.
+    /// The disk's item while it is absent. `may_sleep` means that some device is asleep and has not
+    /// been identified. That device may be this disk under another path, so the disk does not count
+    /// as missing yet.
     fn missed(&mut self, may_sleep: bool, now_ms: u64) -> Option<Item> {
         let mut item = self.item.clone();
         item.values.clear();

@@ -234,8 +234,8 @@ fn ata_wear(json: &Value) -> Option<u64> {
 fn has_failed_self_test(json: &Value) -> bool {
     let ata = || entries(&json["ata_smart_self_test_log"]["standard"]["table"]);
     let passed = |test: &Value| test["status"]["passed"].as_bool();
-    // Also check the last extended test, as a later short test does not read the sector at which it
-    // failed.
+    // Also check the last extended test. A later short test may pass only because it does not read
+    // the sector at which the extended test failed.
     let mut extended = ata().filter(|test| matches!(count(&test["type"]["value"]), Some(2 | 130)));
     let nvme = entries(&json["nvme_self_test_log"]["table"])
         .filter_map(|test| count(&test["self_test_result"]["value"]))
@@ -290,8 +290,8 @@ fn raw(json: &Value, id: u64, parts: &[&str]) -> Option<u64> {
 pub(super) fn scanned(output: &str) -> Option<Vec<SmartDevice>> {
     let device = |entry: &Value| {
         let path = text(&entry["name"]).filter(|path| path.starts_with('/'))?;
-        // Drop the types that `smartctl` detects anyway. The scan calls SATA disks `scsi`, and with
-        // that type they report no attributes.
+        // Drop the types that `smartctl` detects by itself. Passing them on would do harm: the scan
+        // gives SATA disks the type `scsi`, and with `-d scsi` they report no attributes.
         let is_detected = |kind: &String| ["scsi", "ata", "nvme"].contains(&kind.as_str());
         Some(SmartDevice { path, kind: text(&entry["type"]).filter(|kind| !is_detected(kind)) })
     };

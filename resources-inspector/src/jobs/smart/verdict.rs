@@ -24,18 +24,21 @@ type Problem = (u32, &'static str);
 
 const HOT: Problem = (0, "is outside its temperature range");
 const WORN_OUT: Problem = (1, "is worn out");
-/// The severity rises by one for each order of magnitude of the count, by four at most.
+/// The problem of a disk with errors. Its severity rises by one for each order of magnitude of the
+/// error count, by four at most.
 const DAMAGED: Problem = (2, "has bad sectors");
 const FAILED_TEST: Problem = (7, "failed its self-test");
 const FAILING: Problem = (8, "is failing");
 /// The severity of a disk that no longer responds or has disappeared.
 pub(super) const LOST: u32 = 9;
 
+/// One error count of a disk, with its recent growth.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Counter {
     count: u64,
     /// The count before its recent growth, or `count` if it has not grown.
     base: u64,
+    /// When the count last grew; 0 if it has never been seen to grow.
     grown_ms: u64,
 }
 
@@ -74,7 +77,7 @@ pub(super) fn apply(
         failures.push((HOT, report.failures[0].text.clone()));
     } else {
         // The first hot reading is only a warning. A burst of writes may heat an SSD for just
-        // seconds, but the reading would be reported for minutes.
+        // seconds, but that reading stays in the report until the next inspection, minutes later.
         warnings.push(report.failures[0].text.clone());
     }
     for (index, (name, counter)) in COUNTS.iter().zip(counters).enumerate() {

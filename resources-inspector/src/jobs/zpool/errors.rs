@@ -1,7 +1,8 @@
 //! Reports the errors of a pool as a separate item.
 //!
-//! Each item has only one alert. The alert about a single checksum error lasts until `zpool clear`,
-//! so on the pool's own item it would hide the loss of a disk.
+//! An item is one row of the report, and can have only one alert. The alert about a single checksum
+//! error lasts until `zpool clear`. If it were on the pool's own item, it would hide the later loss
+//! of a disk.
 
 use std::collections::BTreeMap;
 

@@ -16,7 +16,8 @@ const MISSED_S: u64 = 7 * 24 * 3_600;
 /// The severity of a pool that is unavailable.
 pub(super) const UNAVAILABLE: u32 = 100;
 
-/// Each pool by name, with the time since which it has been missing, in seconds since 1970.
+/// The pools that are expected, by name. Each has the time since which it has been missing, in
+/// seconds since 1970, or `None` while it is present.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Expected(BTreeMap<String, Option<u64>>);
 

@@ -61,7 +61,8 @@ impl Pool {
             last.is_leaf &= indent <= last.indent;
         }
         self.devices.push(Device {
-            // A missing disk is shown by a number, and the remark has its name.
+            // `zpool` shows a missing disk by its numeric id, with a remark such as
+            // `was /dev/sdb1`. Take the name from that remark.
             name: line.split_once(" was ").map_or_else(|| words[..at].join(" "), |it| it.1.into()),
             state: words[at].to_owned(),
             errors: [1, 2, 3].map(|i| words.get(at + i).and_then(|it| count(it)).unwrap_or(0.0)),

@@ -103,9 +103,9 @@ impl Mount {
         has_name.then(|| text(mount_point.as_os_str().as_bytes()).into_owned())
     }
 
-    /// Whether `df` would name the device after this mount rather than after `other`, which comes
-    /// earlier in the table. It does if this mount point is shorter, unless it mounts a deeper
-    /// subdirectory of the device.
+    /// Whether `df` would name the device after this mount rather than after `other`, an earlier
+    /// mount of the same device. `df` prefers the shorter mount point, unless a deeper subdirectory
+    /// of the filesystem is mounted there.
     fn names_before(&self, other: &Self) -> bool {
         let length = |mount: &Self| mount.mount_point.as_os_str().len();
         length(self) < length(other) && self.root.len() <= other.root.len()
@@ -133,7 +133,8 @@ pub(super) struct DiskMount {
     /// The mount point under which the disk is reported.
     pub(super) name: Box<str>,
     pub(super) kind: MountKind,
-    /// The minimum time between two readings, since each reading resets an automount's idle timer.
+    /// The minimum time between two readings. It is zero except below an automount, where each
+    /// reading resets the idle timer and frequent readings would keep the disk mounted forever.
     pub(super) min_interval: Duration,
     /// Whether this is a read-only FUSE mount. If such a mount is also completely full, it is an
     /// image and is not reported.
@@ -274,7 +275,8 @@ pub(super) fn select(
             continue;
         }
         // A path through a remote mount hangs when that mount hangs. A path through an automount
-        // may have to wait until the disk is mounted.
+        // may have to wait until the disk is mounted. So a disk below either kind of mount is read
+        // like a remote one.
         let may_wait = |mount: &Mount| {
             &*mount.fs_type == "autofs" || mount.kind(false) == Some(MountKind::Remote)
         };

@@ -41,8 +41,8 @@ pub(super) struct Pools {
     /// Pools whose root dataset is mounted, but is not selected as a disk.
     excluded: Vec<Box<str>>,
     /// Each pool as the inspector last saw it, as a disk with the pool's name. A pool stays here
-    /// when the inspector dies. Without its size the pool would look emptier, and an alert that it
-    /// is full would be cleared.
+    /// when the inspector dies. Otherwise its usage would be estimated from its datasets alone,
+    /// which is too low, and an alert about a full pool would be cleared.
     inspected: Vec<Disk>,
     /// The names of the pools in `inspected` whose usage is up to date.
     current: Vec<Box<str>>,
@@ -124,8 +124,10 @@ impl Pools {
                 disks.push(Disk { mount_point, ..whole.clone() });
                 disks.len() - 1
             }
-            // A dataset with a quota has less free space than the pool. Among the other datasets,
-            // the one that uses the most is the fullest, so it represents the pool.
+            // The root dataset is not mounted, and the inspector has no current values, so another
+            // dataset must represent the pool. Datasets with a quota are ruled out, as they have
+            // less free space than the pool. Of the rest, the one that uses the most is the
+            // fullest.
             (None, _) => {
                 let Some(max_free) = members.iter().map(|at| free(&disks[*at])).max() else {
                     return;

@@ -16,8 +16,8 @@ use rustix::net::{
 use crate::collect::text;
 use crate::filter::NameFilter;
 
-/// The size of the receive buffer. The kernel fills up to this much per read, but assumes at least
-/// 8 KiB.
+/// The size of the receive buffer. The kernel fills up to this much per read. It always assumes at
+/// least 8 KiB, so the buffer must not be smaller.
 const BUFFER_BYTES: usize = 16 * 1024;
 
 // From `linux/netlink.h`, `rtnetlink.h`, `if_link.h` and `if_arp.h`.
@@ -209,7 +209,8 @@ fn duplicates(links: &HashMap<u32, Link>) -> HashSet<Box<str>> {
         let is_on_other = |lower: &Link| lower.lower != Some(index);
         masters.contains(&index)
             || link.lower.and_then(|lower| links.get(&lower)).is_some_and(is_on_other)
-            // A guest's traffic leaves the bridge through its other ports.
+            // A guest's traffic is also counted by its bridge's other ports, if the bridge has a
+            // port that is not a guest.
             || link.role == Role::Guest
                 && link.master.is_some_and(|master| masters_of_networks.contains(&master))
             || link.role == Role::Tunnel && has_carrier

@@ -29,8 +29,9 @@ impl Cpu {
         if self.is_due(now) {
             system.refresh_cpu_usage();
             let cores: Vec<f32> = system.cpus().iter().map(sysinfo::Cpu::usage).collect();
-            // sysinfo ignores a refresh that comes too soon after the previous one. Taking the time
-            // after the refresh ensures that our next refresh is late enough by sysinfo's clock.
+            // sysinfo ignores a refresh that comes too soon after the previous one, by its own
+            // clock. So record the time after the refresh, and not the earlier `now`. Our next
+            // refresh is then never too early for sysinfo.
             self.record(system.global_cpu_usage(), &cores, Instant::now());
         }
         self.last.clone()

@@ -36,7 +36,8 @@ impl Os {
     /// swap.
     pub(super) fn memory(self, ram: Ram, swap: impl FnOnce() -> [u64; 2]) -> MemoryUse {
         let available = match self {
-            // On macOS, `available` includes pages that programs are actively using.
+            // On macOS, `available` includes pages that programs are actively using, so derive the
+            // value from `used` instead.
             Self::Mac => ram.total.saturating_sub(ram.used),
             Self::Windows | Self::Other => ram.available,
         };
@@ -44,13 +45,13 @@ impl Os {
             total_bytes: usage.total_bytes,
             used_bytes: usage.used_bytes,
             cached_bytes: None,
-            // On Windows, `free` includes the cache.
+            // On Windows, `free` includes the cache, so it is not reported.
             free_bytes: (self != Self::Windows).then_some(ram.free.min(ram.total)),
         });
         let swap = match self {
-            // macOS adds a swap file whenever the last one fills, so swap is always nearly full. On
-            // Windows, sysinfo reports the commit charge beyond main memory, not the usage of the
-            // page file.
+            // Swap is not reported on these systems. macOS adds a swap file whenever the last one
+            // fills, so its swap is always nearly full. On Windows, sysinfo reports the commit
+            // charge beyond main memory, not the usage of the page file.
             Self::Mac | Self::Windows => None,
             Self::Other => {
                 let [total, free] = swap();

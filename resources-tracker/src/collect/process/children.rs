@@ -10,20 +10,23 @@ use std::collections::HashMap;
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct LastReading {
     pub(super) parent: u32,
+    /// The start time in ticks, which distinguishes the process from a later one with the same id.
     pub(super) started: u64,
+    /// The CPU time that the process itself has used, in clock ticks.
     pub(super) ticks: u64,
     /// The elapsed ticks of all cores at that time.
     pub(super) total_ticks: u64,
-    /// The ticks of its exited children at the last full scan. Only a full scan also sees the
+    /// The ticks of its exited children at the last full scan, which is a reading of all processes.
+    /// Readings of only the top processes do not update this value, because they do not see the
     /// children that are still running.
     pub(super) children_ticks: u64,
     /// The ticks of its exited children at the last reading of any kind.
     pub(super) last_children_ticks: u64,
 }
 
-/// Subtracts the ticks that were already reported from `gained`, which has the ticks that each
-/// parent has inherited from exited children since `before`. `has_ended` tells whether a process in
-/// `before` has exited.
+/// Reduces `gained` to the ticks that no reading has reported yet. `gained` has the ticks that each
+/// parent has inherited from exited children since the readings in `before`. `has_ended` tells
+/// whether a process in `before` has exited.
 pub(super) fn keep_unseen(
     gained: &mut HashMap<u32, u64>,
     before: &HashMap<u32, LastReading>,

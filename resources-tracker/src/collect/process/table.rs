@@ -26,7 +26,8 @@ const LINE_BYTES: usize = 1024;
 const MAX_OVERSHOOT_PERCENTAGE: f64 = 105.0;
 
 /// Between full scans, the exited children of a top process are counted only if they used at least
-/// this percentage of the CPU. Less is not worth checking which children have exited.
+/// this percentage of the CPU. Counting them requires a check of which children have exited, and a
+/// smaller share is not worth that cost.
 const CHECK_CHILDREN_FROM: f64 = 0.5;
 
 /// The fields of one process.
@@ -151,8 +152,8 @@ impl Scan {
         for process in &mut self.processes {
             let gained = u32::try_from(process.pid).ok().and_then(|pid| self.gained.get(&pid));
             let children = share(gained.copied().unwrap_or(0), elapsed_ticks);
-            // More than 100 % must be the whole lifetime of a child that no reading could see, so
-            // ignore it.
+            // A share above 100 % cannot have been used in this period. It must be the whole
+            // lifetime of a child that no reading could see, so ignore it.
             if children <= 100.0 && process.percentage <= 100.0 {
                 process.percentage = (process.percentage + children).min(100.0);
             }

@@ -34,6 +34,7 @@ struct Recovery {
     has_failed: bool,
     /// The number of crashes since the unit last ran for `STEADY_MS`.
     crashes: u32,
+    /// When the first of those crashes was seen.
     first_crash_ms: u64,
 }
 

@@ -1,4 +1,6 @@
 //! Holds the state of systemd's units, which the D-Bus thread writes and the sampler reads.
+//!
+//! The module `recovery` decides how long a unit counts as failed after systemd has restarted it.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -8,10 +10,10 @@ use resources_core::contract::{FailedService, UnreadableCode};
 /// Why a unit still counts as failed although systemd does not list it as failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum UnconfirmedRecovery {
-    /// The unit failed, and its next start or run has not finished.
+    /// The unit failed and has been started again, but that start or run has not finished yet.
     Rerun,
-    /// The unit keeps crashing, and `Restart=` starts it again. The loop is over at `until_ms`
-    /// unless it crashes again.
+    /// The unit keeps crashing, and `Restart=` starts it again. The loop is over at `until_ms`,
+    /// unless the unit crashes again before then.
     Loop { until_ms: u64 },
 }
 
@@ -32,9 +34,13 @@ pub(crate) struct Unit {
     pub(crate) result: String,
     /// How the main process ended: the `si_code` of `waitid`, and the exit status or signal.
     pub(crate) exit: Option<(u32, u32)>,
+    /// When the unit entered its current state, in milliseconds since 1970. While a failed unit is
+    /// being run again (`UnconfirmedRecovery::Rerun`), it is the time of the failure instead.
     pub(crate) since_ms: Option<u64>,
+    /// Whether the operator has named the unit in `--services-wanted`, so that it must be active.
     pub(crate) is_wanted: bool,
-    /// If this is set, `result` and `exit` describe the unit's last failure.
+    /// Why the unit still counts as failed, although systemd no longer lists it as failed. If this
+    /// is set, `result` and `exit` describe the unit's last failure.
     pub(crate) unconfirmed: Option<UnconfirmedRecovery>,
     /// Whether the unit became `failed` after a restart loop.
     pub(crate) has_looped: bool,
@@ -81,8 +87,8 @@ pub(crate) struct SystemdState {
     pub(crate) has_update: bool,
 }
 
-/// A handle to the shared state. The D-Bus thread ends at the first signal after the last handle is
-/// dropped.
+/// A handle to the shared state. Once the last handle is dropped, the D-Bus thread ends when
+/// systemd next signals a change.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Services(pub(super) Arc<Mutex<SystemdState>>);
 

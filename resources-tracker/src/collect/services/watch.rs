@@ -93,7 +93,8 @@ fn watch_units(
         // ignored.
         drop(bus.call(&manager_call("Subscribe", &[]))?);
         let units = match units(&mut bus, wanted, &mut watched, &mut recoveries)? {
-            // systemd leaves the bus while it is upgraded, and a signal announces its return.
+            // systemd has replied before, so it has probably left the bus for an upgrade. Wait for
+            // the signal that announces its return.
             Err(_) if has_replied => {
                 if let Some(services) = systemd.upgrade().map(Services) {
                     services.lock().away_since.get_or_insert_with(Instant::now);
@@ -146,11 +147,13 @@ fn units(
             Ok(replies) => replies,
             Err(error) => return Ok(Err(error)),
         };
-        // If a unit is wanted under an alias, systemd returns its main name.
+        // Take the names of the wanted units from the reply, because systemd returns a unit's main
+        // name even if the operator has named it by an alias.
         let wanted: Vec<String> = replies[0].iter().map(|(unit, _)| unit.name.clone()).collect();
         let (mut units, paths) = with_details(bus, replies.concat(), wanted.len())?;
         recoveries.update(&mut units, now_ms());
-        // A failed unit needs no match rule, as the manager itself signals when it starts again.
+        // A failed unit needs no match rule of its own. When it starts again, the manager's count
+        // of failed units changes, and `SIGNALS` already covers that.
         let needs_signals = |unit: &Unit| {
             wanted.contains(&unit.name)
                 || (unit.active_state != "failed"

@@ -39,12 +39,14 @@ impl Unexplained {
     }
 }
 
+/// The recent OOM kills under one container name.
 #[derive(Debug, Default)]
 pub(super) struct Kills {
     /// The time and the number of kills, with at most one entry per reading within [`RECENT_MS`].
     recent: VecDeque<(u64, u64)>,
-    /// The id of the container that still had this name in the engine some time after the last
-    /// kill. When it changes, the container was removed or replaced.
+    /// The id of the container that had this name in the engine shortly after the last kill. If the
+    /// name later has another id or none, somebody has removed or replaced the container, and its
+    /// kills are forgotten.
     survivor: Option<Box<str>>,
     /// The number of kills since the last call of [`take_new`](Self::take_new).
     new: u64,

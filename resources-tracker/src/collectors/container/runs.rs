@@ -27,7 +27,8 @@ pub(super) struct Runs {
 #[derive(Debug)]
 pub(super) struct Run {
     pub(super) cgroup: Cgroup,
-    /// The best name that is known without an engine, until an engine's name replaces it.
+    /// The container's name. It is derived from what the host shows, until an engine reports the
+    /// real name.
     pub(super) name: String,
     pub(super) name_source: NameSource,
     /// A lower bound on how long the container has been running.
@@ -108,8 +109,9 @@ impl Runs {
         for cgroup in cgroups {
             let (name, name_source) = match logs.iter().find_map(|log| pod(log, &cgroup.id)) {
                 Some(named) => named,
-                // The sandbox container of a pod has no log, so skip it. A new container's log
-                // appears a moment after its cgroup.
+                // Skip a Kubernetes container that has no log. Either it is the sandbox container
+                // of a pod, which never has one, or it is so new that its log does not exist yet,
+                // and a later search will add it.
                 None if !logs.is_empty() && cgroup.path.contains("kubepods") => continue,
                 None if cgroup.is_guest => (cgroup.id.clone(), NameSource::Guest),
                 None => (String::new(), NameSource::Guess),
@@ -152,7 +154,8 @@ impl Run {
         now: Instant,
     ) {
         let usage = Usage::read(host, version, &self.cgroup.path);
-        // A restart may create the cgroup again between two readings.
+        // A restart may create the cgroup again between two readings. That shows as a decrease of
+        // its CPU time, and the last reading is then discarded.
         let is_same =
             |(last, _): &(Usage, _)| usage.is_some_and(|usage| usage.cpu_us >= last.cpu_us);
         let had_limit = self.last.is_some_and(|(last, _)| last.limit_bytes.is_some());

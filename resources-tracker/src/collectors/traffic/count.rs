@@ -2,7 +2,7 @@
 //! reads no clock, and its times are in seconds.
 //!
 //! The last counters are stored with the count. So a restart of the tracker loses nothing, however
-//! long it takes. After a reboot, the counters themselves are the traffic since the boot.
+//! long it takes. After a reboot the counters start from zero, so their whole values are added.
 
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +21,7 @@ const DISTRUST: u64 = 86_400;
 pub(super) struct Reading {
     /// The kernel's boot id, which changes at each reboot.
     pub(super) boot: String,
+    /// The wall clock, in seconds since 1970.
     pub(super) time: u64,
     pub(super) uptime: u64,
     pub(super) counters: Vec<Counters>,
@@ -37,6 +38,7 @@ pub(super) struct Counters {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Month {
+    /// When the billing month began.
     pub(super) start: u64,
     /// When counting began in this month.
     pub(super) since: u64,
@@ -97,6 +99,8 @@ impl Count {
         Self { last: reading, is_running: true, ..self }
     }
 
+    /// Switches to the month that begins at `start`. The traffic since the last reading counts
+    /// towards the new month only if it is known to fall (almost) entirely into it.
     fn begin_month(&mut self, start: u64, reading: &Reading) {
         let last = &self.last;
         let is_rebooted = reading.is_after_reboot(last);

@@ -3,9 +3,10 @@
 //! These are the interfaces that are backed by a physical or virtual device. Bridges, bonds, VLANs,
 //! tunnels and guest interfaces have no device.
 //!
-//! The total network rate of a sample is not used for the monthly traffic, because its selection is
-//! less strict. It includes a bridge whose ports are not reported, and would count a container's
-//! download twice.
+//! A sample also has a total network rate, but adding that up would overstate the monthly traffic.
+//! That total leaves out a bridge only if the bridge's ports are reported too, and the ports of
+//! containers usually are not. A container's download would then be counted twice: on the network
+//! card, and again on the bridge.
 
 use super::count::Counters;
 use crate::filter::NameFilter;
@@ -13,7 +14,8 @@ use crate::lists::{Host, ReadError};
 
 const NET: &str = "/sys/class/net";
 
-/// Selects the `named` interfaces, or by default the network cards among the `reported` ones.
+/// Selects the interfaces that `named` (`--traffic-interfaces`) admits. Without `named`, selects
+/// the network cards among the interfaces that samples report, which `reported` admits.
 pub(super) fn select(
     host: &Host,
     named: Option<&NameFilter>,
@@ -47,9 +49,10 @@ fn number(host: &Host, name: &str, file: &str) -> Option<u64> {
 
 fn is_card(host: &Host, name: &str) -> bool {
     let has = |file| host.path(&format!("{NET}/{name}/{file}")).exists();
-    // Two kinds of devices repeat another card's traffic. On Azure, a card can have a master that
-    // is also a card and counts the traffic of both. A port of a built-in switch sends through the
-    // card whose index is the port's `iflink`.
+    // Exclude two kinds of devices whose traffic another card also counts. The first is a card
+    // whose master is also a card, as on Azure, where the master counts the traffic of both. The
+    // second is a port of a built-in switch, whose `iflink` is the index of the card that carries
+    // its traffic.
     has("device")
         && !has("master/device")
         && number(host, name, "iflink")

@@ -14,7 +14,8 @@ const FLICKER: Duration = Duration::from_secs(60);
 /// Below this input voltage there is no mains power.
 const DEAD_VOLTS: f64 = 50.0;
 
-/// A self-test drains the battery by fewer percentage points than this.
+/// If the charge falls by at least this many percentage points, the UPS is really running on
+/// battery. A self-test uses less.
 const TEST_USES: f64 = 10.0;
 
 /// The state of one UPS from earlier readings.
@@ -129,7 +130,8 @@ impl Trend {
             )
         } else if test.contains("progress") && self.battery_ok.is_none_or(|at| now >= at + FLICKER)
         {
-            // While a test is running, the previous test's result is not available.
+            // While a test is running, the previous test's result is not available. So the state is
+            // unknown, unless the battery was seen without a fault a moment ago.
             return item.with_state(ItemState::Unknown).with_text("is being tested");
         } else {
             self.battery_ok = Some(now);
