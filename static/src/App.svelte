@@ -81,7 +81,8 @@
       }
       failedAddress = address;
       const timer = setTimeout(() => {
-        // Skip the retry while the message's button has the focus, which a retry would drop.
+        // Skip the retry while the message's button has the focus. A retry would remove the button,
+        // and the focus would be lost.
         if (!message.contains(document.activeElement)) reset();
       }, backoff.nextMs());
       return () => {
@@ -140,8 +141,9 @@
 
   let shown: string | undefined;
   $effect(() => {
-    // The focus moves only when the user navigates, so compare URLs and not rendered views: the
-    // page of the only host can replace the table without any user action.
+    // Move the focus to a new view only when the user has navigated. To detect that, compare URLs
+    // and not rendered views, because the page of the only host can replace the table without any
+    // user action.
     const isTable = route.view === 'table' && route.query.show === 'table';
     const current = visitor.mustSignIn
       ? ''

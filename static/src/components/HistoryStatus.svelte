@@ -13,7 +13,10 @@
     type HistoryReport,
   } from '../lib/messages/history';
 
-  /** The size changes with every write, so the server sends no updates and the view polls. */
+  /**
+   * The polling interval. The server does not push the size of history, because it changes with
+   * every write.
+   */
   const REFRESH_MS = 10_000;
 
   /** The response has no tiers while history is off. */

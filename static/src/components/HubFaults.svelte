@@ -11,8 +11,9 @@
 
   const faults = $derived.by(() => {
     const parts = partsOf(connection, alerts.status);
-    // The first two parts are the server and the broker. Show only the first one that is down,
-    // because without the server the broker's state is merely unknown.
+    // The first two parts are the connections to the server and to the broker. Show only the first
+    // one that is not working: while the server is unreachable, the broker's state is merely
+    // unknown.
     const broken = parts.slice(0, 2).find(({ health }) => health !== 'good');
     return parts.filter((part) => part.isFaulty ?? (part === broken && connection.notice));
   });

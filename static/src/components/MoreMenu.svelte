@@ -15,7 +15,10 @@
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
 
-  /** `kinds` has a link for each further kind of item in the fleet, such as services or drives. */
+  /**
+   * `kinds` has a link for each kind of item that hosts report, such as services or drives.
+   * Containers are not among them, because they are in the main navigation.
+   */
   const { kinds }: { kinds: readonly KindLink[] } = $props();
 </script>
 
@@ -24,7 +27,10 @@
   <a {href} aria-current={isCurrent ? 'page' : undefined}>{MORE.views[view]}</a>
 {/snippet}
 
-<!-- Recreating the menu on a view change drops its focus, so that the new view can take it. -->
+<!--
+  `{#key}` recreates the menu when another view opens, so that the menu's button loses the focus.
+  The new view takes the focus only if no element has it (see `focusNewView`).
+-->
 {#key route.view}
   <Menu label={MORE.label}>
     {#snippet button()}{MORE.button}<Icon name="down" />{/snippet}
@@ -39,8 +45,8 @@
       {/each}
       {#if kinds.length > 0}<hr />{/if}
       <!--
-        With a single host, "Hosts" opens that host's page, which has no switch between table and
-        map. So the menu links to both.
+        The table and the map are normally reached through "Hosts" in the main navigation. With a
+        single host, that link opens the host's page instead, so this menu links to both views.
       -->
       {#if fleet.total === 1}
         {@render entry('table', firstScreen.link('table'))}

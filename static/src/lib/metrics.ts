@@ -1,7 +1,8 @@
 /**
  * Parses metric names, using the server's table of metric families. A family describes the built-in
  * metrics of one form, such as `disk:MOUNT`. Metrics from a host's lists of items, such as
- * `container:db:memory`, have no family; their last part is called the column. Pure.
+ * `container:db:memory`, have no family; their last part is called the column. The functions have
+ * no side effects.
  */
 
 import { FAMILIES, type Family } from './generated/families';

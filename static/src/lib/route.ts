@@ -141,7 +141,8 @@ export function parseHash(hash: string): ParsedHash {
   const parameters = new URLSearchParams(search);
   const query: { -readonly [K in keyof Query]: string } = {};
   for (const name of QUERY_NAMES) {
-    // Only resources and items can have direction marks in their names.
+    // The names of resources and items can contain Unicode direction marks, which must be kept (see
+    // `bidi.ts`). In all other parameters the marks are removed.
     const clean = name === 'resource' || name === 'item' ? neutraliseMarks : withoutMarks;
     const value = clean(parameters.get(name) ?? '');
     if (value !== '') query[name] = value;

@@ -1,5 +1,6 @@
 /**
- * Parses times as people type them, in the browser's time zone. Every time field uses this. Pure.
+ * Parses times as people type them, in the browser's time zone. Every time field uses this. The
+ * functions have no side effects.
  */
 
 import { MAX_TIME_MS } from './generated/constants';

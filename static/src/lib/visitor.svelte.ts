@@ -13,9 +13,9 @@ const ROLES: readonly Role[] = ['viewer', 'operator', 'admin'];
 const LINK = /^#\/link\/([0-9a-f]+)(\/[^?]*)?(\?.*)?$/;
 
 /**
- * The storage key for the secret of an access link. The secret is stored because a cookie expires
- * after at most 400 days, or when a kiosk restarts, and nobody is at a wall display to open the
- * link again.
+ * The storage key for the secret of an access link. The secret is stored so that the dashboard can
+ * sign in again by itself. The session's cookie expires after at most 400 days, or when a kiosk
+ * restarts, and nobody is at a wall display to open the link again.
  */
 const linkStorageKey = () => `link.${new URL(document.baseURI).pathname}`;
 
@@ -148,11 +148,12 @@ export class Visitor {
     const link =
       this.#link ?? (login.state === 'needed' ? loadChoice(linkStorageKey()) : undefined);
     this.#link = undefined;
-    // Only the session of an access link can sign out, but cannot sign out everywhere.
+    // Recognise the session of an access link: it is the only kind that can sign out but cannot
+    // sign out everywhere.
     const isByLink = login.can_sign_out && !login.can_sign_out_everywhere;
     const takesLink = login.state === 'needed' || isByLink;
     if (link !== undefined && takesLink && (await this.#signIn({ link }))) return true;
-    // A user is signed in, so forget any stored access link.
+    // Only a user can sign out everywhere. If a user is signed in, forget any stored access link.
     if (login.can_sign_out_everywhere) storeChoice(linkStorageKey(), undefined);
     this.#login = login;
     return false;

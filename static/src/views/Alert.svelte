@@ -1,6 +1,6 @@
 <!--
-  This view shows the alert that the URL names. It recreates the page when the alert changes, so
-  that no state carries over.
+  This view shows the alert that the URL names. It recreates the page when the URL names another
+  alert, so that no state carries over.
 -->
 <script lang="ts">
   import AlertPage from '../components/alerts/AlertPage.svelte';

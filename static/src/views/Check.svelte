@@ -1,6 +1,6 @@
 <!--
-  This view shows the check that the URL names. It recreates the page when the check changes, so
-  that no state carries over.
+  This view shows the check that the URL names. It recreates the page when the URL names another
+  check, so that no state carries over.
 -->
 <script lang="ts">
   import CheckPage from '../components/checks/CheckPage.svelte';

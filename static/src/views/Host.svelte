@@ -1,6 +1,6 @@
 <!--
-  This view shows the host that the URL names. It recreates the page when the host changes, so that
-  no state carries over.
+  This view shows the host that the URL names. It recreates the page when the URL names another
+  host, so that no state carries over.
 -->
 <script lang="ts">
   import HostPage from '../components/host-page/HostPage.svelte';

@@ -65,7 +65,8 @@
   const active = $derived.by(() => {
     if (!selection.isFiltered) return alerts.active;
     const matches = alertMatcher(selection.filter, fleet.store, matching.atMs);
-    // Show alerts whose match is uncertain, because nobody can search a wall display for them.
+    // `matches` returns `undefined` if it cannot tell, as for a host whose labels are unknown. Show
+    // such alerts, because nobody at a wall display can search for a hidden one.
     return alerts.active.filter((alert) => !isRealHost(alert.host) || matches(alert) !== false);
   });
   const open = $derived(

@@ -81,7 +81,10 @@
     return (q ?? host ?? kind ?? resource) !== undefined;
   });
   const isShort = $derived(!isFiltered && alerts.total <= FEW_ALERTS);
-  /** Once shown, the filters stay. Otherwise clearing one could remove the focused control. */
+  /**
+   * Once shown, the filter controls stay. Otherwise clearing a filter could hide them all,
+   * including the one that has the focus.
+   */
   let wasFilterable = false;
   const isFilterable = $derived.by(() => (wasFilterable ||= !isShort));
 

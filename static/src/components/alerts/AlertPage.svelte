@@ -36,9 +36,10 @@
   const { id }: { id: string } = $props();
 
   const listed = $derived(alerts.active.find((one) => one.id === id));
-  // Reload the report when the alert changes, or when a channel's status in `targets` does, which
-  // means that a notification was sent. If the alert is not in the active list, only the alert
-  // counts reveal a change.
+  // Reload the report when the alert changes. Also reload it when the status of a notification
+  // channel (`targets`) changes, because a notification about this alert may have been sent. If the
+  // alert is not in `alerts.active`, its changes cannot be seen here, so watch the alert counts
+  // instead.
   const report = new LiveLoader<AlertReport>(
     () => alertPath(id),
     () => JSON.stringify([listed ?? [alerts.total, alerts.count], alerts.alerting.targets]),

@@ -1,6 +1,7 @@
 <!--
   This dialog ends an alert about missing data. The user confirms that an item, such as a container,
-  was removed on purpose, or that a list which is no longer reported should be ignored.
+  was removed on purpose, or that a whole kind of items, such as all containers, is no longer
+  reported and should be ignored.
 -->
 <script lang="ts">
   import { LIST, partsOf } from '../../lib/alerts/kinds';

@@ -26,7 +26,10 @@
   );
   const { response, problem } = $derived(page);
 
-  /** Once shown, the filters stay. Otherwise clearing one could remove the focused control. */
+  /**
+   * Once shown, the filter controls stay. Otherwise clearing a filter could hide them all,
+   * including the one that has the focus.
+   */
   let wasFilterable = false;
   const isFilterable = $derived.by(
     () => (wasFilterable ||= isFiltered || (response?.alerts.length ?? 0) > FEW_ALERTS),

@@ -69,7 +69,8 @@
     const common = { for_ms: forMs, by, ...(reason && { reason }), ...when };
     if ('label' in one) return silenceLabel({ label: one.label, ...common });
     const { host, resource, kind } = one;
-    // Maintenance covers every kind of alert, so the server rejects a `kind` with it.
+    // Leave out `kind` for maintenance. Maintenance covers every kind of alert, and the server
+    // rejects a request that limits it.
     return silence({ host, resource, kind: when.maintenance ? undefined : kind, ...common });
   }
 </script>

@@ -41,8 +41,8 @@
   export const chosenLabel = () => (host === undefined ? readLabel(typed) : undefined);
 
   /**
-   * Returns the chosen host or label, and throws a `RequestError` for an unknown name. The check is
-   * made here because the server accepts any name, which scripts need.
+   * Returns the chosen host or label, and throws a `RequestError` for an unknown name. The name is
+   * validated here, because the server accepts any name: scripts need that.
    */
   export function target(): { host: string } | { label: string } {
     suggestion = undefined;

@@ -202,7 +202,7 @@
     () => historyKey,
     () => {
       const { fromMs } = navigation.wholeSpan;
-      // The span's end is rounded up, so it may be in the future.
+      // The span's end is rounded up and may be in the future, so limit it to the current time.
       const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
       return { host, resources, stack: pattern, fromMs, toMs, points };
     },
@@ -212,8 +212,9 @@
 
   $effect(() => {
     if (hasHistory && response === undefined) return;
-    // Report the alerts' start times too, so that a period in which the host was offline stays
-    // visible although it has no samples.
+    // On a new host, the charts begin at the earliest time that any of them reports. Include the
+    // alerts' start times, so that a period in which the host was offline stays visible although it
+    // has no samples.
     navigation.reportFirstTime(
       Math.min(firstTimeMs(data), ...alerts.map(({ since_ms }) => since_ms)),
     );

@@ -16,7 +16,8 @@
    */
   const hosts = $derived.by(() => {
     const { filter, indices, isFiltered } = selection;
-    // With a filter on metrics, the link would keep appearing and disappearing, and move the list.
+    // Offer no link for a filter on metrics. Its matches change all the time, so the link would
+    // keep appearing and disappearing, and shift the list below it.
     if (!isFiltered || dependsOnSamples(filter)) return '';
     if (indices.length < 2 || indices.length > MAX_PICKED) return '';
     return Array.from(indices, (index) => fleet.store.info(index)?.host)

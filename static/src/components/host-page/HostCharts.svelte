@@ -62,7 +62,10 @@
 
   let section: HTMLElement;
   let showsInterfaces = $state(false);
-  /** Whether the pinned chart is on the right. Its processes are shown on the opposite side. */
+  /**
+   * Whether the chart in which a moment was pinned is in the right half of the window. The panel of
+   * processes is then shown on the left, so that it does not cover that chart.
+   */
   let isPinnedAtRight = $state(false);
 
   const palette = $derived(readPalette(theme.forCanvas));
@@ -77,8 +80,9 @@
     return undefined;
   });
 
-  // A live range that merely advances needs no new request: new alerts arrive over the WebSocket,
-  // and `activeKey` changes when an alert is cleared.
+  // The alerts are reloaded when this key changes. A live range that merely advances needs no new
+  // request: new alerts arrive over the WebSocket, and `activeKey` changes when an alert is
+  // cleared.
   const episodesKey = $derived(
     [rangeKey(navigation.range), timeline.generation, episodes.activeKey].join(' '),
   );
@@ -99,7 +103,8 @@
     wasDisconnected = !isOpen;
   });
 
-  // Scroll to the chart that a link names, or that shows a typed time. This happens only once.
+  // Scroll to the chart that a link names. After a link or a typed time has pinned a moment, scroll
+  // to that chart or else the first one. Each link or time scrolls only once.
   const soughtId = $derived(
     route.query.resource && chartOfResource(charts, route.query.resource)?.id,
   );

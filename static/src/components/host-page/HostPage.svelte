@@ -74,7 +74,10 @@
   }
   const { host, isAlone = false, actions }: Props = $props();
 
-  /** How long a notice stays after history has last skipped values of this host. */
+  /**
+   * History can skip values, for example if a sample has too many. The notice about that stays for
+   * this long after the last time.
+   */
   const SKIPPED_FOR_MS = 3_600_000;
 
   const detail = $derived(fleet.detail(host));
@@ -114,11 +117,12 @@
       (!hasHistory || [...timeline.historyErrors.values()][0]?.kind === 'unknown'),
   );
 
+  /** The items that the host reports, in one list for each kind, such as containers or drives. */
   const lists = $derived(detail?.lists ?? []);
   const inHistory = new Loader<HostSeries>(
     () => (hasHistory && exists ? `hosts/${encodeURIComponent(host)}/series` : undefined),
-    // Reload when the number of items changes: the last response may lack the series of an item
-    // that was just removed.
+    // Reload when the number of items changes. A removed item is recognised by its series in
+    // history, and the previous response may be too old to have those series.
     { version: () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join() },
   );
   const stored = $derived(inHistory.response?.series ?? []);

@@ -18,8 +18,9 @@
   const { detail, alerts }: { detail: Detail | null; alerts: readonly AlertEntry[] } = $props();
 
   const lists = $derived(detail?.lists ?? []);
-  // Leave out lists that are unknown because the host is offline, since the header says so. Also
-  // leave out checks that are down, which are not a problem of the host that runs them.
+  // Each list holds one kind of item, such as containers. Leave out lists whose state is unknown
+  // because the host is offline, since the page's header already says so. Also leave out checks
+  // that are down, which are not a problem of the host that runs them.
   const problems = $derived(
     unalerted(lists, alerts).filter(({ list, unknown }) =>
       unknown ? unknown !== 'silent' : list.kind !== CHECK,

@@ -34,7 +34,8 @@
     unpin,
   }: Props = $props();
 
-  // The user is waiting for this request, so it bypasses the queue of chart requests.
+  // The charts queue their requests in `timeline.semaphore`. This request bypasses that queue,
+  // because the user is waiting for it.
   const loader = new Loader<{ samples: readonly busy.BusySample[] }>(
     () => (hasHistory ? busy.samplesPath(host, busy.spanAround(atMs, span)) : undefined),
     { version: () => timeline.generation },

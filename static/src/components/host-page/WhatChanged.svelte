@@ -1,6 +1,6 @@
 <!--
-  This panel shows which of a host's metrics changed most in a time range, and which alerts began in
-  it.
+  This panel shows which of a host's metrics changed most in a time range, and which alerts of any
+  host or check began in that range.
 -->
 <script lang="ts">
   import { pathOf } from '../../lib/alerts/diagnosis';
@@ -21,24 +21,34 @@
   interface Props {
     host: string;
     span: Span;
-    /** Leaves out the alerts of this rule. An alert's page passes its own alert. */
+    /**
+     * Alerts with this host, kind and resource are not listed. An alert's page passes the alert
+     * that it shows, so that this alert is not listed as another change.
+     */
     except?: AlertSelector;
   }
   const { host, span, except }: Props = $props();
 
   /** The server rejects a longer range. */
   const MAX_DAYS = 31;
-  /** The debounce delay. Ranking metrics is costly, so skip ranges that the user steps past. */
+  /**
+   * How long the range must stay the same before it is requested. Ranking the metrics is costly for
+   * the server, so nothing is requested while the user keeps zooming or panning.
+   */
   const SETTLE_MS = 300;
   const REFRESH_MS = 30_000;
   /**
-   * An alert is raised some time after its problem began, so the response is refreshed for this
-   * long after the range has ended.
+   * How long the panel keeps reloading after the range has ended. An alert is raised only after its
+   * hold time, so an alert whose problem began within the range can appear later.
    */
   const FINAL_AFTER_MS = HOUR_MS / 4;
 
   const { fromMs, toMs } = $derived(span);
   const path = $derived(`hosts/${encodeURIComponent(host)}/changes?from=${fromMs}&to=${toMs}`);
+  /**
+   * Increases every `REFRESH_MS`, until `FINAL_AFTER_MS` after the range. Each increase reloads the
+   * changes.
+   */
   const round = $derived(
     Math.floor(Math.min(clock.serverNowMs, toMs + FINAL_AFTER_MS) / REFRESH_MS),
   );

@@ -30,7 +30,10 @@
   const { rules } = PARTS;
   const form = new Form();
   const path = $derived(['host', host, 'paused']);
-  /** The settings take precedence, because the observer reports a pause only for known hosts. */
+  /**
+   * Whether the host's alerts are paused. The value in the settings takes precedence, because the
+   * observer reports a pause (`alerts.paused`) only for hosts that it knows.
+   */
   const isPaused = $derived(Boolean(rules.value(path) ?? alerts.paused.has(host)));
   const isEditable = $derived(rules.state !== undefined && !rules.isLocked);
   const mayOperate = $derived(visitor.may('operator') && !isCluster);
@@ -41,7 +44,8 @@
   });
 
   async function togglePause() {
-    // A pause in the operator's file cannot be deleted from here, only overridden with `false`.
+    // To resume, delete the pause (`null`) if only the dashboard has set it. A pause in the
+    // operator's hand-written file cannot be deleted from here, so override it with `false`.
     const isPausedInDashboard =
       valueAt(rules.state?.page, path) === true && !valueAt(rules.state?.own, path);
     const resumed = isPausedInDashboard ? null : false;

@@ -1,6 +1,7 @@
 /**
  * These functions open the dialogs that act on a job. The dialogs are mounted apart from the button
- * that opens them, because the button of an empty list disappears when the first job is added.
+ * that opens them, because that button can disappear: the "Add job" button of an empty list is
+ * removed when the first job is added.
  */
 
 import type { HubCheck } from '../../lib/checks/saving';

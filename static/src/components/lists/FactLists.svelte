@@ -1,6 +1,7 @@
 <!--
-  This panel combines the lists that describe the host itself, such as a pending reboot, and so have
-  no tab of their own.
+  This panel shows short reports about the host itself, such as a pending reboot. The host sends
+  them as lists of items, as it does containers, but they get no tab of their own (see
+  `lib/lists/kinds.ts`).
 -->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';

@@ -1,5 +1,7 @@
 <!--
-  These notices explain why a list's items are unknown or incomplete, and how to get more of them.
+  These notices explain why a host's list of items, such as its containers, is unknown or
+  incomplete. They also show the host's hint on how to get more data, such as starting the
+  inspector.
 -->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';

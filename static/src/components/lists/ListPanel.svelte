@@ -62,8 +62,8 @@
 
   const file = (): CsvFile => ({
     name: `${host} ${title}`,
-    // The server's search differs from this panel's, so request all items and keep the matching
-    // rows by name.
+    // The server searches other fields than this panel does. So request all items, and keep the
+    // rows whose names the panel has matched.
     requests: [['items', { host, kind: list.kind, limit: MAX_IN_FILE }]],
     rows: matching.map(({ name }) => name),
     keyColumn: 2,

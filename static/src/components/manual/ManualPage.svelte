@@ -5,7 +5,10 @@
   interface Props {
     html: string;
     anchor: string | undefined;
-    /** The search field. Clearing it brings this page back, which must not take its focus. */
+    /**
+     * The search field. Clearing the search shows this page again, and the focus must then stay in
+     * the field.
+     */
     keepsFocus: HTMLElement | undefined;
   }
   const { html, anchor, keepsFocus }: Props = $props();

@@ -20,9 +20,11 @@
 
   interface Props {
     palette: MapPalette;
-    /** Size of the cells on the map, in device pixels. */
+    /** The distance from one cell of the map to the next, including `gap`, in device pixels. */
     pitch: number;
+    /** The empty space between two cells, in device pixels. */
     gap: number;
+    /** Device pixels per rem. */
     rem: number;
     /** Device pixels per CSS pixel. */
     scale: number;
@@ -31,9 +33,14 @@
 
   interface Entry {
     readonly text: string;
+    /**
+     * The example cells beside the text. Each is given as the arguments of `lookOf`: `[grade, cpu,
+     * isLate, hasAlerts, isSilenced]`.
+     */
     readonly looks: readonly Readonly<Parameters<typeof lookOf>>[];
   }
 
+  /** The entries that follow those for the hosts' states, such as OK or offline. */
   const MARKS: readonly Entry[] = [
     { text: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['LOW', cpu]) },
     { text: LATE, looks: [['UNKNOWN', 0, true]] },

@@ -19,7 +19,10 @@
   const choices = untrack(() => SCOPES.filter((one) => one !== 'offline' || scope?.kind === one));
   const kind = $derived(scope?.kind);
   const text = $derived(scope?.text ?? '');
-  /** The text typed for each choice. Arrow keys step through the choices, and must not erase it. */
+  /**
+   * The text typed for each choice. It is remembered because the arrow keys select every choice on
+   * the way to another one, which would otherwise erase the text.
+   */
   const typed: Partial<Record<RouteScope['kind'], string>> = {};
 
   function choose(chosen: RouteScope['kind'] | '') {

@@ -19,12 +19,13 @@
   const published = new Loader<Incident[]>(() => 'incidents', {
     read: allIncidents,
     version: () => Math.floor(clock.serverNowMs / RELOAD_MS),
-    // Retry every error: the status page exists only a moment after its first entry is saved.
+    // Retry every error, even 404. After the first entry is saved, it takes a moment until the
+    // status page exists.
     isTemporary: () => true,
   });
   /**
-   * Incidents that the user has toggled. Listing them keeps their rows, and the focus, until the
-   * status page reflects the change.
+   * The incidents that the user has withdrawn or restored. They stay in the list, so that their
+   * rows do not disappear and lose the focus before the status page reflects the change.
    */
   let changed: readonly Incident[] = $state.raw([]);
 

@@ -26,7 +26,11 @@
   let chosen = $state('');
   let problem = $state('');
 
-  /** An ongoing incident. A new note would attach to it, so no announcement is offered then. */
+  /**
+   * An ongoing incident, if there is one. The status page attaches a note to an incident by the
+   * note's time, so a note posted now would belong to this incident. The choice of a general
+   * announcement is therefore hidden.
+   */
   const ongoingIncident = $derived(incidents.find(({ until_ms }) => until_ms === undefined));
 
   async function load() {

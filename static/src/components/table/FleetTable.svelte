@@ -120,7 +120,8 @@
   function pick(host: string | undefined) {
     if (host === undefined) return;
     route.change({ hosts: togglePicked(picked, host), selected: host }, 'replace');
-    // A click focuses an element in the row, which scrolling would remove. Focus the list instead.
+    // A click focuses an element in the row. That element is removed when the row scrolls out of
+    // view, so focus the list instead.
     focus();
   }
 

@@ -85,7 +85,8 @@
     hasLabels && (value === '' || !columns.includes(labelColumn(name)));
 
   function textOf(column: ValueColumn): string {
-    // These metrics arrive separately from samples, so also depend on `fleet.version`.
+    // The values of an added metric column arrive separately from the samples. Read
+    // `fleet.version`, so that the text is updated when they do.
     if (isMetricColumn(column) && fleet.version === 0) return '';
     return cellText(live.store, index, column, column === 'age' ? clock.serverNowMs : NaN);
   }

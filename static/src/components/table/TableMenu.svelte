@@ -23,7 +23,10 @@
   const labels = $derived([...selection.catalogue.labels.keys()].map(labelColumn));
   const keys = $derived(new Set([...COLUMNS, ...columns, ...labels, sortKey].filter(isSortKey)));
 
-  /** A metric stays in the menu after it is unticked, because its checkbox has the focus. */
+  /**
+   * The metrics that stay in the menu even when they are unticked. Otherwise the checkbox would
+   * disappear while it has the focus.
+   */
   let removed: readonly HostColumn[] = $state.raw([]);
   const metrics = $derived([...new Set([...columns, ...removed])].filter(isMetricColumn).sort());
 

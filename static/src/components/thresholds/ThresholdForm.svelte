@@ -108,8 +108,8 @@
     if (metric === '') throw validationError(['metric'], THRESHOLD.noMetric);
     if (!hasThreshold && !detail.isLoading) throw validationError(['raise'], THRESHOLD.noThreshold);
     for (const { key, isTime } of FIELDS) {
-      // Reject a duration without a unit: the observer reads seconds, but users mostly mean
-      // minutes.
+      // Reject a duration without a unit. The observer would read the number as seconds, but users
+      // mostly mean minutes.
       const text = textOf(typed, key).trim();
       if (isTime && numberOf(text)) throw validationError([key], THRESHOLD.bareTime(text));
     }

@@ -70,7 +70,8 @@
   onpointerdown={point}
   onpointermove={point}
   onpointerleave={({ pointerType }) => {
-    // A finger covers the bar that it touches, so keep the tooltip until the focus leaves.
+    // After a touch, keep the tooltip until the focus leaves. A finger covers the bar that it
+    // touches, so the user looks at the bar after lifting it.
     if (pointerType !== 'touch') chosen = undefined;
   }}
   onpointercancel={() => (chosen = undefined)}

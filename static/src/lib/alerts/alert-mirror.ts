@@ -74,7 +74,8 @@ export class AlertMirror {
     this.#alerting = alerting;
     this.#storage = message.storage;
     this.#updateOffline(message);
-    // A snapshot omits `paused` when no host is paused, so it resets the set too.
+    // A snapshot (a message with `active`) omits `paused` when no host is paused. So a snapshot
+    // without that field empties the set, whereas other messages without it leave the set alone.
     if ((message.paused ?? active) !== undefined) this.#paused = new Set(message.paused);
     this.#updateReasons(message);
     this.#updateSilences(message);
@@ -146,7 +147,8 @@ export class AlertMirror {
       this.#planned.clear();
     }
     for (const [host, current] of silences) {
-      // The message repeats this host's scheduled silences in `planned`, if any are left.
+      // Forget this host's scheduled silences. If it still has any, the message lists all of them
+      // in `planned`, and they are added again below.
       this.#planned.delete(host);
       if (current.length > 0) this.#silences.set(host, current);
       else this.#silences.delete(host);

@@ -1,4 +1,7 @@
-/** Chooses the label and the tone of an alert's badge, for all views. Pure. */
+/**
+ * Chooses the label and the tone of an alert's badge, for all views. The functions have no side
+ * effects.
+ */
 
 import { GRADE_TONES, type Tone } from '../../ui/tone';
 import type { AlertEntry } from '../generated';

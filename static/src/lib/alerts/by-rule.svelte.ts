@@ -1,6 +1,7 @@
 /**
- * Collects all active alerts of one rule. The WebSocket lists only the newest alerts, so when there
- * are more, the rule's alerts are loaded over HTTP.
+ * Collects all active alerts of one "rule", which here means those with a given host, resource and
+ * kind (see `AlertSelector`). The WebSocket lists only the newest alerts, so when there are more,
+ * the rule's alerts are loaded over HTTP.
  */
 
 import type { AlertEntry, AlertList } from '../generated';

@@ -1,6 +1,6 @@
 /**
  * Derives a level from an alert. The level gives the colour of the alert, and of the host or metric
- * that the alert is about. Pure.
+ * that the alert is about. The functions have no side effects.
  */
 
 import type { AlertEntry, Level } from '../generated';

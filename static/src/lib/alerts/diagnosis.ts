@@ -1,4 +1,4 @@
-/** Chooses the charts and time ranges that explain an alert. Pure. */
+/** Chooses the charts and time ranges that explain an alert. The functions have no side effects. */
 
 import {
   chartsOf,

@@ -1,4 +1,7 @@
-/** Filters and sorts alerts, and builds the links to their charts and history. Pure. */
+/**
+ * Filters and sorts alerts, and builds the links to their charts and history. The functions have no
+ * side effects.
+ */
 
 import { between, rangeQuery, type RangeQuery } from '../charts/range';
 import type { Grade } from '../fleet/levels';
@@ -107,7 +110,8 @@ export function ordered(
 
 /** Up to `max` open alerts, the highest level first, without sorting all of `newestFirst`. */
 export function mostUrgent(newestFirst: readonly AlertEntry[], max: number): AlertEntry[] {
-  // No clock is needed: the server removes `silenced_until_ms` when the silence ends.
+  // `isOpen` gets 0 instead of the current time. That is enough, because the server removes
+  // `silenced_until_ms` from an alert when its silence ends.
   const open = newestFirst.filter((alert) => isOpen(alert, 0));
   return Object.values(RANK)
     .flatMap((wanted) => open.filter((alert) => rank(alert) === wanted).slice(0, max))

@@ -1,4 +1,7 @@
-/** Decides which alerts a chart marks, and where. Alerts close together share a mark. Pure. */
+/**
+ * Decides which alerts a chart marks, and where. Alerts close together share a mark. The functions
+ * have no side effects.
+ */
 
 import type { Span } from '../charts/range';
 import type { AlertEntry } from '../generated';

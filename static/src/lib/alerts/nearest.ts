@@ -1,4 +1,7 @@
-/** Suggests the host or label that the user probably meant, after a typo. Pure. */
+/**
+ * Suggests the host or label that the user probably meant, after a typo. The functions have no side
+ * effects.
+ */
 
 const MAX_EDITS = 2;
 

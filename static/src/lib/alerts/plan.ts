@@ -1,4 +1,7 @@
-/** Validates the schedule in the silence form, and converts it to the fields of a request. Pure. */
+/**
+ * Validates the schedule in the silence form, and converts it to the fields of a request. The
+ * functions have no side effects.
+ */
 
 import { inputValue } from '../charts/times';
 import type { NewSilence, Repeat, Weekday } from '../generated';
@@ -74,7 +77,9 @@ function repeatOf(plan: Plan, fromMs: number, forMs: number): Repeat | string {
   if (plan.lastDay === '') return repeat;
   const lastMs = fromTyped(plan.lastDay + inputValue(fromMs).slice(10), fromMs);
   if (lastMs === null || lastMs < fromMs - MINUTE_MS) return PROBLEMS.endsEarly;
-  // A silence that begins now starts slightly later on the server, so allow an extra minute.
+  // `until_ms` ends the series even in the middle of an occurrence. For a silence that begins now,
+  // the server's start time is slightly later than `fromMs`, so add a minute to keep the last
+  // occurrence whole.
   return { ...repeat, until_ms: lastMs + forMs + (plan.isLater ? 0 : MINUTE_MS) };
 }
 

@@ -1,6 +1,6 @@
 /**
  * Splits a recurring alert into its episodes. A problem that keeps returning has a single alert,
- * and each occurrence is one episode. Pure.
+ * and each occurrence is one episode. The functions have no side effects.
  */
 
 import type { AlertEntry, AlertEpisode } from '../generated';

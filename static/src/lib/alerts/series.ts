@@ -1,4 +1,7 @@
-/** Maps the resources that alerts and rules name to the series that charts draw. Pure. */
+/**
+ * Maps the resources that alerts and rules name to the series that charts draw. The functions have
+ * no side effects.
+ */
 
 import { readMetric, STATE_COLUMN } from '../metrics';
 

@@ -1,4 +1,7 @@
-/** Groups the silences that one action created, so that they are shown and ended together. Pure. */
+/**
+ * Groups the silences that one action created, so that they are shown and ended together. The
+ * functions have no side effects.
+ */
 
 import { labelText } from '../fleet/label';
 import type { Info, Silence } from '../generated';

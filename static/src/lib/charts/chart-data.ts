@@ -1,5 +1,5 @@
 /**
- * Joins history and live samples into the data of a chart. Pure.
+ * Joins history and live samples into the data of a chart. The functions have no side effects.
  *
  * A "column" is one point in time on the chart. In history, a column can summarise many samples.
  */

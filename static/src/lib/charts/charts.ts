@@ -1,4 +1,7 @@
-/** Decides which charts a host has, and which lines each of them shows. Pure. */
+/**
+ * Decides which charts a host has, and which lines each of them shows. The functions have no side
+ * effects.
+ */
 
 import { familyUnit, hasHistory, isOfList, isSparse } from '../metrics';
 
@@ -141,8 +144,9 @@ export function chartsOf(
       ...only('swap', names.swap),
     ),
     // Cached and free memory get a chart of their own. While history lags, the server fills in the
-    // last minutes from its live state, which has only CPU, memory and swap. In the chart above,
-    // these lines would then end earlier than the others.
+    // last minutes from its live state, which has only CPU, memory and swap. If cached and free
+    // memory were in the chart of memory and swap, their lines would then end earlier than the
+    // other lines.
     chart(
       MEMORY_PARTS,
       'cpu',

@@ -1,4 +1,7 @@
-/** Builds the requests that export the history behind a chart as CSV. Pure. */
+/**
+ * Builds the requests that export the history behind a chart as CSV. The functions have no side
+ * effects.
+ */
 
 import type { CsvRequest } from '../csv';
 import { MAX_HISTORY_NAMES } from '../generated/constants';

@@ -15,7 +15,9 @@ export interface TailSample {
 /** Identifies a sample in its host's sequence. `interval_ms` is the time between samples. */
 export interface SampleIdentity {
   readonly timestamp_ms: number;
+  /** Identifies one run of the tracker. It changes whenever the tracker starts. */
   readonly run?: string | undefined;
+  /** The sample's number within that run. */
   readonly sequence?: number | undefined;
   readonly interval_ms?: number | undefined;
 }

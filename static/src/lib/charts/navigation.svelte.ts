@@ -4,12 +4,16 @@ import { route } from '../route.svelte';
 import * as ranges from './range';
 import type { Span, TimeRange } from './range';
 
-/** A range that ends now advances in steps of its length divided by this number. */
+/**
+ * A live range, such as the last hour, moves forward in steps. One step is the range's length
+ * divided by this number.
+ */
 const STEPS_PER_RANGE = 1_200;
 
 /**
- * The default range shrinks to fit the data only if its beginning is empty for longer than this. A
- * shorter time could be just the distance between two samples, which may be a minute.
+ * The default range shrinks to fit the data only if the first sample is more than this long after
+ * the range's start. A shorter delay could be just the distance between two samples, which may be a
+ * minute.
  */
 const MIN_EMPTY_MS = 90_000;
 
@@ -20,10 +24,15 @@ export class Navigation {
   #beforeZoom: TimeRange | undefined = $state.raw();
   /** The key of the range after the last zoom or move by button or keyboard. */
   #steppedTo: string | undefined;
+  /** The moment that the user last pinned in a chart, as opposed to by a link or a typed time. */
   #pinnedInChartMs: number | undefined = $state();
   /** The earliest time at which a chart has something to show. */
   #firstMs = $state(Infinity);
+  /**
+   * The earliest time that any chart has reported. It becomes `#firstMs` once no chart is loading.
+   */
   #reportedFirstMs = Infinity;
+  /** The number of charts that are loading their history. */
   #loading = 0;
 
   /**
@@ -104,7 +113,8 @@ export class Navigation {
    */
   reportFirstTime(atMs: number): void {
     this.#reportedFirstMs = Math.min(this.#reportedFirstMs, atMs);
-    // Wait for all charts. A new metric may load first, and would briefly shorten the range.
+    // Wait for all charts. If the chart of a recently added metric loaded first, its late first
+    // sample would briefly shorten the range of all charts.
     if (this.#loading === 0) this.#firstMs = this.#reportedFirstMs;
   }
 
@@ -113,7 +123,8 @@ export class Navigation {
     this.#loading += 1;
     return () => {
       this.#loading -= 1;
-      // Wait a microtask, because the chart reports its first time later in the same update.
+      // Update `#firstMs` if this was the last chart to load; `Infinity` adds no time of its own.
+      // Wait a microtask, because the chart calls `reportFirstTime` later in the same update.
       queueMicrotask(() => {
         this.reportFirstTime(Infinity);
       });

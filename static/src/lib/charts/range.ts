@@ -1,5 +1,10 @@
 /**
- * Parses, formats, zooms and moves the time range of charts. Pure; times are by the host's clock.
+ * Parses, formats, zooms and moves the time range of charts. The functions have no side effects.
+ * All times are by the host's clock.
+ *
+ * A `TimeRange` is what the user chose, such as the last hour. A `Span` is the start and the end
+ * that this choice has at a given moment. The "pinned moment" is a time that the user has marked in
+ * the charts.
  */
 
 import { MAX_TIME_MS } from '../generated/constants';
@@ -29,8 +34,11 @@ export const LENGTHS = Object.keys(LENGTHS_MS) as readonly Length[];
 export const DEFAULT_RANGE: TimeRange = { kind: 'last', length: '15m' };
 
 /**
- * Replaces the default range while there is too little data to fill it, and starts at the first
- * sample. Its fields equal those of `DEFAULT_RANGE`, so the code tells the two apart with `===`.
+ * The "growing range" is used instead of the default range while a host has less than 15 minutes of
+ * data. Its charts begin at the first sample (see `grown`), so they cover more time as samples
+ * arrive.
+ *
+ * This object has the same fields as `DEFAULT_RANGE`. Compare with `===` to tell the two apart.
  */
 export const GROWING_RANGE: TimeRange = { kind: 'last', length: '15m' };
 
@@ -40,7 +48,10 @@ export const GROWING = 'auto';
 /** The minimum length of the growing range. */
 const FIRST_LENGTH_MS = 30_000;
 
-/** The part of `span` from the first sample on. */
+/**
+ * Shortens `span` for the growing range, so that it begins at `firstMs`, the time of the first
+ * sample. The result is at least `FIRST_LENGTH_MS` long.
+ */
 export function grown({ fromMs, toMs }: Span, firstMs: number): Span {
   return { fromMs: Math.max(fromMs, Math.min(firstMs, toMs - FIRST_LENGTH_MS)), toMs };
 }
@@ -102,7 +113,7 @@ export function between(fromMs: number, toMs: number): TimeRange | null {
   return isValid ? { kind: 'between', fromMs: from, toMs: to } : null;
 }
 
-/** Identifies a range. */
+/** A string that identifies a range, for comparing two ranges. */
 export function rangeKey(range: TimeRange): string {
   return range.kind === 'last' ? range.length : `${range.fromMs}-${range.toMs}`;
 }
@@ -114,8 +125,8 @@ export function spanAt(range: TimeRange, nowMs: number): Span {
 }
 
 /**
- * A range `factor` times as long, in which `aroundMs` stays where it is on the screen. It never
- * ends later than now.
+ * Zooms: returns a range that is `factor` times as long as `span`. The time `aroundMs` keeps its
+ * position on the screen. The result never ends later than `nowMs`.
  */
 export function scaled(span: Span, factor: number, aroundMs: number, nowMs: number): TimeRange {
   const length = span.toMs - span.fromMs;
@@ -130,7 +141,10 @@ export function moved(span: Span, share: number, nowMs: number): TimeRange {
   return clampedRange(span.fromMs + share * length, length, nowMs);
 }
 
-/** The next longer or shorter preset; `null` if there is none, or if the range has fixed ends. */
+/**
+ * The next longer preset if `factor` is above 1, and otherwise the next shorter one; `null` if
+ * there is none, or if the range has fixed ends.
+ */
 export function neighbour(range: TimeRange, factor: number): TimeRange | null {
   if (range.kind === 'between') return null;
   const length = LENGTHS[LENGTHS.indexOf(range.length) + (factor > 1 ? 1 : -1)];

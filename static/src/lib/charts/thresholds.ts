@@ -1,5 +1,6 @@
 /**
- * Converts a host's alert rules to the thresholds that its charts show. Pure.
+ * Converts a host's alert rules to the thresholds that its charts show. The functions have no side
+ * effects.
  *
  * A `ThresholdLine` is the horizontal marker of one threshold. Everywhere else, a "line" is one of
  * the chart's data curves, in `Chart.lines`.

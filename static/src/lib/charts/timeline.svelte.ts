@@ -66,11 +66,15 @@ export class Timeline {
   readonly semaphore = new Semaphore(MAX_REQUESTS);
   readonly #tail = new LiveTail();
   #newest: SampleIdentity | undefined;
-  /** False until the first message, whose custom metrics are not new and so need no reload. */
+  /**
+   * Whether a message has arrived. A custom metric that appears in a later message is new, and
+   * causes a reload of history. Those in the first message do not.
+   */
   #hasCustomMetrics = false;
   #samplesSinceReload = 0;
   #stackedSinceReload = 0;
   #reloadedMs = Date.now();
+  /** The host's count of late samples in the previous message. */
   #lateSamples: number | undefined;
   /**
    * Set while history has samples that the charts lack, so that a reload is needed. It holds the
@@ -104,7 +108,8 @@ export class Timeline {
   /** Adds the host's newest detail message. Samples more than `maxGapMs` apart have a gap. */
   receive(detail: Detail, maxGapMs: number): void {
     const { metrics = {}, late_samples: lateSamples } = detail;
-    // Late samples go only to history, so it has to be reloaded.
+    // A late sample is one that reached the server after newer ones, as after an outage. The server
+    // stores it in history but does not push it, so reload history when the count rises.
     if (this.#lateSamples !== undefined && lateSamples > this.#lateSamples) this.#markOutdated();
     this.#lateSamples = lateSamples;
     this.#lists = detail.lists ?? [];
@@ -205,8 +210,9 @@ export class Timeline {
     // An effect may run again for the same detail.
     if (timestamp_ms === this.#newest?.timestamp_ms) return;
     const interval_ms = sampleIntervalMs(detail);
-    // A host may send several samples in one message. The first detail has only the newest of them,
-    // and history gets the others soon.
+    // A host may send several samples in one message. The first detail message after the page opens
+    // has only the newest of those samples. The others soon reach history, which must then be
+    // reloaded.
     const unseenMs =
       this.#newest === undefined ? (analysis.interval_ms ?? 0) - (interval_ms ?? 0) : 0;
     if (unseenMs > 0) this.#markOutdated();

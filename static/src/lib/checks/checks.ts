@@ -1,7 +1,7 @@
 /**
  * Derives a check's summary values from its locations, and sorts and searches checks. A location is
  * a host that runs the check, and its "vote" is its latest result. The API calls locations
- * `places`. Pure.
+ * `places`. The functions have no side effects.
  */
 
 import type { Tone } from '../../ui/tone';

@@ -55,7 +55,8 @@ export function detailsOf(
     );
   };
   return new Loader(paths, {
-    // A list that needs several requests is only polled, and not reloaded after every change.
+    // If there are so many checks that they need several requests, only poll. Otherwise also reload
+    // whenever a check's result changes.
     version: whileLive(() => (names().length > NAMES_PER_REQUEST ? 0 : checksVersion()), everyMs),
     read: async (all, signal) => {
       const parts = await Promise.all(all.map((path) => request(apiUrl(path), { signal }, fetch)));

@@ -1,4 +1,7 @@
-/** Defines the periods of uptime, draws its bars, and builds the API paths of its reports. Pure. */
+/**
+ * Defines the periods of uptime, draws its bars, and builds the API paths of its reports. The
+ * functions have no side effects.
+ */
 
 import type { Period, PeriodUptime, Times, Uptime } from '../generated';
 

@@ -1,4 +1,7 @@
-/** Resamples the lines of several hosts, each with its own timestamps, onto one time axis. Pure. */
+/**
+ * Resamples the lines of several hosts, each with its own timestamps, onto one time axis. The
+ * functions have no side effects.
+ */
 
 import type { ChartData } from '../charts/chart-data';
 import type { Span } from '../charts/range';

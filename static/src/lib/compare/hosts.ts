@@ -1,4 +1,4 @@
-/** Parses and suggests the hosts and labels to compare. Pure. */
+/** Parses and suggests the hosts and labels to compare. The functions have no side effects. */
 
 import { readLabel } from '../fleet/label';
 import type { Store } from '../fleet/store';

@@ -1,4 +1,4 @@
-/** Lists the metrics by which hosts can be compared. Pure. */
+/** Lists the metrics by which hosts can be compared. The functions have no side effects. */
 
 import { sortByName } from '../fleet/names';
 import { COMMON_METRIC_NAMES } from '../messages/compare';

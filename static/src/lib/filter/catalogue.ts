@@ -1,4 +1,7 @@
-/** Collects the fleet's labels and longest host name, for suggestions and column widths. Pure. */
+/**
+ * Collects the fleet's labels and longest host name, for suggestions and column widths. The
+ * functions have no side effects.
+ */
 
 import { titleOf } from '../fleet/names';
 import type { Store } from '../fleet/store';

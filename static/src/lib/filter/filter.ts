@@ -149,8 +149,8 @@ export function parseFilter(text: string): Filter {
     );
     if (isEmpty(negated)) problems.push({ term, kind: negated.problems[0]?.kind ?? 'negation' });
     else if (negated.levels.length === 0) excluded.push(negated);
-    // Express a negated level as the remaining levels. The counts above the list then show it, and
-    // a list of alerts can apply it to each alert's own level.
+    // Express a negated level as the remaining levels. The state buttons above the hosts then show
+    // those levels as selected, and a list of alerts can compare them with each alert's own level.
     else if (rest.length > 0) levels = rest;
     // No level remains. An empty `levels` would accept every host, so exclude all instead.
     else excluded.push({ ...negated, levels: GRADES });

@@ -1,4 +1,7 @@
-/** Matches and expands the filter's glob patterns, which have `*`, `?` and braces. Pure. */
+/**
+ * Matches and expands the filter's glob patterns, which have `*`, `?` and braces. The functions
+ * have no side effects.
+ */
 
 /** The maximum number of texts that the braces in a pattern expand to. */
 const MAX_ALTERNATIVES = 1_000;

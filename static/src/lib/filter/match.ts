@@ -74,6 +74,7 @@ export function alertMatcher(filter: Filter, store: Store, serverNowMs: number):
   return (alert) => {
     const [isMatch, exclusions] = [matches(alert), excluded.map((test) => test(alert))];
     if (isMatch === false || exclusions.includes(true)) return false;
+    // If a negated term cannot be decided, the whole result is uncertain, but only for a real host.
     // A check has no labels, so a negated label never excludes its alert.
     return exclusions.includes(undefined) && isRealHost(alert.host) ? undefined : isMatch;
   };

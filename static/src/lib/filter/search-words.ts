@@ -1,6 +1,7 @@
 /**
- * Matches the search words for checks and for the items of a list. The server parses the search
- * across all hosts' items in the same way. Pure.
+ * Matches the words that the user types to search for checks, or for items such as containers. When
+ * the server searches the items of all hosts, it parses the words in the same way. The functions
+ * have no side effects.
  */
 
 import { NEGATION } from './filter';

@@ -1,4 +1,7 @@
-/** Completes the last term of a filter, and checks its labels against the fleet. Pure. */
+/**
+ * Completes the last term of a filter, and checks its labels against the fleet. The functions have
+ * no side effects.
+ */
 
 import type { FleetMetric } from '../generated';
 import { readMetric, STATE_COLUMN } from '../metrics';

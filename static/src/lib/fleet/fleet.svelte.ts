@@ -16,8 +16,8 @@ import { CpuSeries } from './series';
 import { HostStore, type Store } from './store';
 
 /**
- * The minimum time between two increments of `version`. Rows that moved more often could not be
- * read.
+ * The minimum time between two increments of `version`. Each increment can reorder the rows of a
+ * list, and rows that moved more often could not be read.
  */
 const SETTLE_MS = 500;
 
@@ -41,6 +41,7 @@ export class Fleet {
   known = $state(false);
   total = $state(0);
   counts: Readonly<Counts> = $state.raw(noCounts());
+  /** The number of hosts whose samples are overdue, but which are not offline yet. */
   late = $state(0);
   /**
    * Whether samples can reach the dashboard at all. Only then can a host that sends none be called
@@ -193,6 +194,10 @@ export class Fleet {
 
   /**
    * Recounts the hosts, and increments `version` if anything changed. Call it a few times a second.
+   *
+   * `nowMs` is by the browser's clock, and only throttles the updates. The other times are by the
+   * server's clock. Missing samples make a host late only between `lateCountsFromMs` and
+   * `lateCountsUntilMs`.
    */
   settle(
     nowMs: number,
@@ -207,7 +212,8 @@ export class Fleet {
       this.#changed ||= this.canDetectLateness === (this.#store.lateCountsFromMs === Infinity);
       this.#store.lateCountsFromMs = lateCountsFromMs;
       this.#store.lateCountsUntilMs = lateCountsUntilMs;
-      // Allow for a timer that fires slightly early, or a whole tick would be skipped.
+      // Subtract 50 ms, because the caller's timer may fire slightly early. The update would
+      // otherwise have to wait for the following call.
       if (!this.known || nowMs - this.#settledAtMs < SETTLE_MS - 50) return;
       this.#settledAtMs = nowMs;
       const { late } = this;

@@ -1,4 +1,7 @@
-/** Derives a host's state, which says whether it is OK and otherwise what is wrong. Pure. */
+/**
+ * Derives a host's state, which says whether it is OK and otherwise what is wrong. The functions
+ * have no side effects.
+ */
 
 import type { Tone } from '../../ui/tone';
 import { levelOfAlert } from '../alerts/colour';

@@ -1,5 +1,6 @@
 /**
- * Parses and edits the hosts that are picked for a comparison, as in the URL: `web-1,web-2`. Pure.
+ * Parses and edits the hosts that are picked for a comparison, as in the URL: `web-1,web-2`. The
+ * functions have no side effects.
  */
 
 import { MAX_LOOK_DETAILS } from '../generated/constants';

@@ -1,6 +1,6 @@
 /**
  * Reads usage percentages and levels from a host's analysis, which is a sample with the levels that
- * the analyzer gave it. Pure.
+ * the analyzer gave it. The functions have no side effects.
  */
 
 import type { Analysis } from '../fleet/detail';

@@ -17,8 +17,8 @@ export type ProcessMetric = 'cpu_percentage' | 'memory_bytes';
 const KEPT_EVERY_MS = 300_000;
 
 /**
- * The maximum length of a block to load, and of the margin on each side of it. The three together
- * are the longest span that the server accepts.
+ * Samples are loaded in aligned blocks of time, with a margin on each side. A block and each margin
+ * are at most this long, because the server accepts a span of at most three days.
  */
 const DAY_MS = 24 * HOUR_MS;
 

@@ -1,4 +1,4 @@
-/** Computes the gauges at the top of a host's page. Pure. */
+/** Computes the gauges at the top of a host's page. The functions have no side effects. */
 
 import { alertLevelOf, withAlerts } from '../alerts/colour';
 import type { Analysis, Detail } from '../fleet/detail';

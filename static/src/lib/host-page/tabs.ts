@@ -1,4 +1,7 @@
-/** Defines the tabs of a host's page, and decides which one a URL opens. Pure. */
+/**
+ * Defines the tabs of a host's page, and decides which one a URL opens. The functions have no side
+ * effects.
+ */
 
 import { LIST, partsOf } from '../alerts/kinds';
 import type { Chart } from '../charts/charts';

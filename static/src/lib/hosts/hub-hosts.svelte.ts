@@ -59,7 +59,8 @@ class HubHosts {
   }
 
   async #read(path: string, signal: AbortSignal | null): Promise<void> {
-    // With caching, a browser queues identical requests, and the second long poll would time out.
+    // Turn caching off. With caching, a browser holds back a request until an identical one has
+    // finished, so a second long poll would time out while it waits.
     const options: RequestInit = { signal, cache: 'no-store' };
     try {
       const state = (await request(apiUrl(path), options, fetch)) as EnrolledHosts;

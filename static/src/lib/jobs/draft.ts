@@ -1,5 +1,6 @@
 /**
- * Converts between a job's settings table and the draft in its form, and builds its ping URL. Pure.
+ * Converts between a job's settings table and the draft in its form, and builds its ping URL. The
+ * functions have no side effects.
  */
 
 import type { SettingsTable } from '../settings/values';

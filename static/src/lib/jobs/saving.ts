@@ -14,6 +14,7 @@ export interface NewUrl {
   /** The name of the job's check. */
   readonly name: string;
   readonly token: string;
+  /** When the token was saved. Only a ping from this time on can have used the new URL. */
   readonly sinceMs: number;
 }
 
@@ -39,7 +40,8 @@ export async function addJob(draft: JobDraft): Promise<NewUrl> {
   const title = draft.display_name.trim();
   if (title === '') throw validationError(['job', '', 'display_name'], JOB_FORM.noName);
   const taken = hubChecks(PARTS.rules, 'job').map(({ name }) => name);
-  // `nameFor` takes a check's URL first. Here `job` is the fallback for a title without letters.
+  // `nameFor` derives a name from the title, or else from its first argument, which is normally a
+  // check's URL. So a title without Latin letters or digits gives the name `job`.
   const [name, token] = [JOB + nameFor('job', taken, title), newToken()];
   return { name, token, sinceMs: (await store(name, draft, { token })).at_ms };
 }

@@ -11,7 +11,10 @@ import { Loader } from '../loader.svelte';
 import { itemProblem } from '../messages/table';
 import type { RequestError } from '../request';
 
-/** Debounces typing and scrolling, because the server finishes a search even if it is cancelled. */
+/**
+ * Delays a request until the user pauses typing or scrolling. Cancelling outdated requests would
+ * not be enough, because the server finishes a search even if it is cancelled.
+ */
 const PAUSE_MS = 150;
 
 /**

@@ -1,6 +1,7 @@
 /**
  * Chooses the charts of one item, such as a container. A host reports its items in lists, whose
- * columns are the items' metrics. An item is named `<kind>:<name>`, as in alerts. Pure.
+ * columns are the items' metrics. An item is named `<kind>:<name>`, as in alerts. The functions
+ * have no side effects.
  */
 
 import { LIST, partsOf } from '../alerts/kinds';

@@ -1,6 +1,7 @@
 /**
  * Decides whether a list of items, such as a host's containers or drives, gets a tab of its own.
- * The decision uses only the list's description, so it works for any kind of list. Pure.
+ * The decision uses only the list's description, so it works for any kind of list. The functions
+ * have no side effects.
  */
 
 import { CHECK } from '../alerts/kinds';

@@ -9,6 +9,9 @@ export const tabLink = (query: Query = {}): string => route.linkWith({ ...NOWHER
 
 export const kindLink = (kind: string): string => tabLink({ tab: 'lists', kind });
 
-/** The link to an item. With `dropsRange` it has no range, so a removed item shows its last day. */
+/**
+ * The link to an item. With `dropsRange`, the link names no time range, so the page uses its
+ * default range. For a removed item, that is the last day of its history.
+ */
 export const itemLink = (kind: string, name: string, dropsRange = false): string =>
   route.linkWith({ ...NOWHERE, ...(dropsRange && NO_TIME), tab: 'lists', item: `${kind}:${name}` });

@@ -1,6 +1,6 @@
 /**
- * Finds the items that are in history but no longer on their host, such as removed containers.
- * Pure.
+ * Finds the items that are in history but no longer on their host, such as removed containers. The
+ * functions have no side effects.
  */
 
 import { between, HOUR_MS, type TimeRange } from '../charts/range';
@@ -11,13 +11,17 @@ import { listOf } from './item-charts';
 export interface RemovedItem {
   readonly kind: string;
   readonly name: string;
-  /** The start of the hour of its last value; 0 when history does not know it. */
+  /** The time of the item's last value, rounded down to the hour; 0 if history lacks that time. */
   readonly lastHourMs: number;
 }
 
 /**
- * The removed items, most recent first. Unknown or truncated lists are skipped, because an item
- * that they lack may still exist.
+ * Returns the removed items, most recently seen first. An item counts as removed if history has a
+ * series for it (`stored`), but the host no longer reports it in `lists`. The host has one list for
+ * each kind of item, such as containers.
+ *
+ * If a list cannot be read (`unknown`) or was truncated (`omitted`), an item that is missing from
+ * it may still exist. No item of that kind counts as removed then.
  */
 export function removedOf(
   lists: readonly HostList[],

@@ -1,6 +1,6 @@
 /**
  * Builds, sorts and searches the rows and columns of a table of items, such as containers or
- * drives. Pure.
+ * drives. The functions have no side effects.
  */
 
 import type { Sort } from '../../ui/sort';

@@ -1,4 +1,7 @@
-/** Builds the stacked charts of a list's items, such as the CPU of containers. Pure. */
+/**
+ * Builds the stacked charts of a list's items, such as the CPU of containers. The functions have no
+ * side effects.
+ */
 
 import { MAX_LINES, plainChart, type Chart, type Line } from '../charts/charts';
 import type { HistoryResponse } from '../charts/history';

@@ -92,7 +92,9 @@ export class Connection {
   #metrics: readonly string[] = [];
   #subscribeTimer: ReturnType<typeof setTimeout> | undefined;
   #subscribedAtMs = -Infinity;
+  /** When the newest message arrived, by the browser's clock. */
   #receivedAtMs = -Infinity;
+  /** When the server sent that message, by the server's clock. */
   #newestServerMs = -Infinity;
 
   state: SocketState = $state.raw({ phase: 'connecting' });
@@ -334,7 +336,8 @@ export class Connection {
   #apply(batch: Batch): void {
     this.#clock.offsetMs = batch.clockOffsetMs;
     this.#newestServerMs = batch.newestServerMs;
-    // Restart the rate with a new snapshot, because the samples before it were never sent.
+    // Restart the rate when a new snapshot arrives. The server never sent the samples from just
+    // before the snapshot, so a rate that included that time would be too low.
     if (batch.generation !== this.#fleet.generation) this.#rate = new Rate();
     this.#rate.add(batch.arrived, batch.newestServerMs);
     if (batch.link !== undefined) this.link = batch.link;
@@ -350,7 +353,8 @@ export class Connection {
     this.#fleet.setPausedHosts(alerts.paused);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);
-    // The first list must not wait for the clock's next tick.
+    // Once the first snapshot is complete, count and show the hosts now instead of at the clock's
+    // next tick.
     if (!wasKnown && this.#fleet.known) this.#settleNow();
     this.#settleIfHidden((batch.link ?? batch.pipeline) !== undefined);
     this.#port?.postMessage({ kind: 'applied' });

@@ -187,7 +187,8 @@ export class Receiver {
       case 'link':
       case 'history':
       case 'pipeline':
-        // Ignore replayed states: they follow `resumed`, which already has the current ones.
+        // After a reconnect, the server sends `resumed` with the current states, and then the
+        // messages that the dashboard missed. Ignore the states in those older messages.
         if (isCurrent) this.#mirror.setHubStates(message);
         break;
       case 'checks':

@@ -27,8 +27,9 @@ export class ServerClock {
 
   /**
    * Records the time of a message that arrived at `nowMs` by the browser's clock. Returns whether
-   * the message was sent on this connection. A replayed message carries its old time, and a message
-   * type from a newer server may have none.
+   * the message was sent on this connection. It returns false for a missed message that the server
+   * sends again after a reconnect, which still has its original time. It also does for a message
+   * without a time, which a newer server may send.
    */
   record(serverTimeMs: number, nowMs: number): boolean {
     if (!(serverTimeMs >= this.#begunMs)) return false;

@@ -7,8 +7,9 @@ export class SocketProblem {
   readonly #report: (problem: string) => void;
   readonly #fetch: Fetch;
   /**
-   * Whether the server responded over HTTP after the last failure. If it did, the next failure is
-   * not just a restart of the server.
+   * Whether the server responded over HTTP after the last failure. If it did, it is running. When
+   * the WebSocket then fails again, the cause is not just a restart of the server, so the server is
+   * asked for an explanation.
    */
   #hasResponded = false;
   /** Counts the socket's state changes, so that the result of an outdated probe is ignored. */

@@ -1,10 +1,10 @@
 /**
- * Calculates the position of each cell on the map. Pure.
+ * Calculates the position of each cell on the map. The functions have no side effects.
  *
  * All lengths are device pixels, so that every edge is crisp on any screen. A host can be drawn in
  * three shapes: a tile with its name and usage, its name alone, or a plain square. The map uses the
- * first of these that fits, as large as the space allows. It is taller than the space only to show
- * names on a phone, or when even the smallest squares do not fit.
+ * first of these that fits, as large as the space allows. The map is taller than the space only to
+ * show names on a phone, or when even the smallest squares do not fit.
  *
  * Each group is a block of cells. The width is divided into columns called lanes, and a row of
  * blocks is called a band.

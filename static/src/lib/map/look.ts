@@ -53,7 +53,10 @@ export function decode(look: number): CellLook {
   };
 }
 
-/** Stands for a missing percentage in the key of a tile; above every percentage in millionths. */
+/**
+ * `tileKey` encodes a percentage in millionths of a percent. This value is larger than any of
+ * those, and stands for a missing percentage.
+ */
 const UNKNOWN_MILLIONTHS = 2 ** 27 - 1;
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Moves the selection between the map's cells by keyboard. Each group of hosts is a block of cells,
- * and a "band" is a row of blocks. Pure.
+ * and a "band" is a row of blocks. The functions have no side effects.
  */
 
 import { blockOf, type Block, type MapLayout } from './layout';

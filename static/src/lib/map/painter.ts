@@ -78,7 +78,8 @@ export class Painter {
       this.#atlas = isTiles ? undefined : drawAtlas({ pitch, gap, rem: scene.rem }, palette);
     }
     if (before === undefined || !isDrawnAlike(before, scene)) this.#clear(scene);
-    // A cell may look the same for another host, but a tile shows the name and must be redrawn.
+    // The positions may now have other hosts. A plain cell is redrawn only if its look differs, but
+    // a tile also shows the host's name, so redraw all tiles.
     else if (isTiles) this.#drawn.fill(NOT_DRAWN);
     if (this.#drawn.length !== order.length) {
       this.#drawn = new Float64Array(order.length).fill(NOT_DRAWN);

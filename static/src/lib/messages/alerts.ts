@@ -94,7 +94,8 @@ const OTHER_DAY = new Intl.DateTimeFormat(undefined, { ...CLOCK, day: 'numeric',
 
 /** `03:12`, with the day unless it is today. */
 export function moment(atMs: number, nowMs: number): string {
-  // A distant time needs its year, and may be outside the range of `Date`.
+  // Use `localTime` for a distant time. It adds the year, and does not throw for a time outside the
+  // range of `Date`.
   if (!(Math.abs(atMs - nowMs) < HALF_A_YEAR_MS)) return format.localTime(atMs);
   const isToday = new Date(atMs).toDateString() === new Date(nowMs).toDateString();
   return (isToday ? TODAY : OTHER_DAY).format(atMs);
@@ -225,7 +226,8 @@ export function silenceMark(silences: readonly Silence[]): string {
 }
 
 /**
- * Explains that badge, with a line for each of the first five: `web-1, CPU: until 14:00, by Ada`.
+ * Explains the badge from `silenceMark`, with a line for each of the first five silences: `web-1,
+ * CPU: until 14:00, by Ada`.
  */
 export function silenceLines(silences: readonly Silence[], nowMs: number): string {
   const line = (one: Silence) =>

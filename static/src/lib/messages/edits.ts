@@ -167,7 +167,8 @@ function describeEdit(part: SettingsPart, { path, before, after }: Changed): str
 
 export function describeEdits(part: SettingsPart, edits: readonly Changed[]): string[] {
   const lines = edits.flatMap((edit) => describeEdit(part, edit));
-  // An edit may show no difference, because secrets are hidden and so look equal.
+  // The log hides secrets, so an old and a new secret look equal. If no edit shows a difference,
+  // say only what was saved.
   const saved = ({ path }: Changed) =>
     `Saved ${subjectAt(part, path)[0]} again; only a secret or the order may have changed.`;
   return lines.length > 0 ? lines : [...new Set(edits.map(saved))];

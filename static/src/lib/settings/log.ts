@@ -61,7 +61,8 @@ export function merged(entries: readonly LogEntry[]): LogEntry[] {
     const first = operations.get(entry.operation);
     const lines = [...(first?.lines ?? []), ...entry.lines];
     const sideEffects = [...(first?.sideEffects ?? []), ...entry.sideEffects];
-    // The operation on the host itself cannot be undone, but its changes of settings can. Say so.
+    // Removing a host, for example, cannot be undone, but the changes of settings that came with it
+    // can. Add a line which says that Undo restores only those settings.
     if (first?.route.startsWith('machines/') && !first.canUndo && entry.canUndo)
       lines.splice(1, 0, CHANGES.onlySettings);
     operations.set(entry.operation, { ...(first?.canUndo ? first : entry), lines, sideEffects });

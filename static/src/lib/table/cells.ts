@@ -69,7 +69,7 @@ export function labelValue(info: Info | undefined, name: string): string {
   return Object.hasOwn(labels, name) ? (labels[name] ?? '') : '';
 }
 
-/** Whether older samples of a host are arriving. */
+/** Whether older samples of a host are arriving. `lateMs` is when the last such sample arrived. */
 export function isBackFilling(lateMs: number | undefined, serverNowMs: number): boolean {
   return lateMs !== undefined && serverNowMs - lateMs <= BACK_FILLING_MS;
 }

@@ -19,8 +19,8 @@ export class LiveRows {
 
   /**
    * Calls `onSample` for each sample of a host, until the returned function is called. The returned
-   * function runs as an effect's clean-up, and must not write reactive state: Svelte would keep
-   * whatever a clean-up writes in memory.
+   * function runs as an effect's clean-up, and must not write reactive state: Svelte would never
+   * free a value that was written during a clean-up.
    */
   subscribe(index: number, onSample: () => void): () => void {
     this.#onSample.set(index, onSample);

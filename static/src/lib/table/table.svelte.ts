@@ -38,7 +38,10 @@ class Table {
   });
   /** Derived separately, so that other changes of the URL do not create a new list of columns. */
   readonly #columnsText = $derived(route.query.columns ?? this.#storedColumns);
-  /** Whether hosts are shown as cards. The breakpoint is the style sheet's for phones. */
+  /**
+   * Whether hosts are shown as cards. This uses the same breakpoint as the style sheets use for
+   * phones.
+   */
   readonly isCards = $derived(this.#phone.current);
   readonly defaults = $derived(this.isCards ? CARD_COLUMNS : DEFAULT_COLUMNS);
   readonly columns: readonly HostColumn[] = $derived(

@@ -1,4 +1,7 @@
-/** Defines the fields of the threshold form, and converts their texts to a settings table. Pure. */
+/**
+ * Defines the fields of the threshold form, and converts their texts to a settings table. The
+ * functions have no side effects.
+ */
 
 import type { SettingsTable } from '../settings/values';
 

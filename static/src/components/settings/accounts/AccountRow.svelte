@@ -22,7 +22,10 @@
   const form = new Form();
   const { name, kind } = $derived(account);
   const isCurrentUser = $derived(name === visitor.name);
-  /** The selected role. A button saves it, because arrow keys select each role on the way. */
+  /**
+   * The selected role. It is saved by a button and not on each change, because the arrow keys
+   * select every role on the way to the wanted one.
+   */
   let role = $derived(account.role);
   let select: HTMLSelectElement | undefined = $state();
 
