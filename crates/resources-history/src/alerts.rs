@@ -221,7 +221,7 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
         // An active alert keeps the host name that its messages use, until it clears.
         None => Some(entry.host.as_str().to_owned()),
         Some(cleared_ms) => {
-            // Find the host's current name, or learn that it was removed. Normally this follows all
+            // Find the host's current name, or learn that it was removed. Normally that replays all
             // removals and renames since the alert began. But if the host got the name `entry.host`
             // by a rename during the alert, a removal of that name before the rename was about
             // another host. So start after such a rename.

@@ -1,5 +1,8 @@
 //! Parses and validates the keys of a rule for metrics, items or lists, such as `raise` and `hold`.
 //! An *item* is a container, service or drive, and a *list* is all items of one collector.
+//!
+//! `Rules::for_host` in `lib.rs` lets a host's tables override those of its groups and the default,
+//! and `entries.rs` decides which table applies to a metric.
 
 use resources_model::contract::{ItemState, Level};
 use resources_model::threshold::{Bound, Unit, default_clear, read_amount};

@@ -17,9 +17,10 @@ use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};
 /// location is cut off. No item has this name.
 pub const WHOLE_LOCATION: &str = "";
 
-/// The cause stored in a [`WHOLE_LOCATION`] span with the vote `CutOff`. Earlier versions stored no
-/// cause, so their spans can be told apart. Those versions counted the time as unknown when no
-/// other location had a vote, and their spans keep that meaning.
+/// The cause stored in a [`WHOLE_LOCATION`] span with the vote `CutOff`. It also tells such a span
+/// from one of an earlier version, which has no cause. The web server's `uptime` counts the vote of
+/// a span with this cause always, and that of an older span only while another location has a vote
+/// too.
 const NO_RESPONSE: &str = "no target responds";
 
 /// When the spans of a period are read, this many spans that begin before the period are read too.

@@ -66,10 +66,10 @@ pub struct JsonError {
     pub reason: String,
 }
 
-/// Parses a JSON object as `parse_object` does.
+/// Parses a JSON object as `object` above does, but the error also has a kind.
 ///
 /// # Errors
-/// The reason that `parse_object` would give, together with its kind.
+/// If the body is not the expected JSON object.
 pub fn classified_object<T: DeserializeOwned>(body: &[u8]) -> Result<T, JsonError> {
     let text =
         text_of_object(body).map_err(|reason| JsonError { kind: SerdeErrorKind::Other, reason })?;

@@ -1,4 +1,5 @@
-//! Renders the SVG badges that other sites can embed.
+//! Renders the SVG badges that other sites can embed. `model.rs` decides the state that a badge
+//! shows, and `cache.rs` holds the rendered badges.
 
 use resources_model::uptime::Period;
 

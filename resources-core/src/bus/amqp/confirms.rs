@@ -22,8 +22,8 @@ use tokio_util::sync::CancellationToken;
 
 use crate::bus::session::SessionError;
 
-/// A connected broker without an alarm that confirms nothing for this long counts as broken. A
-/// quorum queue that has lost its majority behaves like that.
+/// A broker counts as broken if it confirms nothing for this long, although it is connected and has
+/// no alarm. A quorum queue that has lost its majority behaves like that.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// One channel in confirm mode.

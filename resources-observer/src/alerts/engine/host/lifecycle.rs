@@ -131,14 +131,17 @@ impl Host {
         *self = Self { changed: self.changed, events, ..Self::new(Arc::clone(&self.rules)) };
     }
 
-    /// See [`Condition::forget_outdated`].
+    /// Corrects a host that was restored from an old state, such as a backup. Drops running hold
+    /// times, and the alerts that a later process has changed or cleared. `has_changed` says that
+    /// for an alert's id.
     pub(in super::super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str) -> bool) {
         let resources = self.resources.iter_mut().flat_map(Resource::conditions_mut);
         let presence = [&mut self.offline, &mut self.restarted, &mut self.clock];
         for condition in resources.chain(presence).chain(self.unusual.conditions_mut()) {
             condition.forget_outdated(has_changed);
         }
-        // The last values of a forgotten problem are outdated, too.
+        // If a problem's alert or hold time is dropped, drop its last values too. They come from
+        // the same old state.
         self.problems.0.retain_mut(|problem| {
             !problem.condition.forget_outdated(has_changed) || {
                 (problem.last, problem.listed) = (None, None);
