@@ -1,25 +1,25 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A change to a user, a link or a token.
+ * A change to a user, an access link or an API token.
  */
 export type AccountChange = { 
 /**
- * Its number. Later changes have higher ones.
+ * The id of the change. Later changes have higher ids.
  */
 id: number, 
 /**
- * When it was made.
+ * When the change was made.
  */
 at_ms: number, 
 /**
- * Who made it.
+ * Who made the change.
  */
 by: string, 
 /**
- * What changed.
+ * A description of what changed.
  */
 summary: string, 
 /**
- * Whether it can be undone.
+ * Whether the change can be undone.
  */
 can_undo: boolean, };

@@ -2,15 +2,15 @@
 import type { AccountChange } from "./AccountChange";
 
 /**
- * A change to an account that was made.
+ * The result of changing an account.
  */
 export type AccountEdited = { 
 /**
- * Its entry in the log.
+ * The entry in the change log.
  */
 change: AccountChange, 
 /**
- * The secret of a new token or link. It is never shown again. The address of a link is that of
- * the dashboard with `#/link/SECRET`, or `#/link/SECRET/wall` for a wall display.
+ * The secret of a new token or link. It is never shown again. The URL of a link is the
+ * dashboard's URL followed by `#/link/SECRET`, or `#/link/SECRET/wall` for a wall display.
  */
 secret?: string, };

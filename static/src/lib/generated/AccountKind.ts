@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How somebody proves who they are.
+ * How an account authenticates.
  */
 export type AccountKind = "user" | "link" | "token" | "sso";

@@ -8,10 +8,10 @@ export type Acknowledged = {
  */
 by: string, 
 /**
- * When.
+ * When the user acknowledged the alert.
  */
 at_ms: number, 
 /**
- * The note of the user.
+ * The user's note.
  */
 note?: string, };

@@ -17,11 +17,12 @@ channel: string,
  */
 at_ms: number, 
 /**
- * The message's `repeat`; 0 for the first message and for the end.
+ * The number of the reminder; 0 for the messages that raise and clear the alert.
  */
 repeat: number, 
 /**
- * If the message was escalated, the `after` of the route that escalated it.
+ * If the message was an escalation, how long the alert had to stay unacknowledged for it. This
+ * is the route's `after` setting.
  */
 unacknowledged_ms?: number, 
 /**

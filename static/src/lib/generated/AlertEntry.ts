@@ -18,12 +18,14 @@ export type AlertEntry = {
  */
 id: string, 
 /**
- * The host; `resources.pipeline` for the kind `pipeline`, and for a notification target that
- * keeps failing; `resources.checks` for a check and its certificate.
+ * The host that the alert is about. It is `resources.pipeline` for the kind `pipeline` and for
+ * a notification channel that keeps failing, and `resources.checks` for a check or its
+ * certificate.
  */
 host: HostName, 
 /**
- * Such as `cpu`, `disk:/var` or `service:nginx.service`; absent for the whole host.
+ * What the alert is about, such as `cpu`, `disk:/var` or `service:nginx.service`. Absent for
+ * an alert about the whole host.
  */
 resource?: string, 
 /**
@@ -31,28 +33,29 @@ resource?: string,
  */
 kind: AlertKind, 
 /**
- * The last level while it was raised, if the condition has one.
+ * The last level while the alert was active, if the condition has a level.
  */
 level?: Level, 
 /**
- * Usage at that moment, 0–100, if the condition has one.
+ * The last usage while the alert was active, 0–100, if the condition is about a usage.
  */
 percentage?: number, 
 /**
- * The values that explain it, and its cause, at that moment.
+ * The last values that explained the alert while it was active, and its cause.
  */
 details?: AlertDetails, 
 /**
- * Its cause in words, where no metric explains it. Only admins get that of a
- * notification target.
+ * The alert's cause in words, where no metric explains it. For a failing notification channel,
+ * only admins get this field.
  */
 note?: string, 
 /**
- * The collector's description of its item.
+ * The collector's description of the container, service, drive or other item that the alert is
+ * about.
  */
 item?: AlertItem, 
 /**
- * How it has changed or recurred.
+ * How the alert has changed or recurred.
  */
 progress?: AlertProgress, 
 /**
@@ -64,16 +67,16 @@ text?: AlertText,
  */
 since_ms: number, 
 /**
- * When its last event was published.
+ * When the alert's last event was published.
  */
 timestamp_ms: number, 
 /**
- * When it cleared; absent while it is active.
+ * When the alert cleared; absent while it is active.
  */
 cleared_ms?: number, 
 /**
- * Why it cleared; only `recovered` means that the problem is over. Absent while it is active,
- * and in entries stored without a reason.
+ * Why the alert cleared; only `recovered` means that the problem is over. Absent while it is
+ * active, and in entries stored without a reason.
  */
 reason?: EndReason, 
 /**
@@ -81,10 +84,10 @@ reason?: EndReason,
  */
 repeat?: number, 
 /**
- * Who acknowledged it.
+ * Who acknowledged the alert, and when.
  */
 acknowledged?: Acknowledged, 
 /**
- * When its silence ends; absent when it is not silenced now.
+ * When the alert's silence ends; absent when the alert is not silenced now.
  */
 silenced_until_ms?: number, };

@@ -1,17 +1,17 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A time in which a problem was present.
+ * One occurrence of an alert's problem.
  */
 export type AlertEpisode = { 
 /**
- * The id of its alert.
+ * The id of the alert.
  */
 id: string, 
 /**
- * When it began.
+ * When the episode began.
  */
 from_ms: number, 
 /**
- * When it ended.
+ * When the episode ended.
  */
 until_ms: number, };

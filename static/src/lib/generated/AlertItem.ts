@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A collector's description of an item and its problem.
+ * A collector's description of an item, such as a container or a drive, and of its problem.
  */
 export type AlertItem = { 
 /**

@@ -8,7 +8,7 @@ import type { AlertsStatus } from "./AlertsStatus";
  */
 export type AlertList = { 
 /**
- * Whether the alerts are complete.
+ * Whether the server knows all alerts, and can store them.
  */
 status: AlertsStatus, 
 /**
@@ -16,11 +16,11 @@ status: AlertsStatus,
  */
 alerting: Alerting, 
 /**
- * Active ones first, by when they began; then cleared ones, by when they cleared. Both newest
- * first.
+ * First the active alerts, sorted by when they began, and then the cleared alerts, sorted by
+ * when they cleared. Both groups have the newest first.
  */
 alerts: Array<AlertEntry>, 
 /**
- * The parameter `before` of the next request; absent when there are no more.
+ * Pass this as the parameter `before` to get the next page; absent on the last page.
  */
 next?: string, };

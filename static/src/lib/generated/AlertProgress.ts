@@ -10,16 +10,17 @@ export type AlertProgress = {
  */
 revision: number, 
 /**
- * The last revision that caused a notification because the problem had become worse or had
- * lasted longer.
+ * The latest revision for which another notification was sent because the problem had become
+ * worse, or had lasted a long time.
  */
 worse_revision?: number, 
 /**
- * How long the current episode had lasted, if its duration caused that notification.
+ * If the notification of `worse_revision` was sent because of the problem's duration, how long
+ * the current episode had lasted by then.
  */
 lasted_ms?: number, 
 /**
- * Present once the problem keeps returning.
+ * The problem's episodes. Present only once the problem keeps returning.
  */
 recurrence?: Recurrence, 
 /**

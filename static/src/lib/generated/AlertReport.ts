@@ -12,14 +12,16 @@ export type AlertReport = {
  */
 alert: AlertEntry, 
 /**
- * The last output of what failed, oldest first. Absent for viewers, as it may hold secrets.
+ * The last log lines of whatever failed, such as a service, oldest first. Absent for viewers,
+ * because the lines may contain secrets.
  */
 log_lines?: Array<string>, 
 /**
- * The last 100 ended episodes of its problem, also under earlier alerts; the latest first.
+ * The last 100 finished episodes of the same problem, including episodes of earlier alerts;
+ * the latest first.
  */
 episodes: Array<AlertEpisode>, 
 /**
- * Its last 100 deliveries, the latest first.
+ * The last 100 deliveries of notifications about this alert, the latest first.
  */
 deliveries: Array<AlertDelivery>, };

@@ -4,20 +4,21 @@ import type { ChannelStatus } from "./ChannelStatus";
 import type { ConfigError } from "./ConfigError";
 
 /**
- * `GET /api/v1/alerting`: the state of the observer, by its heartbeats.
+ * `GET /api/v1/alerting`: the state of the observer, according to its heartbeats.
  */
 export type Alerting = { 
 /**
- * Whether heartbeats arrive.
+ * Whether the observer's heartbeats arrive.
  */
 state: AlertingState, 
 /**
- * While it is `off`: when the last heartbeat arrived, if this server received any.
+ * When the last heartbeat arrived. Present only while `state` is `off`, and only if this
+ * server has received a heartbeat.
  */
 last_sign_ms?: number, 
 /**
- * The notification targets in the last heartbeat, with times by the observer's clock.
- * Only admins get `last_failure`.
+ * The state of the notification channels in the last heartbeat, with times by the observer's
+ * clock. Only admins get `last_failure`.
  */
 targets: Array<ChannelStatus>, 
 /**

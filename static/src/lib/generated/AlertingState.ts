@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * Whether heartbeats arrive.
+ * Whether the observer's heartbeats arrive.
  */
 export type AlertingState = "unknown" | "on" | "off";

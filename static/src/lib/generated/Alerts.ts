@@ -11,21 +11,21 @@ import type { StorageProblem } from "./StorageProblem";
  * `{"type":"alerts"}`: how many alerts are active, and the newest of them.
  *
  * After a snapshot this message has no number, and `active` replaces all alerts that the dashboard
- * had. Otherwise it has a number, and the changes since the previous one. The dashboard keeps the
- * newest [`MAX_ACTIVE`], by `since_ms` and then by `id`, and for every host the number of its
- * active alerts.
+ * had. Otherwise the message has a number, and contains the changes since the previous `alerts`
+ * message. The dashboard keeps the newest [`MAX_ACTIVE`] alerts, ordered by `since_ms` and then by
+ * `id`. It also keeps the number of active alerts of every host.
  */
 export type Alerts = { 
 /**
- * One more than that of the message before; absent after a snapshot.
+ * The message number, which is the previous number plus one; absent after a snapshot.
  */
 number?: number, 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
- * Whether the alerts are complete.
+ * Whether the server knows all alerts, and can store them.
  */
 status: AlertsStatus, 
 /**
@@ -37,32 +37,32 @@ alerting: Alerting,
  */
 storage?: Array<StorageProblem>, 
 /**
- * Active alerts that are neither acknowledged nor silenced.
+ * The number of active alerts that are neither acknowledged nor silenced.
  */
 count: number, 
 /**
- * All active alerts, including acknowledged and silenced ones.
+ * The number of all active alerts, including acknowledged and silenced ones.
  */
 total: number, 
 /**
- * The newest active ones, newest first; replaces those that the dashboard had.
+ * The newest active alerts, newest first. They replace all alerts that the dashboard had.
  */
 active?: Array<AlertEntry>, 
 /**
- * Active ones that changed, or that are new among the newest.
+ * The active alerts that changed, or that were not among the newest before.
  */
 changed?: Array<AlertEntry>, 
 /**
- * The `id`s of those that cleared.
+ * The `id`s of the alerts that cleared.
  */
 cleared?: Array<string>, 
 /**
- * Why each of `cleared` ended.
+ * Why each alert in `cleared` ended.
  */
 reasons?: Array<[string, EndReason]>, 
 /**
- * The number of active alerts of each host. After a snapshot it lists every host with any;
- * otherwise the hosts whose number may have changed, also to 0.
+ * The number of active alerts of each host. After a snapshot, this lists every host that has
+ * alerts. Otherwise it lists the hosts whose number may have changed, including changes to 0.
  */
 hosts?: Array<[HostName, number]>, 
 /**
@@ -70,17 +70,19 @@ hosts?: Array<[HostName, number]>,
  */
 silent?: Array<HostName>, 
 /**
- * All paused hosts, about which no alert is raised. After a snapshot it is present if there
- * are any; otherwise when they changed.
+ * All paused hosts, about which no alert is raised. After a snapshot, this field is present if
+ * any host is paused. Otherwise it is present if the paused hosts have changed.
  */
 paused?: Array<HostName>, 
 /**
- * The current silences of each host. After a snapshot it lists every host with any; otherwise
- * the hosts whose silences may have changed, also to none.
+ * The current silences of each host. After a snapshot, this lists every host that has
+ * silences. Otherwise it lists the hosts whose silences may have changed, including hosts that
+ * now have none.
  */
 silences?: Array<[HostName, Array<Silence>]>, 
 /**
- * The silences that wait for an occurrence. After a snapshot it lists every host with any;
- * otherwise the hosts in `silences` that have any.
+ * The planned silences, whose next occurrence has not begun. After a snapshot, this lists
+ * every host that has planned silences. Otherwise it lists only hosts that are also in
+ * `silences`.
  */
 planned?: Array<[HostName, Array<Silence>]>, };

@@ -1,17 +1,17 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * Whether the alerts are complete.
+ * Whether the server knows all alerts, and can store them.
  */
 export type AlertsStatus = { "state": "on" } | { "state": "reading" } | { "state": "lagging", 
 /**
- * Why, for people.
+ * Why alerts cannot be stored, as a human-readable text.
  */
 reason: string, } | { "state": "halted", 
 /**
- * Why, for people.
+ * Why alerts cannot be stored, as a human-readable text.
  */
 reason: string, 
 /**
- * When the last alert that the server has read was published.
+ * The publication time of the last alert that the server has read.
  */
 after_ms: number, };

@@ -35,8 +35,8 @@ level: Level,
  */
 resources?: Array<ResourceLevel>, 
 /**
- * The thresholds that produced these levels. Only sent together with `system` or
- * `earlier`.
+ * The thresholds that produced these levels. They are sent only if the message has the
+ * field `system` or `earlier`.
  */
 thresholds?: Array<ResourceThresholds>, 
 /**
@@ -56,7 +56,7 @@ sequence?: number,
  */
 timestamp_ms: number, 
 /**
- * The longest time between two messages that the tracker promises, in milliseconds. It
+ * The tracker promises to send its next message within this time, in milliseconds. It
  * is also the time between samples, unless `sample_interval_ms` is shorter.
  */
 interval_ms?: number, 
@@ -128,7 +128,8 @@ failed_services?: Array<FailedService>,
  */
 figures?: Array<CustomMetric>, 
 /**
- * Facts that rarely change. They are sent after each connect and once a minute.
+ * Information about the host that rarely changes. It is sent after each new connection
+ * to the broker, and once a minute.
  */
 system?: System, 
 /**

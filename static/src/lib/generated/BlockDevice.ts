@@ -16,11 +16,11 @@ reads_per_second: number,
  */
 writes_per_second: number, 
 /**
- * Read since the last sample, in bytes a second.
+ * Bytes read per second, since the last sample.
  */
 read_bytes_per_second: number, 
 /**
- * Written since the last sample, in bytes a second.
+ * Bytes written per second, since the last sample.
  */
 written_bytes_per_second: number, 
 /**

@@ -1,5 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The causes of a check's state on which the hub bases a decision.
+ * A machine-readable cause of a check's state. Only the causes that affect the hub's decisions
+ * have a code.
  */
 export type CauseCode = "refused" | "disconnected" | "slow";

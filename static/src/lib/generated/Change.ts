@@ -11,23 +11,23 @@ export type Change = {
  */
 id: number, 
 /**
- * When it was made.
+ * When the change was made.
  */
 at_ms: number, 
 /**
- * Who made it.
+ * Who made the change.
  */
 by: string, 
 /**
- * The keys that it changed.
+ * The keys that were changed.
  */
 edits: Array<Changed>, 
 /**
- * The id of the change that it undid.
+ * If this change is an undo, the id of the change that it undid.
  */
 undoes?: number, 
 /**
- * The operation that it belongs to.
+ * The rename or removal that this change is a part of, if any.
  */
 part_of?: SettingsOperation, 
 /**

@@ -7,15 +7,16 @@ import type { Row } from "./Row";
  */
 export type Changes = { 
 /**
- * One more than that of the message before.
+ * The message number, which is the previous number plus one.
  */
 number: number, 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
- * Hosts that were forgotten. From here on their indices may stand for others.
+ * The indices of the hosts that the server has forgotten. From now on they may be reused for
+ * other hosts.
  */
 gone?: Array<number>, 
 /**
@@ -27,12 +28,13 @@ hosts?: Array<[number, Info]>,
  */
 rows?: Array<Row>, 
 /**
- * Samples without a row, because a newer one arrived before the batch was sent: index,
- * timestamp and tenths of a percent of CPU.
+ * The sparkline points of samples that got no row, because a newer sample arrived before this
+ * message was sent. Each is the host's index, the timestamp, and the CPU usage in tenths of a
+ * percent.
  */
 points?: Array<[number, number, number]>, 
 /**
- * `true` when an item of any host came, went or got another state or text. Values do not
- * count.
+ * `true` when a container, service or other item of any host appeared, disappeared, or changed
+ * its state or text. A change of its metrics does not count.
  */
 items_changed?: boolean, };

@@ -6,55 +6,56 @@ import type { PeriodUptime } from "./PeriodUptime";
 import type { Verdict } from "./Verdict";
 
 /**
- * One check, joined across its locations.
+ * One check, with the combined results of all its locations.
  */
 export type Check = { 
 /**
- * Its name in the files of its locations.
+ * The check's name, as written in the checks file of each location.
  */
 name: string, 
 /**
- * What people call it.
+ * The check's display name.
  */
 display_name?: string, 
 /**
- * The heading under which it is listed.
+ * The heading under which the check is listed.
  */
 group?: string, 
 /**
- * What its locations agree on now.
+ * The state that the check's locations currently agree on.
  */
 verdict: Verdict, 
 /**
- * Since when, if that is known.
+ * When the current verdict began; absent if that is unknown.
  */
 since_ms?: number, 
 /**
- * Why it is not up, such as `status 503`.
+ * Why the check is not up, such as `status 503`.
  */
 cause?: string, 
 /**
- * Whether it is in maintenance now.
+ * Whether the check is in maintenance now.
  */
 in_maintenance: boolean, 
 /**
- * How many locations must agree that it is down; absent when a majority of the reporting
- * locations decides.
+ * How many locations must agree that the check is down; absent when a majority of the
+ * reporting locations decides.
  */
 places_needed?: number, 
 /**
- * Sorted by host.
+ * The last result at each location, sorted by host name.
  */
 places: Array<CheckLocation>, 
 /**
- * Its uptime in the period that was asked for; absent without `period` or history.
+ * The uptime in the requested period; absent without the parameter `period`, and when history
+ * is off.
  */
 uptime?: PeriodUptime, 
 /**
- * Its latest results, the oldest first; absent without the parameter `results`.
+ * The latest results, oldest first; absent without the parameter `results`.
  */
 results?: Array<CheckResult>, 
 /**
- * Present if it is a job. Its name then begins with `job:`, and it has no locations.
+ * Present if this check is a job. Then `name` begins with `job:`, and `places` is empty.
  */
 job?: CheckJob, };

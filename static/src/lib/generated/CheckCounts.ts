@@ -4,7 +4,8 @@
  */
 export type CheckCounts = { 
 /**
- * Changes with each vote, so that the dashboard knows when to request the checks again.
+ * Changes whenever a location's vote on a check changes, so that the dashboard knows when to
+ * request the checks again.
  */
 revision: number, 
 /**
@@ -20,6 +21,7 @@ down: number,
  */
 unknown: number, 
 /**
- * Changes with the display names of checks; absent when no check has one.
+ * A hash of the checks' display names, which changes when one of them does; absent when no
+ * check has one.
  */
 names?: number, };

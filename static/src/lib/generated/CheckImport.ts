@@ -18,11 +18,11 @@ entries: Array<ImportedEntry>,
  */
 left_out: number, 
 /**
- * What was left out, and what applies to several entries.
+ * Notes about what was left out, and notes that apply to several entries.
  */
 notes: Array<string>, 
 /**
- * The environment variables that the file uses. Replace them by their values, and send it
- * again.
+ * The environment variables that the file uses. Replace them with their values, and upload the
+ * file again.
  */
 variables: Array<string>, };

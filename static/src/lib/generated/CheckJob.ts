@@ -1,14 +1,14 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What a job has beside the fields of any check.
+ * The fields that a job has in addition to the fields of a check.
  */
 export type CheckJob = { 
 /**
- * Its schedule and grace time in words.
+ * The job's schedule and grace time, as a human-readable text.
  */
 schedule: string, 
 /**
- * Whether its runs are only recorded.
+ * Whether the job is paused. Its runs are then recorded, but raise no alerts.
  */
 is_paused: boolean, 
 /**
@@ -16,7 +16,7 @@ is_paused: boolean,
  */
 next_ms?: number, 
 /**
- * When the run began that is under way.
+ * When the current run began; absent while the job is not running.
  */
 running_since_ms?: number, 
 /**

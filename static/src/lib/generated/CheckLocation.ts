@@ -8,11 +8,12 @@ import type { Vote } from "./Vote";
  */
 export type CheckLocation = { 
 /**
- * The location. Its metrics `check:<name>:<column>` have the history of the numbers.
+ * The name of the location. History stores the response time and the other numbers as this
+ * host's metrics `check:<name>:<column>`.
  */
 host: HostName, 
 /**
- * What it says.
+ * The check's result at this location.
  */
 vote: Vote, 
 /**
@@ -24,11 +25,11 @@ text?: string,
  */
 cause_code?: CauseCode, 
 /**
- * The scheme, host and port that it calls.
+ * The scheme, host and port that the check connects to.
  */
 target?: string, 
 /**
- * Since when the check has its state there.
+ * When the check entered its current state at this location.
  */
 since_ms?: number, 
 /**
@@ -48,10 +49,10 @@ loss?: number,
  */
 certificate_left?: number, 
 /**
- * Whether that is too little, by the rule `certificate` of the check.
+ * Whether the certificate expires too soon, according to the check's `certificate` rule.
  */
 needs_renewal?: boolean, 
 /**
- * The days until the certificate expires; negative afterwards.
+ * The days until the certificate expires; negative once it has expired.
  */
 certificate_days?: number, };

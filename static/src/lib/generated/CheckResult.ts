@@ -2,8 +2,8 @@
 import type { Verdict } from "./Verdict";
 
 /**
- * One attempt of a check, or a change of its verdict. With several locations, one round of
- * attempts.
+ * One attempt of a check, or a change of its verdict. If several locations run the check, one
+ * result covers one attempt at each of them.
  */
 export type CheckResult = { 
 /**

@@ -4,12 +4,12 @@
  */
 export type Column = { 
 /**
- * The last part of the metric's name. The rules for a list's kind apply, and `state` is
- * reserved.
+ * The last part of the metric's name: 1–64 ASCII letters, digits, `_`, `-` and `.`. The name
+ * `state` is reserved.
  */
 name: string, 
 /**
- * Such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
+ * The unit, such as `%`, `B`, `B/s`, `s` or `rpm`; at most 16 characters.
  */
 unit?: string, 
 /**

@@ -4,7 +4,7 @@
  */
 export type ConfigError = { 
 /**
- * Which settings the file contains: `rules` or `thresholds`.
+ * Which settings the file contains, such as `rules` or `thresholds`.
  */
 settings: string, 
 /**

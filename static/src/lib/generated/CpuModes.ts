@@ -1,6 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How the CPU spent its time, all cores together, each 0–100. It was idle for the rest.
+ * How the CPU spent its time, all cores together, each 0–100. For the remaining time, the CPU was
+ * idle.
  */
 export type CpuModes = { 
 /**

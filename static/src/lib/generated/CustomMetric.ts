@@ -4,11 +4,11 @@
  */
 export type CustomMetric = { 
 /**
- * 1–64 ASCII letters, digits, `_`, `-` and `.`.
+ * The metric's name: 1–64 ASCII letters, digits, `_`, `-` and `.`.
  */
 name: string, 
 /**
- * Within ±2^53.
+ * The value, within ±2^53.
  */
 value: number, 
 /**

@@ -15,7 +15,7 @@ import type { UnreadableSource } from "./UnreadableSource";
  */
 export type Detail = { 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
@@ -23,74 +23,78 @@ server_time_ms: number,
  */
 host: string, 
 /**
- * Its newest analysis as it arrived over the bus, without `earlier`; `null` for an unknown
- * host, without any further field.
+ * The host's newest analysis as it arrived from the broker, without the field `earlier`. For
+ * an unknown host it is `null`, and all optional fields are absent.
  */
 analysis: Analysis | null, 
 /**
- * When the server received that.
+ * When the server received `analysis`.
  */
 received_ms?: number, 
 /**
- * Time between samples; absent unless that is less than `interval_ms` of `analysis`.
+ * The time between two samples. Present only if it is less than the `interval_ms` in
+ * `analysis`.
  */
 sample_interval_ms?: number, 
 /**
- * With `sample_interval_ms`: the samples between the last `detail` of this host and
- * `analysis`, oldest first.
+ * The samples between the previous `detail` message about this host and `analysis`, oldest
+ * first. Present only together with `sample_interval_ms`.
  */
 between?: Array<SampleValues>, 
 /**
- * Its system; the tracker sends it about once a minute.
+ * The facts about the host's system, which the tracker sends about once a minute.
  */
 system?: System, 
 /**
- * Its labels.
+ * The host's labels.
  */
 labels?: Labels, 
 /**
- * The thresholds of its analyzer.
+ * The thresholds from which the analyzer derives the host's levels.
  */
 thresholds?: Array<ResourceThresholds>, 
 /**
- * Its busiest processes; the tracker sends them about every ten seconds.
+ * The host's busiest processes, which the tracker sends about every ten seconds.
  */
 processes?: Array<Process>, 
 /**
- * The last value in the last week of each custom metric from its scripts, by name.
+ * The latest value of each custom metric that the host's scripts sent in the last week, sorted
+ * by name.
  */
 figures?: Array<LatestCustomMetric>, 
 /**
- * The host's clock minus the server's, by the sample of the last minute that was delayed
- * least.
+ * The host's clock minus the server's, estimated from the least delayed sample of the last
+ * minute.
  */
 clock_offset_ms?: number, 
 /**
- * How many samples arrived after one that was at least 2 s newer.
+ * How many samples were late, which means that they arrived after a sample at least 2 s newer.
  */
 late_samples?: number, 
 /**
- * Samples its tracker dropped since the server first saw the host.
+ * How many samples the tracker has dropped since the server first saw the host.
  */
 dropped_samples?: number, 
 /**
- * The sources that its tracker cannot read.
+ * The data sources, such as disks or sensors, that the host's tracker cannot read.
  */
 unreadable?: Array<UnreadableSource>, 
 /**
- * `true` when its load may be that of the host on which its container runs.
+ * `true` when the host is a container, and its load average may be the load of the underlying
+ * host.
  */
 shared_load?: boolean, 
 /**
- * The metrics of `analysis`, `processes` and `figures`. Those of a list are with the list.
+ * The metrics of `analysis`, `processes` and `figures`. The metrics of items are in `lists`.
  */
 metrics?: { [key in string]: MetricValue }, 
 /**
- * The kinds of all its lists, sorted; absent without any. The dashboard drops the lists of
- * other kinds.
+ * The kinds of all the host's lists, such as `container`, sorted; absent if it has no lists.
+ * The dashboard drops the lists of other kinds.
  */
 list_kinds?: Array<string>, 
 /**
- * Its lists that changed since the last `detail` of this host. The first one has them all.
+ * The lists that changed since the previous `detail` message about this host. The first such
+ * message contains all lists.
  */
 lists?: Array<HostList>, };

@@ -6,18 +6,18 @@ import type { Inodes } from "./Inodes";
  */
 export type Disk = { 
 /**
- * Where it is mounted.
+ * Where the file system is mounted.
  */
 mount_point: string, 
 /**
- * Size, in bytes.
+ * The total size, in bytes.
  */
 total_bytes: number, 
 /**
- * In use, in bytes; at most the total.
+ * The used space, in bytes; at most the total.
  */
 used_bytes: number, 
 /**
- * Its inodes; absent when their number has no limit.
+ * The file system's inodes; absent when their number has no limit.
  */
 inodes?: Inodes, };

@@ -8,8 +8,8 @@ export type Edit = {
  */
 path: Array<string>, 
 /**
- * Changes only the entry of the list at `path` that equals this one. `{}` adds an entry at the
- * end.
+ * If set, `path` must lead to a list, and the edit changes only the list entry that equals
+ * this value. With `{}`, the edit appends a new entry.
  */
 entry?: unknown, 
 /**

@@ -3,26 +3,28 @@ import type { SettingSource } from "./SettingSource";
 import type { ThresholdTarget } from "./ThresholdTarget";
 
 /**
- * The threshold that applies to a target.
+ * The effective threshold of a metric on a set of hosts.
  */
 export type EffectiveThreshold = { 
 /**
- * What it applies to.
+ * The metric and the hosts that the threshold applies to.
  */
 target: ThresholdTarget, 
 /**
- * Its keys, from all entries that apply.
+ * The threshold's keys, such as `raise` and `hold`, merged from all settings that apply.
  */
 values: Record<string, unknown>, 
 /**
- * The entry that sets its value, or turns it on or off.
+ * The metric and the hosts of the setting that decides the threshold's value, or turns it on
+ * or off. It is more general than `target` if the threshold is inherited.
  */
 origin: ThresholdTarget, 
 /**
- * Where that entry is written.
+ * Where the setting that `origin` names is written.
  */
 source: SettingSource, 
 /**
- * Whether the dashboard's file has an entry for exactly this target.
+ * Whether a setting for exactly this target was made in the dashboard, and so can be removed
+ * there.
  */
 is_removable: boolean, };

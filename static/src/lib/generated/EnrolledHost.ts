@@ -4,10 +4,11 @@
  */
 export type EnrolledHost = { 
 /**
- * Its name.
+ * The name of the host.
  */
 host: string, 
 /**
- * Whether it is a cluster, whose nodes `HOST.NODE` share the login.
+ * Whether the name belongs to a cluster, whose nodes are called `HOST.NODE` and share these
+ * credentials.
  */
 is_cluster: boolean, };

@@ -7,12 +7,12 @@ import type { InstallCommand } from "./InstallCommand";
  */
 export type EnrolledHosts = { 
 /**
- * Changes with each step of an offer, and with each removal.
+ * Changes whenever an install command makes progress, and whenever a host is removed.
  */
 revision: number, 
 /**
- * Whether `resources hub serve` takes the requests of this server. Without it there are no
- * offers, and the logins are unknown.
+ * Whether `resources hub serve` accepts this server's requests. If not, no install command can
+ * be created, and `logins` is empty because the hosts with credentials are unknown.
  */
 is_served: boolean, 
 /**
@@ -20,18 +20,19 @@ is_served: boolean,
  */
 has_relay: boolean, 
 /**
- * What the hub calls itself; absent with Docker Compose.
+ * The hub's own host name; absent with Docker Compose.
  */
 hub?: string, 
 /**
- * The hosts that were added to the hub, by name.
+ * The hosts that were added to the hub, sorted by name.
  */
 logins: Array<EnrolledHost>, 
 /**
- * The newest offer, also after its end.
+ * The newest install command, even if it no longer works.
  */
 offer?: InstallCommand, 
 /**
- * Why settings of a renamed or removed host still have its former name. The server retries.
+ * Why some settings still refer to the former name of a renamed or removed host. The server
+ * retries.
  */
 settings_problem?: string, };

@@ -4,10 +4,10 @@
  */
 export type FailedService = { 
 /**
- * Its name, such as `nginx.service`; at most 256 bytes.
+ * The unit's name, such as `nginx.service`; at most 256 bytes.
  */
 name: string, 
 /**
- * When it failed, by the host's clock.
+ * When the unit failed, by the host's clock.
  */
 since_ms?: number, };

@@ -9,19 +9,19 @@ import type { UnknownReason } from "./UnknownReason";
  */
 export type FleetItem = { 
 /**
- * Its host.
+ * The name of the host.
  */
 host: HostName, 
 /**
- * The kind of its list.
+ * The kind of the item's list, such as `container`.
  */
 kind: string, 
 /**
- * Its name.
+ * The name of the item.
  */
 name: string, 
 /**
- * Its state as it holds now; absent for an item that only has numbers.
+ * The item's current state; absent for an item that has only metrics.
  */
 state?: ItemState, 
 /**
@@ -29,18 +29,18 @@ state?: ItemState,
  */
 text?: string, 
 /**
- * Since when it has its state, by the host's clock.
+ * When the item entered its current state, by the host's clock.
  */
 since_ms?: number, 
 /**
- * Why its list is unknown.
+ * Why the item's list is unknown; absent while it is known.
  */
 unknown?: UnknownReason, 
 /**
- * Its known values, by column.
+ * The item's known metrics, by column name.
  */
 values: { [key in string]: MetricValue }, 
 /**
- * Texts that describe it.
+ * Named texts that describe the item, such as a container's image.
  */
 facts: { [key in string]: string }, };

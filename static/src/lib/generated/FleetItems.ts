@@ -10,32 +10,33 @@ import type { UnknownList } from "./UnknownList";
  */
 export type FleetItems = { 
 /**
- * When it was made.
+ * When the response was created.
  */
 server_time_ms: number, 
 /**
- * How many items match, whatever the limit.
+ * How many items match, regardless of `limit`.
  */
 total: number, 
 /**
- * The first of them by `sort`; then failed, warning, unknown, ok, without a state; then by
- * kind, host and name. With `group` in the request, group after group.
+ * The matching items, up to `limit`, ordered by `sort`. Ties are ordered by state (failed,
+ * warning, unknown, ok, none), and then by kind, host and name. If the request has `group`,
+ * the items are listed group by group.
  */
 items: Array<FleetItem>, 
 /**
- * With `group` in the request, the groups of `items`: that with the worst item first, then by
- * name.
+ * The groups of `items`, if the request has `group`. They are ordered by the state of their
+ * worst item, worst first, and then by name.
  */
 groups: Array<ItemGroup>, 
 /**
- * Every host with a matching item, whatever the limit; sorted by name.
+ * Every host with a matching item, regardless of `limit`; sorted by name.
  */
 hosts: Array<HostName>, 
 /**
- * Counts for each kind, sorted by kind. Only `host` and `text` of the request narrow them.
+ * Counts for each kind, sorted by kind. The parameters `kind` and `state` do not affect them.
  */
 kinds: Array<KindCounts>, 
 /**
- * The unknown lists of the requested kinds and hosts, up to the limit.
+ * The unknown lists of the requested kinds and hosts, up to `limit`.
  */
 unknown_lists: Array<UnknownList>, };

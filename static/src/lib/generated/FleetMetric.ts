@@ -4,18 +4,18 @@
  */
 export type FleetMetric = { 
 /**
- * Its name.
+ * The name of the metric.
  */
 name: string, 
 /**
- * Empty for a plain number.
+ * The unit; empty for a plain number.
  */
 unit: string, 
 /**
- * How many hosts have a value of it.
+ * How many hosts have this metric.
  */
 hosts: number, 
 /**
- * Whether history stores it. Otherwise only its live value can be compared.
+ * Whether history stores this metric. Otherwise only its current value is available.
  */
 has_history: boolean, };

@@ -6,7 +6,7 @@ import type { FleetMetric } from "./FleetMetric";
  */
 export type FleetMetrics = { 
 /**
- * The metrics that most hosts have come first; then by name.
+ * Sorted by the number of hosts that have the metric, highest first, and then by name.
  */
 metrics: Array<FleetMetric>, 
 /**

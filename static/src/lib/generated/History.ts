@@ -1,9 +1,9 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * Whether analyses are stored.
+ * Whether history is storing samples.
  */
 export type History = { "state": "off" } | { "state": "on" } | { "state": "lagging", 
 /**
- * Why, for people.
+ * The reason, as text for display.
  */
 reason: string, };

@@ -7,23 +7,24 @@ import type { TierExtent } from "./TierExtent";
  */
 export type HistoryExtent = { 
 /**
- * The finest first.
+ * How far back each tier reaches, the finest tier first.
  */
 tiers: Array<TierExtent>, 
 /**
- * The limit of its size; absent without one.
+ * The size limit of history; absent if there is no limit.
  */
 max_bytes?: number, 
 /**
- * Whether history is larger than that, and its remaining data is too new to delete.
+ * Whether history is larger than `max_bytes`, and its remaining data is too new to delete.
  */
 is_above_limit: boolean, 
 /**
- * How much of a file of an older format is migrated; absent when there is nothing to migrate.
+ * The progress of the migration from an older file format; absent when there is nothing to
+ * migrate.
  */
 migrated_percentage?: number, 
 /**
- * What history did not store in the last hour: whole samples of up to 20 hosts, and single
- * values of up to 20 hosts.
+ * The data that history did not store in the last hour. This lists up to 20 hosts that lost
+ * whole samples, and up to 20 hosts that lost single values.
  */
 left_out: Array<LeftOut>, };

@@ -7,11 +7,11 @@ import type { MovedMetric } from "./MovedMetric";
  */
 export type HostChanges = { 
 /**
- * The first 100 alerts of any host or check that began in the range, or returned in it.
+ * The first 100 alerts of any host or check that began or recurred in the range.
  */
 alerts: Array<AlertEntry>, 
 /**
- * The start of the first of each metric's `values`, which is before the range.
+ * The time of the first entry in each metric's `values`. It lies before the requested range.
  */
 start_ms: number, 
 /**
@@ -19,7 +19,7 @@ start_ms: number,
  */
 step_ms: number, 
 /**
- * The highest score first. A metric is left out if it did not move, or has no values before
- * the range.
+ * The metrics, the highest score first. A metric is left out if it did not change, or has no
+ * values before the range.
  */
 metrics: Array<MovedMetric>, };

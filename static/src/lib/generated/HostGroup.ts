@@ -2,14 +2,15 @@
 import type { Labels } from "./Labels";
 
 /**
- * The hosts that match one of the patterns, if there are any, and have all the labels.
+ * A group of hosts. A host belongs to it if it has all the `labels`, and its name matches one of
+ * the patterns in `hosts`. Without patterns, any name matches.
  */
 export type HostGroup = { 
 /**
- * Patterns of host names.
+ * Patterns of host names, such as `db-*`.
  */
 hosts: Array<string>, 
 /**
- * Labels by name.
+ * The labels that a host must have, as a map from name to value.
  */
 labels: Labels, };

@@ -4,7 +4,7 @@ import type { MetricValue } from "./MetricValue";
 import type { UnknownReason } from "./UnknownReason";
 
 /**
- * The newest list of one kind of a host.
+ * A host's newest list of one kind, such as its containers.
  */
 export type HostList = { 
 /**
@@ -13,7 +13,7 @@ export type HostList = {
  */
 list: List, 
 /**
- * When its sample was taken, by the host's clock.
+ * When the sample with this list was taken, by the host's clock.
  */
 timestamp_ms: number, 
 /**
@@ -21,8 +21,9 @@ timestamp_ms: number,
  */
 unknown?: UnknownReason, 
 /**
- * `true` when the server made it of `failed_services`, as the host sends no list of services.
- * The history of its items is `failed:<unit>`.
+ * `true` when the server derived this list from a sample's `failed_services`, because the host
+ * sends no list of services. History stores the items of such a list as the metrics
+ * `failed:<unit>`.
  */
 derived?: boolean, 
 /**

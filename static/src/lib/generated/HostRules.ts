@@ -2,11 +2,11 @@
 import type { RuleText } from "./RuleText";
 
 /**
- * `GET /api/v1/hosts/{host}/rules`.
+ * The response of `GET /api/v1/hosts/{host}/rules`: the alert rules that apply to one host.
  */
 export type HostRules = { 
 /**
- * When alerts of the host are raised.
+ * The conditions under which the host raises alerts.
  */
 rules: Array<RuleText>, 
 /**
@@ -18,6 +18,6 @@ notifications: Array<RuleText>,
  */
 paused?: boolean, 
 /**
- * When the observer reported them; missing while none has.
+ * When the observer reported these rules; absent until an observer has reported them.
  */
 timestamp_ms?: number, };

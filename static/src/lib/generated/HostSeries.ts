@@ -4,7 +4,7 @@ import type { SkippedValues } from "./SkippedValues";
 import type { StoredSeries } from "./StoredSeries";
 
 /**
- * The series that history has of one host.
+ * The series that history stores for one host.
  */
 export type HostSeries = { 
 /**
@@ -12,11 +12,12 @@ export type HostSeries = {
  */
 host: HostName, 
 /**
- * Sorted by name.
+ * The series, sorted by name.
  */
 series: Array<StoredSeries>, 
 /**
- * Whether it has further series, whose values are older.
+ * Whether the host has more series than are listed. The omitted ones are those whose newest
+ * values are oldest.
  */
 truncated: boolean, 
 /**

@@ -8,19 +8,19 @@ export type ImportedEntry = {
  */
 kind: 'check' | 'job', 
 /**
- * The key of its table. The hub may have it already.
+ * The name under which the entry is saved. The hub may already have an entry with this name.
  */
 name: string, 
 /**
- * Its name in the other tool.
+ * The entry's name in the other tool.
  */
 title: string, 
 /**
- * Its settings, with the file's secrets. Absent if they name a file or an environment
- * variable.
+ * The entry's settings, including secrets from the uploaded file. Absent if the settings refer
+ * to a file or an environment variable.
  */
 table?: Record<string, unknown>, 
 /**
- * The settings that it lost.
+ * Notes about the entry's settings that could not be converted.
  */
 notes: Array<string>, };

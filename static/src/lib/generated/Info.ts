@@ -9,24 +9,24 @@ import type { Tracker } from "./Tracker";
  */
 export type Info = { 
 /**
- * Its name.
+ * The name of the host.
  */
 host: HostName, 
 /**
- * What people call it.
+ * The host's display name.
  */
 display_name?: string, 
 /**
- * Longest time between two messages, as the tracker promises it; 1000 applies when it is
- * absent.
+ * The maximum time between two messages, as stated by the tracker. If it is absent, assume
+ * 1000.
  */
 interval_ms?: number, 
 /**
- * Time between samples; absent unless that is less than `interval_ms`.
+ * The time between two samples. Present only if it is less than `interval_ms`.
  */
 sample_interval_ms?: number, 
 /**
- * Its labels.
+ * The host's labels.
  */
 labels?: Labels, 
 /**
@@ -34,7 +34,7 @@ labels?: Labels,
  */
 memory_total_bytes?: number, 
 /**
- * When it started, by its own clock, to within 5 s.
+ * When the host booted, by its own clock, to within 5 s.
  */
 booted_ms?: number, 
 /**
@@ -43,22 +43,23 @@ booted_ms?: number,
  */
 causes?: Array<string>, 
 /**
- * How many samples arrived after one that was at least 2 s newer.
+ * How many samples were late, which means that they arrived after a sample at least 2 s newer.
  */
 late_samples?: number, 
 /**
- * When the last of them arrived, by the server's clock.
+ * When the last late sample arrived, by the server's clock.
  */
 late_ms?: number, 
 /**
- * Samples its tracker dropped since the server first saw the host.
+ * How many samples the tracker has dropped since the server first saw the host.
  */
 dropped_samples?: number, 
 /**
- * Its items and lists that need attention; absent when none does.
+ * How many of the host's items (such as containers) and lists need attention; absent if none
+ * does.
  */
 items?: ItemCounts, 
 /**
- * Its tracker; absent while its version is unknown.
+ * Whether the host's tracker is up to date; absent while the tracker's version is unknown.
  */
 tracker?: Tracker, };

@@ -8,6 +8,6 @@ export type Inodes = {
  */
 total: number, 
 /**
- * In use; at most the total.
+ * The number of inodes in use; at most the total.
  */
 used: number, };

@@ -5,35 +5,37 @@ import type { InstallStage } from "./InstallStage";
 import type { NewInstallCommand } from "./NewInstallCommand";
 
 /**
- * The install command for one host, and how far that host has come.
+ * The install command for one host, and the progress of the installation.
  */
 export type InstallCommand = { 
 /**
- * Names it in `DELETE /api/v1/machines/offers/{id}`.
+ * The id for `DELETE /api/v1/machines/offers/{id}`.
  */
 id: number, 
 /**
- * What was asked for.
+ * The request that created this install command.
  */
 asked: NewInstallCommand, 
 /**
- * Who asked for it.
+ * The user who made the request.
  */
 by: string, 
 /**
- * When its install command stops working.
+ * When the install command expires.
  */
 ends_ms: number, 
 /**
- * How far the host has come.
+ * The progress of the installation.
  */
 stage: InstallStage, 
 /**
- * Secrets, while they work.
+ * The commands to run on the host. They contain a secret, and are present only while they are
+ * valid.
  */
 lines?: InstallCommandLines, 
 /**
- * The hub's address in the install commands. If it is unknown, they have `HUB` instead.
+ * The hub's address in the install commands. If it is unknown, the commands contain the
+ * placeholder `HUB` instead.
  */
 address?: string, 
 /**
@@ -50,6 +52,7 @@ is_relayed: boolean,
  */
 host?: HostName, 
 /**
- * Why it has failed; before its end, why the last host got no installer.
+ * Why the installation failed. While it is still in progress: why the last host that ran the
+ * command did not get the installer.
  */
 problem?: string, };

@@ -8,7 +8,7 @@ export type InstallCommandLines = {
  */
 systemd: string, 
 /**
- * For Linux with Docker. An upgrade has the same command as for `systemd`.
+ * For Linux with Docker. For an upgrade, it is the same command as in `systemd`.
  */
 docker: string, 
 /**
@@ -16,6 +16,6 @@ docker: string,
  */
 launchd: string, 
 /**
- * For Windows, in a PowerShell with administrator rights.
+ * For Windows, in a PowerShell with administrator privileges.
  */
 powershell: string, };

@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * How far the host of an offer has come.
+ * The progress of an installation.
  */
 export type InstallStage = "preparing" | "ready" | "fetched" | "starting" | "live" | "name_refused" | "failed" | "expired" | "cancelled";

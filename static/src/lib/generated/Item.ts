@@ -6,11 +6,11 @@ import type { ItemState } from "./ItemState";
  */
 export type Item = { 
 /**
- * Unique in its list: 1–256 characters in one line.
+ * The item's name, which is unique in its list: 1–256 characters in one line.
  */
 name: string, 
 /**
- * Absent for an item that only has metrics.
+ * The item's health; absent for an item that only has metrics.
  */
 state?: ItemState, 
 /**
@@ -22,8 +22,8 @@ text?: string,
  */
 since_ms?: number, 
 /**
- * When the reading that produced the state began, by the host's clock, if that was before the
- * sample.
+ * When the collector began to read this state, by the host's clock. Present only if that was
+ * before the sample was taken.
  */
 read_ms?: number, 
 /**
@@ -45,7 +45,8 @@ facts?: { [key in string]: string },
  */
 problem?: string, 
 /**
- * How severe the state is, from 0. An open alert notifies again when this reaches a new high.
+ * How severe the state is, from 0. While an alert is open, another notification is sent
+ * whenever the severity exceeds its previous maximum.
  */
 severity?: number, 
 /**

@@ -1,7 +1,7 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The items and lists of one host that need attention. Its checks do not count, but their list
- * does.
+ * How many items and lists of one host need attention. The checks that the host runs are not
+ * counted as items, but an unknown list of checks is counted.
  */
 export type ItemCounts = { 
 /**
@@ -13,7 +13,7 @@ failed: number,
  */
 warning: number, 
 /**
- * Items whose state is unknown, also those of unknown lists.
+ * Items whose state is unknown, including the items of unknown lists.
  */
 unknown: number, 
 /**

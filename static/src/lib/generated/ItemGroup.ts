@@ -1,17 +1,18 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The matching items that have the same text in one fact, whatever the limit.
+ * A group of matching items that have the same value of the fact in the parameter `group`. The
+ * counts disregard `limit`.
  */
 export type ItemGroup = { 
 /**
- * That text; absent for the items that lack the fact.
+ * The value of the fact; absent for the group of items that lack the fact.
  */
 name?: string, 
 /**
- * How many items it has.
+ * How many items the group has.
  */
 total: number, 
 /**
- * On how many hosts they are.
+ * How many hosts have items in the group.
  */
 hosts: number, };

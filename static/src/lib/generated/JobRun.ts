@@ -23,6 +23,6 @@ duration_ms?: number,
  */
 exit_status?: number, 
 /**
- * The end of the run's output. Only operators receive it.
+ * The end of the run's output. Only users with at least the role operator receive it.
  */
 output?: JobOutput, };

@@ -6,6 +6,6 @@ import type { JobRun } from "./JobRun";
  */
 export type JobRuns = { 
 /**
- * The newest first, with its pings to `/log`.
+ * The runs, newest first. The job's pings to `/log` are listed among them.
  */
 runs: Array<JobRun>, };

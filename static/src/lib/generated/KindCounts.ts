@@ -10,19 +10,19 @@ export type KindCounts = {
  */
 kind: string, 
 /**
- * The title of the first list that has one.
+ * The title of this kind, taken from the first list that has one.
  */
 title?: string, 
 /**
- * What one item is called, of the first list that says so.
+ * The term for a single item, taken from the first list that has one.
  */
 item_title?: string, 
 /**
- * The columns of the first list that has any.
+ * The metrics that each item has, taken from the first list that has columns.
  */
 columns?: Array<Column>, 
 /**
- * The fact by which its items belong together, of the first list that names one.
+ * The fact by which the items are grouped, taken from the first list that names one.
  */
 group_by?: string, 
 /**
@@ -38,11 +38,11 @@ warning: number,
  */
 unknown: number, 
 /**
- * Items that work.
+ * Items whose state is ok.
  */
 ok: number, 
 /**
- * Items that only have numbers.
+ * Items that have only metrics, and no state.
  */
 none: number, 
 /**

@@ -4,7 +4,7 @@
  */
 export type LatestCustomMetric = { 
 /**
- * Its series in history is `figure:<name>`.
+ * The name of the metric. Its series in history is called `figure:<name>`.
  */
 name: string, 
 /**
@@ -12,10 +12,10 @@ name: string,
  */
 value: number, 
 /**
- * Its unit.
+ * The unit of the value.
  */
 unit?: string, 
 /**
- * When it was measured.
+ * When the value was measured.
  */
 timestamp_ms: number, };

@@ -14,14 +14,15 @@ host: string,
  */
 reason: LeftOutReason, 
 /**
- * For single values, the name of the first one.
+ * If single values were left out, the name of the first value's metric.
  */
 resource?: string, 
 /**
- * How many whole samples, or how many values of the last sample.
+ * The number of whole samples that were left out, or the number of values that were left out
+ * of the last sample.
  */
 count: number, 
 /**
- * When it last happened.
+ * When a sample or value was last left out.
  */
 timestamp_ms: number, };

@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The state of a link to the broker, and when it began.
+ * The state of a connection to the broker (a link), and when that state began.
  */
 export type Link = { 
 /**

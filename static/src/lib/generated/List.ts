@@ -10,8 +10,8 @@ import type { Item } from "./Item";
  */
 export type List = { 
 /**
- * The first part of the list's metric names, such as `container`: 1–64 ASCII letters, digits,
- * `_`, `-` and `.`.
+ * The kind of the items, such as `container`. It is the first part of their metric names, and
+ * has 1–64 ASCII letters, digits, `_`, `-` and `.`.
  */
 kind: string, 
 /**
@@ -27,8 +27,8 @@ every_ms: number,
  */
 columns?: Array<Column>, 
 /**
- * At most 256 items, or 1,000 checks. An item is gone if a list without `error` and `omitted`
- * lacks it.
+ * The items: at most 256, or 1,000 in the list of checks. An item that is not listed counts as
+ * gone, unless the list has `error` or `omitted`.
  */
 items: Array<Item>, 
 /**
@@ -48,7 +48,7 @@ ended?: boolean,
  */
 hint?: string, 
 /**
- * The name of the fact by which the items are grouped, such as `project`.
+ * The key in the items' `facts` by which they are grouped, such as `project`.
  */
 group_by?: string, 
 /**

@@ -5,11 +5,11 @@ import type { Remedy } from "./Remedy";
 import type { Role } from "./Role";
 
 /**
- * `GET /api/v1/session`: who looks at the dashboard, and what they may do.
+ * `GET /api/v1/session`: who is viewing the dashboard, and what they may do.
  */
 export type Login = { 
 /**
- * Whether somebody has to sign in.
+ * Whether the visitor has to sign in.
  */
 state: LoginState, 
 /**
@@ -17,38 +17,39 @@ state: LoginState,
  */
 can_sign_out: boolean, 
 /**
- * Whether it can also sign out all other browsers of the user. With a link it cannot, as
- * others may have the same one.
+ * Whether this browser can also sign out all other browsers of the user. With an access link
+ * it cannot, because other people may use the same link.
  */
 can_sign_out_everywhere: boolean, 
 /**
- * The name of the user, or of the link.
+ * The name of the user, or of the access link.
  */
 name?: string, 
 /**
- * What they may do; absent while they have to sign in.
+ * The visitor's role; absent while the visitor has to sign in.
  */
 role?: Role, 
 /**
- * When they have to sign in again.
+ * When the visitor's session or token expires.
  */
 ends_ms?: number, 
 /**
- * `true` when other hosts are served without a login, and no setting says that this is
+ * `true` when visitors from other hosts need not sign in, and no setting says that this is
  * intended.
  */
 open_to_others?: boolean, 
 /**
- * The text of the button that leads to the OpenID Connect provider; only while they have to
- * sign in, at a server that has one.
+ * The text of the button that leads to the OpenID Connect provider. Present only if the server
+ * has a provider and the visitor has to sign in.
  */
 sso_label?: string, 
 /**
- * How to get HTTPS; only while others could read a password on its way to this server.
+ * How to enable HTTPS. Present only if the request used plain HTTP, so that others could read
+ * a password.
  */
 https_remedy?: Remedy, 
 /**
- * What this server lacks, so that the dashboard offers nothing that cannot work; absent while
- * they have to sign in.
+ * The features that this server runs without, so that the dashboard does not offer them;
+ * absent while the visitor has to sign in.
  */
 lacks?: Array<Lack>, };

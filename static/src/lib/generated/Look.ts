@@ -4,15 +4,15 @@
  */
 export type Look = { 
 /**
- * Hosts shown in rows, by index; at most 256.
+ * The indices of the hosts whose rows are visible in the host table; at most 256.
  */
 rows: Array<number>, 
 /**
- * Hosts shown in detail, by name; at most 8.
+ * The names of the hosts that are shown in detail; at most 8.
  */
 detail: Array<string>, 
 /**
- * Metrics shown of all hosts, by name or by a pattern such as `container:*:memory`; at
- * most 16.
+ * The metrics that are shown for all hosts. Each is a name, or a pattern such as
+ * `container:*:memory`; at most 16.
  */
 metrics?: Array<string>, };

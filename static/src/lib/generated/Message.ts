@@ -11,15 +11,16 @@ import type { Series } from "./Series";
 import type { Snapshot } from "./Snapshot";
 
 /**
- * One text frame to the dashboard. `A` is an analysis as it arrived over the bus.
+ * One text frame from the server to the dashboard. `A` is the type of the analysis in a `detail`
+ * message.
  */
 export type Message = { "type": "snapshot" } & Snapshot | { "type": "resumed" } & Resumed | { "type": "changes" } & Changes | { "type": "link", 
 /**
- * One more than that of the message before.
+ * The message number, which is the previous number plus one.
  */
 number: number, 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
@@ -27,11 +28,11 @@ server_time_ms: number,
  */
 link: Link, } | { "type": "history", 
 /**
- * One more than that of the message before.
+ * The message number, which is the previous number plus one.
  */
 number: number, 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
@@ -39,11 +40,11 @@ server_time_ms: number,
  */
 history: History, } | { "type": "pipeline", 
 /**
- * One more than that of the message before.
+ * The message number, which is the previous number plus one.
  */
 number: number, 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
@@ -51,15 +52,16 @@ server_time_ms: number,
  */
 pipeline: Pipeline, } | { "type": "checks", 
 /**
- * One more than that of the message before.
+ * The message number, which is the previous number plus one.
  */
 number: number, 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
- * Changes with each vote, so that the dashboard knows when to request the checks again.
+ * Changes whenever a location's vote on a check changes, so that the dashboard knows when to
+ * request the checks again.
  */
 revision: number, 
 /**
@@ -75,18 +77,19 @@ down: number,
  */
 unknown: number, 
 /**
- * Changes with the display names of checks; absent when no check has one.
+ * A hash of the checks' display names, which changes when one of them does; absent when no
+ * check has one.
  */
 names?: number, } | { "type": "alerts" } & Alerts | { "type": "heartbeat", 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, } | { "type": "points", 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
- * For each host its index and its points.
+ * The index and the points of each host.
  */
 hosts: Array<[number, Series]>, } | { "type": "detail" } & Detail | { "type": "metrics" } & MetricColumns;

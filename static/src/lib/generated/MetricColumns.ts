@@ -2,28 +2,29 @@
 import type { HostName } from "./HostName";
 
 /**
- * The metrics that a `look` names, of all hosts.
+ * Every host's values of the metrics that the dashboard requested in its `look` message.
  */
 export type MetricColumns = { 
 /**
- * When it was sent.
+ * When the message was sent.
  */
 server_time_ms: number, 
 /**
- * The `metrics` of the look.
+ * The names and patterns in the field `metrics` of the `look` message.
  */
 names: Array<string>, 
 /**
- * The unit of each; `null` while no host has a value. Where hosts disagree it is that of the
- * first host, and the values of the others are `null`.
+ * The unit for each entry of `names`; `null` while no host has a value. If hosts use different
+ * units, this is the first host's unit, and values in other units are `null`.
  */
 units: Array<string | null>, 
 /**
- * Whether it replaces all earlier values. Otherwise it has the hosts whose values changed.
+ * Whether this message replaces all earlier values. Otherwise it contains only the hosts whose
+ * values changed.
  */
 replaces: boolean, 
 /**
- * Hosts with a value for each name; `null` when it is unknown. A pattern has its highest
- * match.
+ * Each host with one value for each entry of `names`. An unknown value is `null`. The value of
+ * a pattern is the highest value among the matching metrics.
  */
 hosts: Array<[HostName, Array<number | null>]>, };

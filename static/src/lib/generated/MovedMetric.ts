@@ -1,14 +1,14 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * One metric, and how it moved.
+ * One metric, and how much it changed.
  */
 export type MovedMetric = { 
 /**
- * Its name.
+ * The name of the metric.
  */
 resource: string, 
 /**
- * Its unit; empty for a plain number.
+ * The metric's unit; empty for a plain number.
  */
 unit: string, 
 /**
@@ -17,14 +17,15 @@ unit: string,
  */
 score: number, 
 /**
- * Its median before the range.
+ * The metric's median just before the range.
  */
 before: number, 
 /**
- * Its value in the range that is farthest from that.
+ * The value within the range that is farthest from `before`.
  */
 peak: number, 
 /**
- * Its averages up to the end of the range; `null` in a gap.
+ * The metric's averages, one for each step from `start_ms` to the end of the range; `null` in
+ * a gap.
  */
 values: Array<number | null>, };

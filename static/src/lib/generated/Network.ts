@@ -8,15 +8,16 @@ export type Network = {
  */
 interface: string, 
 /**
- * Received since the last sample, in bytes a second.
+ * Bytes received per second, since the last sample.
  */
 received_bytes_per_second: number, 
 /**
- * Transmitted since the last sample, in bytes a second.
+ * Bytes transmitted per second, since the last sample.
  */
 transmitted_bytes_per_second: number, 
 /**
- * Whether other interfaces of the host count the same traffic, as those below a bridge, bond,
- * VLAN or tunnel do. Totals exclude this interface.
+ * Whether this interface's traffic is also counted by another interface of the host. That is
+ * the case for a bridge, bond, VLAN or tunnel, whose traffic also passes a physical interface.
+ * Totals exclude this interface.
  */
 duplicate?: boolean, };

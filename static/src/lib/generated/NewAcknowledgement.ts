@@ -4,7 +4,8 @@
  */
 export type NewAcknowledgement = { 
 /**
- * The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
+ * The name of the user, 1–64 characters. Ignored if the user is signed in, or is named by a
+ * reverse proxy.
  */
 by?: string, 
 /**

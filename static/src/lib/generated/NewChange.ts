@@ -6,10 +6,11 @@ import type { Edit } from "./Edit";
  */
 export type NewChange = { 
 /**
- * The `revision` that was read. Without it, newer changes of the same keys are overwritten.
+ * The `revision` of the settings that the caller has read. Without it, newer changes of the
+ * same keys are overwritten.
  */
 seen?: number, 
 /**
- * All are made, or none.
+ * The edits, which are applied either all together or not at all.
  */
 edits: Array<Edit>, };

@@ -6,21 +6,22 @@ import type { HostName } from "./HostName";
  */
 export type NewInstallCommand = { 
 /**
- * The name of the host; by default what it calls itself.
+ * The name of the host; by default the host's own hostname.
  */
 host?: HostName, 
 /**
- * Renames the host that has this name now to `host`.
+ * For a rename: the host's current name. `host` is then its new name.
  */
 former_host?: HostName, 
 /**
- * The name or address by which the host reaches the hub, without a port. By default the one
- * that the hub knows, else the one in this request, else that of the last added host.
+ * The name or address by which the host reaches the hub, without a port. The default is the
+ * hub's configured address. Without one it is the address to which this request was sent, or
+ * else the address that the last added host used.
  */
 address?: string, 
 /**
- * Whether the host sends through the relay. By default it does if the relay is on and this
- * request came over HTTPS, by another name than `localhost`.
+ * Whether the host sends through the relay. By default it does if the relay is on, and this
+ * request was sent over HTTPS to a name other than `localhost`.
  */
 relay?: boolean, 
 /**
@@ -28,25 +29,27 @@ relay?: boolean,
  */
 checker?: boolean, 
 /**
- * Declines the inspector, which runs as root.
+ * Does not install the inspector, which runs as root.
  */
 no_inspector?: boolean, 
 /**
- * Has the host send the last log lines of failed units and containers. That needs the
+ * Makes the host send the last log lines of failed units and containers. That needs the
  * inspector.
  */
 failure_logs?: boolean, 
 /**
- * Takes a name that is in use: this is the host that sends under it, or replaces it.
+ * Allows a name that is already in use. Set it if this host already sends under that name, or
+ * replaces the host that does.
  */
 replace?: boolean, 
 /**
- * Finishes a rename after which the host sends under its new name already. There is no install
- * command.
+ * Completes a rename when the host already sends under its new name. No install command is
+ * created.
  */
 merge?: boolean, 
 /**
- * Asks for the command that upgrades trackers. It works on any number of hosts, so the offer
- * stays `ready` until it ends. Only `address` and `relay` can be given with it.
+ * Asks for the command that upgrades trackers. It works on any number of hosts, so its stage
+ * stays `ready` until it expires or is cancelled. Only `address` and `relay` can be given with
+ * it.
  */
 upgrade?: boolean, };

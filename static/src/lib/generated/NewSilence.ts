@@ -12,35 +12,40 @@ export type NewSilence = {
  */
 host: HostName, 
 /**
- * The resource; when absent, every resource and the host itself.
+ * The silenced resource, such as `cpu`. If absent, the silence covers every resource and the
+ * host itself.
  */
 resource?: string, 
 /**
- * The kind of condition; every one when absent.
+ * The kind of alert that is silenced. If absent, all kinds are silenced.
  */
 kind?: AlertKind, 
 /**
- * Its length, at most 30 days.
+ * The duration of the silence, at most 30 days.
  */
 for_ms: number, 
 /**
- * The name of the user, 1–64 characters; ignored if a login or a proxy names the user.
+ * The name of the user, 1–64 characters. Ignored if the user is signed in, or is named by a
+ * reverse proxy.
  */
 by?: string, 
 /**
- * Why, at most 500 characters.
+ * The reason for the silence, at most 500 characters.
  */
 reason?: string, 
 /**
- * When it begins: not in the past, and at most two years ahead; by default now.
+ * When the silence begins; by default now. It must not be in the past, or more than two years
+ * ahead.
  */
 from_ms?: number, 
 /**
- * The days on which it occurs, from `from_ms` on and at its local time.
+ * The days on which the silence recurs, starting at `from_ms`. Each occurrence begins at the
+ * same local time of day.
  */
 repeat?: Repeat, 
 /**
- * Whether its time is left out of uptime. Only for a whole host, or for checks.
+ * Whether the silence is maintenance, which does not count against uptime. Allowed only for a
+ * whole host, or for checks.
  */
 maintenance?: boolean, 
 /**

@@ -8,6 +8,6 @@ export type NewTotpKey = {
  */
 key: string, 
 /**
- * The same as the text of a QR code.
+ * The key as an `otpauth://` URI, to show as a QR code.
  */
 uri: string, };

@@ -2,22 +2,22 @@
 import type { HostName } from "./HostName";
 
 /**
- * A time in which a check or host was down, outside maintenance.
+ * A period in which a check or host was down, and not in maintenance.
  */
 export type Outage = { 
 /**
- * When it began.
+ * When the outage began.
  */
 from_ms: number, 
 /**
- * When it ended or became unknown; absent while it lasts.
+ * When the outage ended, or the state became unknown; absent while the outage lasts.
  */
 until_ms?: number, 
 /**
- * Its first cause, such as `timed out` or `restarted`.
+ * The cause at the start of the outage, such as `timed out` or `restarted`.
  */
 cause: string, 
 /**
- * The locations at which the check failed; none for a host.
+ * The locations at which the check failed; empty for the outage of a host.
  */
 places: Array<HostName>, };

@@ -2,9 +2,9 @@
 import type { Editing } from "./Editing";
 
 /**
- * `GET /api/v1/settings/{part}`. Each secret is `{"hidden": true}`, and may have a `hint`. With
- * `is_masked` the hint has a mark in place of a part of the secret. With `is_missing` the secret
- * must be entered again.
+ * `GET /api/v1/settings/{part}`. Each secret is replaced by the placeholder `{"hidden": true}`,
+ * which may also have a `hint` to display. `is_masked` in a placeholder means that part of the
+ * hint is masked. `is_missing` means that the secret must be entered again.
  */
 export type PartSettings = { 
 /**
@@ -12,19 +12,20 @@ export type PartSettings = {
  */
 editing: Editing, 
 /**
- * The program that applies them.
+ * The service that applies this part of the settings.
  */
 service: string, 
 /**
- * Whether it takes changes now. If not, the tables are those that it last had here, if any.
+ * Whether the service is currently accepting changes. If not, `own` and `page` are the
+ * settings that it last published, if any.
  */
 is_present: boolean, 
 /**
- * The id of the last change; send it as `seen`.
+ * The id of the last change; send it as `seen` with the next change.
  */
 revision: number, 
 /**
- * The table of the operator's file.
+ * The settings in the operator's file.
  */
 own: Record<string, unknown>, 
 /**
@@ -32,7 +33,7 @@ own: Record<string, unknown>,
  */
 own_file?: string, 
 /**
- * The table of the dashboard's file.
+ * The settings in the dashboard's file.
  */
 page: Record<string, unknown>, 
 /**

@@ -2,10 +2,10 @@
 import type { Person } from "./Person";
 
 /**
- * `GET /api/v1/people`: every user, link and token.
+ * `GET /api/v1/people`: every user, access link and API token.
  */
 export type People = { 
 /**
- * By name.
+ * Sorted by name.
  */
 accounts: Array<Person>, };

@@ -7,7 +7,7 @@ import type { Times } from "./Times";
  */
 export type PeriodUptime = { 
 /**
- * Which period.
+ * The period that these numbers cover.
  */
 period: Period, 
 /**
@@ -19,10 +19,10 @@ from_ms: number,
  */
 step_ms: number, 
 /**
- * The times of the whole period.
+ * The time spent in each state over the whole period.
  */
 total: Times, 
 /**
- * The times of each bar, oldest first.
+ * The time spent in each state during each bar, oldest first.
  */
 bars: Array<Times>, };

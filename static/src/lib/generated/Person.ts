@@ -3,43 +3,44 @@ import type { AccountKind } from "./AccountKind";
 import type { Role } from "./Role";
 
 /**
- * A user, a link or a token.
+ * An account: a user, an access link or an API token.
  */
 export type Person = { 
 /**
- * Its name, which no other account has.
+ * The account's unique name.
  */
 name: string, 
 /**
- * How its holder authenticates.
+ * The kind of account, which decides how its holder authenticates.
  */
 kind: AccountKind, 
 /**
- * What it may do now. A token never has a higher role than its maker.
+ * The account's current role. A token never has a higher role than its creator.
  */
 role: Role, 
 /**
- * When it was made.
+ * When the account was created.
  */
 created_ms: number, 
 /**
- * When a link or a token ends.
+ * When a link or a token expires.
  */
 ends_ms?: number, 
 /**
- * The account that made this link or token, and with which it ends. Absent for those from
- * `resources user`.
+ * The account that created this link or token. Removing the creator also revokes the link or
+ * token. Absent if it was created with `resources user`.
  */
 made_by?: string, 
 /**
- * How many browsers are signed in as it.
+ * How many browsers are signed in with this account.
  */
 browsers: number, 
 /**
- * Whether the user also needs a code to sign in.
+ * Whether the user has two-factor authentication.
  */
 has_second_factor: boolean, 
 /**
- * Rises with each change. Send it as `seen`, and a change of somebody else is not overwritten.
+ * Increases with each change. Send it as the parameter `seen` to avoid overwriting somebody
+ * else's change.
  */
 revision: number, };

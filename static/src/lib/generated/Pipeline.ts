@@ -2,17 +2,19 @@
 import type { PipelineState } from "./PipelineState";
 
 /**
- * Whether analyses arrive. After three seconds without one, the server looks at the queue of
- * measures, and again every three seconds.
+ * Whether analysed samples arrive at the server. When none has arrived for three seconds, the
+ * server inspects the broker's queue of measures (samples that wait for an analyzer), and repeats
+ * that every three seconds.
  */
 export type Pipeline = { 
 /**
- * The state of the way from trackers to this server.
+ * Whether samples from the trackers reach this server, and if not, why.
  */
 state: PipelineState, 
 /**
- * Since when analyses arrive, or when the last one did, or the server started: milliseconds
- * since the Unix epoch, UTC, by the server's clock.
+ * In the state `flowing`, when analyses began to arrive. Otherwise when the last analysis
+ * arrived, or when the server started if none has. Milliseconds since the Unix epoch, by the
+ * server's clock.
  */
 since_ms: number, 
 /**

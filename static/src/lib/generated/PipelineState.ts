@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The state of the way from trackers to this server.
+ * Whether samples from the trackers reach this server, and if not, why.
  */
 export type PipelineState = "flowing" | "idle" | "no_analyzer" | "stalled" | "hidden" | "unknown";

@@ -4,6 +4,7 @@
  */
 export type RecoveryCodes = { 
 /**
- * Each replaces a code of the app once. They are not shown again.
+ * Each of these can be used once instead of a code from the authenticator app. They are not
+ * shown again.
  */
 recovery_codes: Array<string>, };

@@ -8,6 +8,6 @@ export type Remedy = {
  */
 text: string, 
 /**
- * The command that the text ends with.
+ * The command to run, which is shown after the text.
  */
 command?: string, };

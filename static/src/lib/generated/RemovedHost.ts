@@ -4,11 +4,11 @@
  */
 export type RemovedHost = { 
 /**
- * Whether it had a login, which has ended now. If not, it comes back unless its tracker is
- * stopped.
+ * Whether the host had credentials, which are now revoked. If not, the host reappears unless
+ * its tracker is stopped.
  */
 has_lost_login: boolean, 
 /**
- * Why some of what the dashboard had set for it is still there.
+ * Why some of the dashboard's settings for this host could not be removed.
  */
 settings_problem?: string, };

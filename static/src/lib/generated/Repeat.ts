@@ -18,8 +18,8 @@ day_of_month?: number,
  */
 zone: string, 
 /**
- * The local time at which occurrences begin, in milliseconds after midnight; by default that
- * of `from_ms`.
+ * The local time at which occurrences begin, in milliseconds after midnight; by default the
+ * time of day of `from_ms`.
  */
 time_of_day_ms?: number, 
 /**

@@ -16,6 +16,6 @@ metric: string,
  */
 alerts: number, 
 /**
- * When the last one would have been raised.
+ * When the last alert would have been raised.
  */
 last_ms: number, };

@@ -10,10 +10,10 @@ export type ResourceLevel = {
  */
 name: string, 
 /**
- * Its usage, 0–100.
+ * The resource's usage in percent, 0–100.
  */
 percentage: number, 
 /**
- * Its level according to this host's thresholds.
+ * The resource's level according to this host's thresholds.
  */
 level: Level, };

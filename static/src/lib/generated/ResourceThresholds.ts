@@ -1,6 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * From which percentages one resource counts as MEDIUM and as HIGH.
+ * The percentages from which one resource counts as MEDIUM and as HIGH.
  */
 export type ResourceThresholds = { 
 /**

@@ -9,11 +9,11 @@ import type { Pipeline } from "./Pipeline";
  */
 export type Resumed = { 
 /**
- * [`PROTOCOL`].
+ * The version of the protocol, [`PROTOCOL`].
  */
 protocol: number, 
 /**
- * This run of the server, as the dashboard named it.
+ * Identifies this run of the server. It is the same as in the dashboard's `resume` parameter.
  */
 session: string, 
 /**
@@ -21,19 +21,19 @@ session: string,
  */
 number: number, 
 /**
- * When it was made.
+ * When the message was created.
  */
 server_time_ms: number, 
 /**
- * State of the link to the broker now.
+ * The current state of the server's connection to the broker.
  */
 link: Link, 
 /**
- * State of history now.
+ * The current state of history.
  */
 history: History, 
 /**
- * State of the way from trackers to this server now.
+ * Whether samples from the trackers currently reach this server.
  */
 pipeline: Pipeline, 
 /**

@@ -1,5 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * What somebody may do. Each role may do what those before it may.
+ * What an account may do. Each role includes the permissions of the roles before it.
  */
 export type Role = "viewer" | "operator" | "admin";

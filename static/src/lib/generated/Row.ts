@@ -1,10 +1,11 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * Metrics of one host: its index, a mask with a bit for each metric that follows, and their
- * values, lowest bit first; `null` for a metric that is now absent.
+ * The metrics of one host, as an array: the host's index, a mask with one bit for each metric that
+ * is included, and then the values of these metrics, lowest bit first. `null` means that a metric
+ * is now absent.
  *
- * The first row of a host has the whole timestamp. Each further row has the milliseconds since the
- * previous row, unless that is the host's interval. The time of receipt is in milliseconds before
- * the message, and is present only if it is more than 150.
+ * In a host's first row, the timestamp is absolute. In later rows it is the milliseconds since the
+ * previous row's timestamp, and is omitted if that equals the host's interval. The time of receipt
+ * is given as milliseconds before the message was sent, and is omitted unless it is more than 150.
  */
 export type Row = [index: number, mask: number, ...values: (number | null)[]];

@@ -4,14 +4,14 @@
  */
 export type SampleValues = { 
 /**
- * When its host took it, by its own clock.
+ * When the sample was taken, by the host's clock.
  */
 timestamp_ms: number, 
 /**
- * Its number in the run of its tracker.
+ * The sample's sequence number since its tracker started.
  */
 sequence?: number, 
 /**
- * By the names of their metrics.
+ * The values, by metric name.
  */
 values: { [key in string]: number }, };

@@ -7,6 +7,6 @@ import type { HostName } from "./HostName";
  */
 export type Scope = { "kind": "all" } | { "kind": "group" } & HostGroup | { "kind": "host", 
 /**
- * Its name.
+ * The host's name.
  */
 host: HostName, };

@@ -1,10 +1,11 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * `GET /api/v1/second-factor`: two-factor authentication of the sender.
+ * `GET /api/v1/second-factor`: the state of the caller's two-factor authentication.
  */
 export type SecondFactorStatus = { 
 /**
- * Whether the sender signed in with a password, and so can have one.
+ * Whether the caller can use two-factor authentication, which requires signing in with a
+ * password.
  */
 is_available: boolean, 
 /**

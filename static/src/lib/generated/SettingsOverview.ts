@@ -11,6 +11,6 @@ export type SettingsOverview = {
  */
 editing: Editing, 
 /**
- * The parts whose service takes changes now.
+ * The parts of the settings whose service is currently accepting changes.
  */
 present: Array<SettingsPart>, };

@@ -4,7 +4,7 @@ import type { HostName } from "./HostName";
 import type { Repeat } from "./Repeat";
 
 /**
- * A time without notifications about a host, or a part of it.
+ * A period without notifications about a host, or about one of its resources.
  */
 export type Silence = { 
 /**
@@ -16,15 +16,17 @@ id: string,
  */
 host: HostName, 
 /**
- * The resource; when absent, every resource and the host itself.
+ * The silenced resource, such as `cpu`. If absent, the silence covers every resource and the
+ * host itself.
  */
 resource?: string, 
 /**
- * The kind of condition; every one when absent.
+ * The kind of alert that is silenced. If absent, all kinds are silenced.
  */
 kind?: AlertKind, 
 /**
- * When it began or begins. For a series: the running occurrence, or else the first.
+ * When the silence began or begins. For a recurring silence, this is the start of the running
+ * occurrence, or of the first occurrence if none is running.
  */
 from_ms: number, 
 /**
@@ -36,15 +38,15 @@ until_ms: number,
  */
 by: string, 
 /**
- * Why.
+ * The reason for the silence.
  */
 reason?: string, 
 /**
- * The days on which it occurs.
+ * The days on which the silence recurs.
  */
 repeat?: Repeat, 
 /**
- * Whether its time is left out of uptime.
+ * Whether the silence is maintenance, which does not count against uptime.
  */
 maintenance?: boolean, 
 /**

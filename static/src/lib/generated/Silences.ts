@@ -6,10 +6,10 @@ import type { Silence } from "./Silence";
  */
 export type Silences = { 
 /**
- * The current ones; the one that ends first comes first.
+ * The current silences, sorted by their end, earliest first.
  */
 silences: Array<Silence>, 
 /**
- * Those that wait for an occurrence; the one that begins first comes first.
+ * The silences whose next occurrence has not begun, sorted by its start, earliest first.
  */
 planned?: Array<Silence>, };

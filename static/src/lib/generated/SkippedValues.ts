@@ -4,11 +4,11 @@
  */
 export type SkippedValues = { 
 /**
- * The name of the first of them.
+ * The metric name of the first value that was left out.
  */
 resource: string, 
 /**
- * How many there were.
+ * How many values were left out.
  */
 count: number, 
 /**

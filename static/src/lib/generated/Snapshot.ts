@@ -11,15 +11,16 @@ import type { Row } from "./Row";
  */
 export type Snapshot = { 
 /**
- * [`PROTOCOL`].
+ * The version of the protocol, [`PROTOCOL`].
  */
 protocol: number, 
 /**
- * Identifies this run of the server. Numbers of messages and indices of hosts belong to it.
+ * Identifies this run of the server. Message numbers and host indices are valid only within
+ * one run.
  */
 session: string, 
 /**
- * Number of the last message whose changes it has.
+ * The number of the last message whose changes this snapshot includes.
  */
 number: number, 
 /**
@@ -27,19 +28,20 @@ number: number,
  */
 server_version: string, 
 /**
- * When it was made.
+ * When the message was created.
  */
 server_time_ms: number, 
 /**
- * Least time between two `changes`, in milliseconds; 0 if each change is sent at once.
+ * The minimum time between two `changes` messages, in milliseconds; 0 if each change is sent
+ * at once.
  */
 push_interval_ms: number, 
 /**
- * The command that adds a host, to be followed by its name; empty if there is none.
+ * The command that adds a host, to be followed by the host's name; empty if there is none.
  */
 add_host_command: string, 
 /**
- * State of the link to the broker.
+ * The state of the server's connection to the broker.
  */
 link: Link, 
 /**
@@ -47,7 +49,7 @@ link: Link,
  */
 history: History, 
 /**
- * State of the way from trackers to this server.
+ * Whether samples from the trackers reach this server.
  */
 pipeline: Pipeline, 
 /**
@@ -59,6 +61,6 @@ checks: CheckCounts,
  */
 hosts: Array<[number, Info]>, 
 /**
- * All metrics of each host's row.
+ * A complete row of metrics for each host.
  */
 rows: Array<Row>, };

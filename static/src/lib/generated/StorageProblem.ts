@@ -10,6 +10,7 @@ export type StorageProblem = {
  */
 kind: StorageProblemKind, 
 /**
- * The file or directory with the details, and after `; ` the remedy. Empty for an access link.
+ * The path of the file or directory and the details of the problem, followed by `; ` and the
+ * remedy. Empty for visitors with an access link.
  */
 text: string, };

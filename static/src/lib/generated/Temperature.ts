@@ -8,6 +8,6 @@ export type Temperature = {
  */
 label: string, 
 /**
- * Its reading, in degrees Celsius.
+ * The temperature, in degrees Celsius.
  */
 celsius: number, };

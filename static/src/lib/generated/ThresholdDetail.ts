@@ -3,30 +3,31 @@ import type { EffectiveThreshold } from "./EffectiveThreshold";
 import type { HostName } from "./HostName";
 
 /**
- * One threshold, with the other entries that a change of it has to take into account.
+ * One threshold, with the values that it inherits and the settings that override it.
  */
 export type ThresholdDetail = { 
 /**
- * What applies now.
+ * The threshold that applies now.
  */
 effective: EffectiveThreshold, 
 /**
- * Its keys without the dashboard's entry.
+ * The keys that would apply if the dashboard's setting for this target were removed.
  */
 inherited: Record<string, unknown>, 
 /**
- * The entries that would still take precedence, on some of its hosts or metrics.
+ * The settings that take precedence over this threshold for some of its hosts or metrics, even
+ * after it is changed.
  */
 overrides: Array<EffectiveThreshold>, 
 /**
- * How many known hosts its scope has.
+ * The number of known hosts in the target's scope.
  */
 hosts: number, 
 /**
- * The hosts on which an override replaces it entirely.
+ * The hosts on which an override replaces this threshold entirely.
  */
 overridden_hosts: Array<HostName>, 
 /**
- * Whether an override is for only some of its metrics.
+ * Whether any override covers only some of the target's metrics, such as one disk of `disk:*`.
  */
 has_overridden_items: boolean, };

@@ -2,15 +2,15 @@
 import type { ReplayedMetric } from "./ReplayedMetric";
 
 /**
- * The alerts that a threshold would have raised, and how much history that count rests on.
+ * The alerts that a threshold would have raised, and how much history that count is based on.
  */
 export type ThresholdReplay = { 
 /**
- * The start of the replayed time.
+ * The start of the replayed period.
  */
 from_ms: number, 
 /**
- * Its end.
+ * The end of the replayed period.
  */
 to_ms: number, 
 /**
@@ -22,7 +22,7 @@ step_ms: number,
  */
 alerts: number, 
 /**
- * For how long they would have been raised, all together.
+ * The total time for which these alerts would have been active.
  */
 raised_ms: number, 
 /**
@@ -38,28 +38,30 @@ most: Array<ReplayedMetric>,
  */
 hosts: number, 
 /**
- * How many of them were looked at. The counts are of these alone.
+ * How many of the selected hosts were read. All counts cover only these hosts.
  */
 hosts_read: number, 
 /**
- * How many of those have values of the metric.
+ * How many of the hosts that were read have values of the metric.
  */
 hosts_with_data: number, 
 /**
- * For how much of the time such a host has values, on average.
+ * The length of time for which history has values, averaged over the hosts with data.
  */
 covered_ms: number, 
 /**
- * Whether the last host that was looked at has more matching metrics than were read.
+ * Whether some matching metrics of the last host were not read, because a request reads only a
+ * limited number of series.
  */
 truncated: boolean, 
 /**
- * Whether the count is an estimate, as it rests partly on averages in place of single samples.
+ * Whether the count is an estimate, because it is partly based on averages instead of single
+ * samples.
  */
 is_coarse: boolean, 
 /**
- * Whether values were worked out from a percentage or a load, with the size or the cores that
- * the host has now.
+ * Whether values were derived from a stored percentage or load average, using the host's
+ * current disk size, memory size or number of cores.
  */
 is_estimated: boolean, 
 /**

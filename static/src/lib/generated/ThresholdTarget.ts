@@ -2,14 +2,14 @@
 import type { Scope } from "./Scope";
 
 /**
- * A metric on some hosts.
+ * What a threshold is for: a metric, or a pattern of metrics, on a set of hosts.
  */
 export type ThresholdTarget = { 
 /**
- * The name of a metric, or a pattern.
+ * The name of a metric, such as `cpu`, or a pattern, such as `disk:*`.
  */
 metric: string, 
 /**
- * The hosts.
+ * The hosts that the threshold is for.
  */
 scope: Scope, };

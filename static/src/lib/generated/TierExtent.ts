@@ -4,11 +4,11 @@
  */
 export type TierExtent = { 
 /**
- * `raw`, `10s`, `1m` or `1h`.
+ * The name of the tier: `raw`, `10s`, `1m` or `1h`.
  */
 tier: string, 
 /**
- * For how long it is to be kept.
+ * The tier's configured retention.
  */
 kept_ms: number, 
 /**

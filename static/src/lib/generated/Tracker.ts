@@ -5,10 +5,10 @@
  */
 export type Tracker = { "state": "outdated", 
 /**
- * Its version.
+ * The tracker's version.
  */
 version: string, } | { "state": "current", 
 /**
- * Its version.
+ * The tracker's version.
  */
 version: string, } | { "state": "absent" };

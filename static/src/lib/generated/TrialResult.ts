@@ -1,10 +1,10 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * The result of a trial.
+ * The result of a test notification.
  */
 export type TrialResult = { 
 /**
- * Whether it succeeded.
+ * Whether the test notification was delivered.
  */
 ok: boolean, 
 /**

@@ -7,22 +7,22 @@ import type { UnknownReason } from "./UnknownReason";
  */
 export type UnknownList = { 
 /**
- * Its host.
+ * The name of the host.
  */
 host: HostName, 
 /**
- * Its kind.
+ * The kind of the list.
  */
 kind: string, 
 /**
- * Why it is unknown.
+ * Why the list is unknown.
  */
 reason: UnknownReason, 
 /**
- * Its error, in the words of its host.
+ * The error message that the host reported for this list.
  */
 error?: string, 
 /**
- * When its sample was taken, by the host's clock.
+ * When the sample with this list was taken, by the host's clock.
  */
 timestamp_ms: number, };

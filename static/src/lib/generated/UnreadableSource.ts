@@ -1,10 +1,11 @@
 // Generated from the code by `make reference`; do not edit.
 /**
- * A source that a tracker cannot read, in the words of this server.
+ * A data source that a tracker cannot read, with the server's explanation.
  */
 export type UnreadableSource = { 
 /**
- * The source and the cause; `unknown` for the code of a newer tracker.
+ * Identifies the source and the cause; `unknown` if a newer tracker sent a code that this
+ * server does not know.
  */
 code: string, 
 /**

@@ -7,18 +7,18 @@ import type { PeriodUptime } from "./PeriodUptime";
  */
 export type Uptime = { 
 /**
- * Its first result within the longest period; absent without any.
+ * The time of the first result within the last 365 days; absent if there is no result.
  */
 first_ms?: number, 
 /**
- * One for each period, the shortest first.
+ * The uptime in the last 24 hours, 7 days, 30 days and 365 days, in this order.
  */
 periods: Array<PeriodUptime>, 
 /**
- * The outages of the longest period, the newest first.
+ * The outages of the last 365 days, newest first.
  */
 outages: Array<Outage>, 
 /**
- * How many older outages of that period are left out.
+ * How many older outages of the last 365 days are left out of `outages`.
  */
 omitted_outages: number, };

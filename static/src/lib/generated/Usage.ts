@@ -8,6 +8,6 @@ export type Usage = {
  */
 total_bytes: number, 
 /**
- * What is in use, in bytes; at most the total.
+ * The used size, in bytes; at most the total.
  */
 used_bytes: number, };

@@ -6,31 +6,31 @@ export const PROTOCOL = 2;
 /** The latest time in a message or a request. */
 export const MAX_TIME_MS = 253402300799999;
 
-/** Most characters of the name of a host. */
+/** The maximum length of a host name. */
 export const MAX_HOST_BYTES = 200;
 
 /** The maximum number of active alerts sent. */
 export const MAX_ACTIVE = 1000;
 
-/** Most rows in one `look`. */
+/** The maximum number of rows in one `look`. */
 export const MAX_LOOK_ROWS = 256;
 
-/** Most hosts in detail in one `look`. */
+/** The maximum number of detailed hosts in one `look`. */
 export const MAX_LOOK_DETAILS = 8;
 
-/** Most metrics in one `look`. */
+/** The maximum number of metrics in one `look`. */
 export const MAX_LOOK_METRICS = 16;
 
-/** Points kept for each host. */
+/** The number of sparkline points kept for each host. */
 export const POINTS_KEPT = 161;
 
 /** A point is dropped when its neighbours are less than this apart. */
 export const CLOSEST_POINTS_MS = 1500;
 
-/** Most resources in one request for history. */
+/** The maximum number of metrics in a history request. */
 export const MAX_HISTORY_NAMES = 64;
 
-/** Most points times resources in one request for history. */
+/** The maximum of points multiplied by metrics in a history request. */
 export const MAX_HISTORY_VALUES = 100000;
 
 /** Longest display name or group. */
@@ -51,7 +51,7 @@ export const MAX_BY_CHARACTERS = 64;
 /** Longest note to an alert, and longest reason of a silence. */
 export const MAX_NOTE_CHARACTERS = 500;
 
-/** An alert keeps every sample from this long before its start until this long after it. */
+/** History keeps every sample from this long before an alert begins until this long after it begins. */
 export const ALERT_MINUTES_MS = 600000;
 
 /** The metrics of a row, in the order of their bits in the mask. */
