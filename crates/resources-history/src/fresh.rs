@@ -20,7 +20,6 @@ use super::decimal::Decimal;
 use super::encoding::{
     Damaged, Input, OnDamage, put, put_signed, sealed, unless_damaged, unsealed,
 };
-use super::tier::HOUR_S;
 
 /// The rows of the host `?1` in the hours from `?2` to `?3`.
 pub(super) const ROWS: &str =
@@ -102,6 +101,7 @@ mod tests {
     use proptest::test_runner::RngSeed;
 
     use super::*;
+    use crate::tier::HOUR_S;
 
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(27), ..ProptestConfig::default() })]

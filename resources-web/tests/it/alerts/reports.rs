@@ -84,7 +84,7 @@ async fn the_settings_in_a_report_count_whatever_its_lines_say() {
         publish_report(&dashboard.bus, &body).await;
     }
     let paused = loop {
-        let message = browser.next_of("alerts").await;
+        let message = browser.until_alerts(|_| true).await;
         if message["paused"].is_array() {
             break message["paused"].clone();
         }
