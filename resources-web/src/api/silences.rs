@@ -3,8 +3,9 @@
 //! A silence names exactly one host, and cannot select hosts by label. So silencing a label creates
 //! one silence for each host that has the label at that time.
 //!
-//! `plan` validates the times of a new silence, and `subject` what it covers. The observer is what
-//! suppresses the notifications.
+//! `plan` validates the times of a new silence, and `subject` what it covers. The model's
+//! `contract/silence_message.rs` computes when a recurring silence begins and ends, and the
+//! observer's `notifications/triage` suppresses the notifications.
 
 mod plan;
 mod subject;
