@@ -1,8 +1,14 @@
-//! Measures the resident memory that a very large fleet needs. This test has a process of its own,
+//! Measures the memory that a very large fleet needs. This test has a process of its own,
 //! so that no other test adds to it.
+
+use std::alloc::System;
 
 use resources_core::contract::{Alert, AlertKind, AlertState, Analysis};
 use resources_observer::alerts::{Engine, Rules};
+use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};
+
+#[global_allocator]
+static ALLOCATOR: &StatsAlloc<System> = &INSTRUMENTED_SYSTEM;
 
 const HOSTS: usize = 40_000;
 const SECOND_MS: u64 = 1_000;
@@ -23,6 +29,13 @@ fn resident() -> usize {
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).expect("a line of it");
     line.split_whitespace().next().and_then(|word| word.parse::<usize>().ok()).expect("a number")
         << 10
+}
+
+/// Bytes that are allocated now. Growth is measured with this, because resident memory includes
+/// freed blocks, and how many of those the allocator returns differs from run to run.
+fn allocated() -> usize {
+    let stats = ALLOCATOR.stats();
+    stats.bytes_allocated - stats.bytes_deallocated
 }
 
 /// Gives the engine one sample from each of these hosts.
@@ -51,24 +64,27 @@ fn silence(engine: &mut Engine, analysis: &mut Analysis, from_s: u64) -> usize {
 }
 
 #[test]
-fn a_host_needs_about_one_and_a_half_kibibytes_also_after_many_silences() {
+fn a_host_needs_about_one_and_a_half_kibibytes_and_outages_add_a_bounded_amount() {
     let mut analysis = Analysis::decode(KEY, FULL).expect("the golden file");
     let before = resident();
     let mut engine = Engine::new(Rules::parse("all", ALL_RULES).expect("rules"));
     engine.tick(START_MS, &mut Vec::new());
-    let mut taken = Vec::new();
-    for round in 0..6 {
+    sample(&mut engine, &mut analysis, 0..HOSTS + 1, 1);
+    let per_host = (resident() - before) / HOSTS;
+    assert!(per_host <= HOST_BYTES, "{per_host} resident bytes a host");
+
+    let mut after_round = Vec::new();
+    for round in 0..5 {
         let from_s = 1 + round * 100;
-        sample(&mut engine, &mut analysis, 0..HOSTS + 1, from_s);
-        taken.push(resident() - before);
         // From the fourth round on the hosts are flapping, and raise no alert for each outage.
         let raised = if round < 3 { HOSTS } else { 0 };
         assert_eq!(silence(&mut engine, &mut analysis, from_s), raised);
+        sample(&mut engine, &mut analysis, 0..HOSTS + 1, from_s + 100);
+        after_round.push(allocated());
     }
-    println!("{taken:?} bytes for {HOSTS} hosts: {} a host", taken[0] / HOSTS);
-    assert!(taken[0] <= HOSTS * HOST_BYTES, "{taken:?}");
-    // All alerts of a round are in memory at once here. Each host keeps six changes, which are
-    // those of three outages.
-    let (fourth, last) = (taken[3], taken[5]);
-    assert!(last <= fourth + fourth / 20, "{taken:?}");
+    println!("{per_host} resident bytes a host; allocated after each round: {after_round:?}");
+    // Each host keeps six changes, which are those of three outages. Later ones add less than a
+    // byte a host.
+    let (third, last) = (after_round[2], after_round[4]);
+    assert!(last < third + HOSTS, "{after_round:?}");
 }
