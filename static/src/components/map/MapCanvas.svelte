@@ -57,17 +57,22 @@
     },
   };
 
+  // Derived, so that it changes together with the layout. A PDF keeps everything that was drawn for
+  // it, and would have each name twice if the map were first drawn in the screen's colours.
+  const colours = $derived.by(() => {
+    const ofTheme = readPalette(theme.forCanvas, contrast.current, isStale);
+    return printing.isActive ? { ...ofTheme, ground: '#fff' } : ofTheme;
+  });
   $effect(() => {
-    const colours = readPalette(theme.forCanvas, contrast.current, isStale);
-    palette = printing.isActive ? { ...colours, ground: '#fff' } : colours;
+    palette = colours;
   });
 
   function paint(canvas: HTMLCanvasElement) {
     const painter = new Painter(canvas, source);
     $effect(() => {
       const rem = screen.size?.space.rem;
-      if (layout === undefined || palette === undefined || rem === undefined) return;
-      painter.show({ layout, order, palette, rem });
+      if (layout === undefined || rem === undefined) return;
+      painter.show({ layout, order, palette: colours, rem });
       if (!printing.isActive) return;
       untrack(() => {
         painter.finish();
