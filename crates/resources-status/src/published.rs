@@ -38,6 +38,10 @@ struct PublishedIncident {
     from_ms: u64,
     /// The earliest start and the latest end that the incident has ever had.
     covered_ms: (u64, u64),
+    /// Whether the last rendering showed no end. Visitors see that until the next rendering, so the
+    /// incident also covers the time in between.
+    #[serde(default)]
+    is_ongoing: bool,
     /// The fingerprints of the public names of the affected checks and hosts.
     about: Vec<u64>,
     /// When the incident was first seen to be withdrawn. Outages that begin later are not part of
@@ -63,7 +67,8 @@ pub(crate) struct Draft<'a> {
 
 impl PublishedIncident {
     fn overlaps(&self, incident: &StatusIncident) -> bool {
-        let (from_ms, until_ms) = self.covered_ms;
+        let from_ms = self.covered_ms.0;
+        let until_ms = if self.is_ongoing { u64::MAX } else { self.covered_ms.1 };
         incident.from_ms <= until_ms.min(self.withdrawn_ms.unwrap_or(u64::MAX))
             && incident.until_ms.is_none_or(|end_ms| from_ms <= end_ms)
             && incident.about.iter().any(|name| self.about.contains(&fingerprint(name.as_bytes())))
@@ -154,14 +159,28 @@ impl Published {
         }
     }
 
+    /// Ends the last rendering's ongoing incidents; `remember` records those that go on. One that
+    /// late results have removed from `incidents` was shown until now.
+    pub(crate) fn end_ongoing(&mut self, incidents: &[StatusIncident], now_ms: u64) {
+        for known in self.incidents.iter_mut().filter(|known| known.is_ongoing) {
+            known.is_ongoing = false;
+            if !incidents.iter().any(|incident| incident.id == known.id) {
+                known.covered_ms.1 = known.covered_ms.1.max(now_ms);
+            }
+        }
+    }
+
     /// Records `incidents`, which are sorted newest first, and forgets old ones.
     pub(crate) fn remember(&mut self, incidents: &[StatusIncident], now_ms: u64) {
-        for StatusIncident { id, from_ms, covered_ms, about, .. } in incidents.iter().rev() {
+        for StatusIncident { id, from_ms, until_ms, covered_ms, about, .. } in
+            incidents.iter().rev()
+        {
             let about = about.iter().map(|name| fingerprint(name.as_bytes())).collect();
             let new = PublishedIncident {
                 id: id.clone(),
                 from_ms: *from_ms,
                 covered_ms: *covered_ms,
+                is_ongoing: until_ms.is_none(),
                 about,
                 withdrawn_ms: None,
             };

@@ -57,6 +57,30 @@ fn late_results_correct_an_incident_and_keep_its_id_publication_and_notes() {
 }
 
 #[test]
+fn an_ongoing_incident_keeps_its_id_when_its_start_moves_past_the_last_rendering() {
+    let since = |from_ms| Observed { outages: vec![(from_ms, None)], ..down(&[]) };
+    for vanishes_first in [false, true] {
+        let mut hub = Hub::default();
+        let first = hub.ids(&[(1, None)]);
+        if vanishes_first {
+            assert!(hub.ids(&[]).is_empty());
+        }
+        let (page, _) = hub.show(since(NOW + MINUTE / 2));
+        assert_eq!(page.incidents[0].id, first[0], "vanishes first: {vanishes_first}");
+    }
+}
+
+#[test]
+fn an_outage_after_an_ongoing_incident_has_vanished_is_a_new_incident() {
+    let mut hub = Hub::default();
+    hub.ids(&[(1, None)]);
+    assert!(hub.ids(&[]).is_empty());
+    let from_ms = NOW + MINUTE + MINUTE / 2;
+    let (page, _) = hub.show(Observed { outages: vec![(from_ms, None)], ..down(&[]) });
+    assert_eq!(page.incidents[0].id, format!("incident-{from_ms}"));
+}
+
+#[test]
 fn ids_stay_distinct_when_incidents_split_merge_and_return() {
     let mut hub = Hub::default();
     let whole = hub.ids(&[(40, Some(10))]);
