@@ -10,9 +10,10 @@
 use std::collections::BTreeMap;
 
 use resources_model::fingerprint;
+use resources_model::millis::SECOND_MS;
 use serde::{Deserialize, Serialize};
 
-use crate::defaults::{MAX_REMEMBERED_INCIDENTS, STATUS_PAST_MS};
+use crate::defaults::{MAX_REMEMBERED_INCIDENTS, STATUS_OUTDATED_AFTER, STATUS_PAST_MS};
 use crate::incident::StatusIncident;
 
 /// The record of published incidents and feed entries, which the web server stores between runs.
@@ -38,8 +39,7 @@ struct PublishedIncident {
     from_ms: u64,
     /// The earliest start and the latest end that the incident has ever had.
     covered_ms: (u64, u64),
-    /// Whether the last rendering showed no end. Visitors see that until the next rendering, so the
-    /// incident also covers the time in between.
+    /// Whether the incident had no end when it was last shown.
     #[serde(default)]
     is_ongoing: bool,
     /// The fingerprints of the public names of the affected checks and hosts.
@@ -67,8 +67,11 @@ pub(crate) struct Draft<'a> {
 
 impl PublishedIncident {
     fn overlaps(&self, incident: &StatusIncident) -> bool {
-        let from_ms = self.covered_ms.0;
-        let until_ms = if self.is_ongoing { u64::MAX } else { self.covered_ms.1 };
+        let (from_ms, mut until_ms) = self.covered_ms;
+        if self.is_ongoing {
+            // Visitors may have seen the incident as ongoing until that rendering was outdated.
+            until_ms += STATUS_OUTDATED_AFTER.as_secs() * SECOND_MS;
+        }
         incident.from_ms <= until_ms.min(self.withdrawn_ms.unwrap_or(u64::MAX))
             && incident.until_ms.is_none_or(|end_ms| from_ms <= end_ms)
             && incident.about.iter().any(|name| self.about.contains(&fingerprint(name.as_bytes())))
@@ -155,17 +158,6 @@ impl Published {
                 while self.incidents.iter().any(|known| known.id == incident.id) {
                     incident.id += "-2";
                 }
-            }
-        }
-    }
-
-    /// Ends the last rendering's ongoing incidents; `remember` records those that go on. One that
-    /// late results have removed from `incidents` was shown until now.
-    pub(crate) fn end_ongoing(&mut self, incidents: &[StatusIncident], now_ms: u64) {
-        for known in self.incidents.iter_mut().filter(|known| known.is_ongoing) {
-            known.is_ongoing = false;
-            if !incidents.iter().any(|incident| incident.id == known.id) {
-                known.covered_ms.1 = known.covered_ms.1.max(now_ms);
             }
         }
     }

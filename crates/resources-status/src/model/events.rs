@@ -44,7 +44,6 @@ pub(super) fn incidents<'a>(
     published.update_withdrawals(is_withdrawn, now_ms);
     let mut incidents = join_outages(entries, published, now_ms);
     published.assign_ids(&mut incidents);
-    published.end_ongoing(&incidents, now_ms);
     let mut announcements = Vec::new();
     for note in newest_first(&file.notes) {
         match incidents.iter_mut().find(|incident| incident.covers_note(&note)) {

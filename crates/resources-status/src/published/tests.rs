@@ -71,13 +71,18 @@ fn an_ongoing_incident_keeps_its_id_when_its_start_moves_past_the_last_rendering
 }
 
 #[test]
-fn an_outage_after_an_ongoing_incident_has_vanished_is_a_new_incident() {
-    let mut hub = Hub::default();
-    hub.ids(&[(1, None)]);
-    assert!(hub.ids(&[]).is_empty());
-    let from_ms = NOW + MINUTE + MINUTE / 2;
-    let (page, _) = hub.show(Observed { outages: vec![(from_ms, None)], ..down(&[]) });
-    assert_eq!(page.incidents[0].id, format!("incident-{from_ms}"));
+fn an_outage_while_the_hub_was_stopped_does_not_continue_an_ongoing_incident() {
+    for is_withdrawn in [false, true] {
+        let mut hub = Hub::default();
+        let first = hub.ids(&[(1, None)]);
+        if is_withdrawn {
+            hub.settings = format!("[[withdrawn]]\nincident = '{}'", first[0]);
+        }
+        hub.minutes = 1_000;
+        let from_ms = NOW + 500 * MINUTE;
+        let (page, _) = hub.show(Observed { outages: vec![(from_ms, None)], ..down(&[]) });
+        assert_eq!(page.incidents[0].id, format!("incident-{from_ms}"));
+    }
 }
 
 #[test]
