@@ -83,8 +83,8 @@ fn a_host_needs_about_one_and_a_half_kibibytes_and_outages_add_a_bounded_amount(
         after_round.push(allocated());
     }
     println!("{per_host} resident bytes a host; allocated after each round: {after_round:?}");
-    // Each host keeps six changes, which are those of three outages. Later ones add less than a
-    // byte a host.
+    // Each host keeps six changes, which are those of three outages. Later outages add less than
+    // a byte a host.
     let (third, last) = (after_round[2], after_round[4]);
     assert!(last < third + HOSTS, "{after_round:?}");
 }

@@ -57,8 +57,8 @@
     },
   };
 
-  // Derived, so that it changes together with the layout. A PDF keeps everything that was drawn for
-  // it, and would have each name twice if the map were first drawn in the screen's colours.
+  // Derived, so that the colours change together with the layout. Otherwise the map is drawn twice
+  // for printing, and a PDF keeps the text of both drawings.
   const colours = $derived.by(() => {
     const ofTheme = readPalette(theme.forCanvas, contrast.current, isStale);
     return printing.isActive ? { ...ofTheme, ground: '#fff' } : ofTheme;
