@@ -119,7 +119,7 @@ impl Credential {
     }
 }
 
-/// Returns the user name in the header that a reverse proxy sets.
+/// Returns the user name that an authenticating reverse proxy sends in `--user-header`.
 fn proxy_user<'a>(headers: &'a HeaderMap, header: &HeaderName) -> Option<&'a str> {
     let value = single_header(headers, header)?;
     let name = std::str::from_utf8(value.as_bytes()).ok()?.trim();

@@ -35,8 +35,8 @@ impl BasePath {
         })
     }
 
-    /// Serves `everything` under this path, and redirects the root to it. `health` is served at the
-    /// root as well, where a container's health check requests it.
+    /// Serves `everything` under this subpath, and redirects the root to it. `health` is served at
+    /// the root as well, where a container's health check requests it.
     pub(crate) fn serve(&self, everything: Router, health: Router) -> Router {
         if self.0.is_empty() {
             return everything;

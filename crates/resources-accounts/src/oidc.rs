@@ -112,7 +112,7 @@ impl Provider {
     }
 
     /// Identifies the person who signed in. The browser returned with `code`, and perhaps with the
-    /// `issuer` of that code.
+    /// `issuer` of that code. A single sign-on (SSO) user gets the highest role of their groups.
     pub async fn finish(
         &self,
         pending: &PendingSignIn,

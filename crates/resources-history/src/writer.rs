@@ -298,7 +298,7 @@ impl Writer {
         });
     }
 
-    /// Evicts history while it exceeds `--history-max-size`.
+    /// Limits the database size: evicts the oldest history while it exceeds `--history-max-size`.
     fn enforce_size_limit(&mut self) {
         if self.recorder.limits().max_bytes.is_none() {
             return;

@@ -250,6 +250,7 @@ impl StatusUptime {
     }
 }
 
+/// Turns a verdict into a state on the status page, which is Unknown unless results are arriving.
 const fn state_of(verdict: Verdict, flow: ResultFlow) -> StatusState {
     match (verdict, flow) {
         (Verdict::Up, ResultFlow::Arriving) => StatusState::Up,

@@ -77,7 +77,8 @@ impl ConnectionInfo {
         Self { transport, peer: address, client, is_trusted, is_forwarded, is_direct }
     }
 
-    /// Fails if others on the network could read the request or its response.
+    /// Refuses passwords over plain HTTP from other computers: fails if others on the network could
+    /// read the request or its response.
     pub(crate) fn require_private(self) -> Result<(), AuthError> {
         match self.transport {
             Transport::Plain => Err(AuthError::NeedsHttps(self.peer)),

@@ -98,6 +98,7 @@ struct HostHistory {
     series: Vec<Series>,
 }
 
+/// Serves the data of a host's charts, in a resolution whose retention covers the time range.
 pub(super) async fn history(cx: Context, HostPath(host): HostPath) -> ApiResult<impl IntoResponse> {
     let reader = history_reader(&cx.state.history)?;
     let now_ms = now_ms();

@@ -73,6 +73,7 @@ static BEHIND: LazyLock<metrics::Seconds> = LazyLock::new(|| {
     )
 });
 
+/// Responds to a Prometheus scrape of `/metrics`, or with 503 if other scrapes take too long.
 pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     let Ok(Ok(permit)) = timeout(PERMIT_TIMEOUT, PERMITS.acquire()).await else {
         return Err(ApiError::unavailable("other scrapes are running; try again in a moment"));

@@ -75,6 +75,7 @@ fn now(state: &AppState, host: &HostName) -> ApiResult<Vec<Busiest>> {
     Ok(samples.map(busiest).collect())
 }
 
+/// Reads the busiest processes of a past time from history, for "What ran at" in the dashboard.
 async fn past(state: &AppState, host: &HostName, query: &Query) -> ApiResult<Vec<Busiest>> {
     let reader = history_reader(&state.history)?;
     let range = query.short_range(DEFAULT_RANGE_MS, MAX_PROCESSES_DAYS)?;

@@ -34,6 +34,7 @@ pub(super) async fn redirect(State(state): App, query: RawQuery) -> ApiResult<Re
     Ok(Redirect::temporary(&format!("status/{query}")))
 }
 
+/// Serves the status page, which reloads every minute unless the URL has `reload=off`.
 pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap) -> ApiResult {
     let rendered = rendered(&state)?;
     let mut response = respond(&rendered, &Document::Page(period(&query)?), &headers)?;

@@ -31,7 +31,8 @@ pub enum Tracker {
 }
 
 impl Tracker {
-    /// Compares two versions; `None` if `version` is invalid, and therefore unknown.
+    /// Detects an outdated tracker, which is one older than the hub; `None` if `version` is
+    /// invalid, and therefore unknown.
     pub(crate) fn compare(version: &str, server_version: &str) -> Option<Self> {
         let parsed = Version::parse(version).ok().filter(|_| version.len() <= MAX_VERSION_BYTES)?;
         let is_older = parsed.cmp_precedence(&Version::parse(server_version).ok()?).is_lt();

@@ -19,7 +19,7 @@ use crate::remedies::{self, RejectedRequest};
 use crate::security::authority;
 use crate::state::AppState;
 
-/// Rejects a request whose `Host` is not a name of this server.
+/// Rejects with error 421 a `Host` that is neither this server's name nor in `--allowed-host`.
 pub(super) async fn check_host(
     State(state): State<Arc<AppState>>,
     request: Request,

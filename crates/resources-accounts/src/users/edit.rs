@@ -180,6 +180,7 @@ impl EditTransaction<'_> {
         self.log(name, summary, undo)
     }
 
+    /// Creates a read-only link (access link) or an API token, which requires that a user exists.
     fn add_link_or_token(
         &self,
         name: &str,
@@ -198,6 +199,8 @@ impl EditTransaction<'_> {
         Ok(())
     }
 
+    /// Removes a user, or revokes a read-only link or an API token. The links and tokens that the
+    /// account created are revoked too, unless `keep_dependents`.
     fn remove(
         &mut self,
         name: &str,

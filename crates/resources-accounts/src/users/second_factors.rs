@@ -31,8 +31,8 @@ impl PendingFactors {
 }
 
 impl SecondFactors<'_> {
-    /// Removes the second factor of a user who lost it, and signs the user out everywhere. Returns
-    /// whether the user had one.
+    /// Resets the 2FA of a user who lost the second factor, and signs the user out everywhere.
+    /// Returns whether the user had one.
     pub fn reset(&mut self, name: &str) -> rusqlite::Result<bool> {
         self.users.atomically(|users| {
             let had_one = delete(&users.connection, name)?;

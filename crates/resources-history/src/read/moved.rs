@@ -68,7 +68,8 @@ pub struct MovedMetric {
     pub values: Vec<Option<f64>>,
 }
 
-/// The metrics that moved most, at most `limit`; `None` when the host is not in history.
+/// Finds the metrics that moved most, at most `limit`, for "What else changed"; `None` when the
+/// host is not in history.
 pub fn moved(
     view: View<'_>,
     host: &HostName,

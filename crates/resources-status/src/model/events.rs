@@ -33,7 +33,7 @@ pub(crate) struct StatusMaintenance {
 }
 
 /// Returns the incidents with their notes, and the announcements, which are the notes outside any
-/// incident.
+/// incident. A withdrawn incident is left off the status page, along with its notes.
 pub(super) fn incidents<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     file: &StatusFile,
@@ -132,6 +132,7 @@ fn newest_first(notes: &[Note]) -> Vec<StatusNote> {
 
 /// Returns the current and planned maintenance, with one item for all entries that share a window.
 /// For maintenance that repeats, only the current or the next occurrence is shown.
+/// The status page announces each maintenance window with its public notice.
 pub(super) fn maintenance<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     now_ms: u64,

@@ -30,6 +30,7 @@ fn draw_state(page: &StatusPage, label: &str, state: StatusState) -> String {
     draw(label, &text.to_lowercase(), state)
 }
 
+/// Renders the status page's uptime badge. Its colour shows the current state, not the percentage.
 pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
     let label = format!("{}, {}", entry.name, describe::length(period.length_ms()));
     match entry.uptime_in(period).and_then(|uptime| describe::percent(&uptime.total)) {
@@ -40,6 +41,7 @@ pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> 
     }
 }
 
+/// Draws a status page badge as SVG, and chooses its colour from `state`.
 fn draw(label: &str, text: &str, state: StatusState) -> String {
     let colour = match state {
         StatusState::Up => "#1a7340",

@@ -88,6 +88,7 @@ pub(in crate::api) async fn add_user(
     as_admin(cx, move |users, by| users.edit(by, &name, Edit::AddUser(role, &password), None)).await
 }
 
+/// Creates a read-only link (access link) with an expiry, and returns its secret this one time.
 pub(in crate::api) async fn add_link(
     cx: Context,
     body: Body<NewLink>,
@@ -101,6 +102,7 @@ pub(in crate::api) async fn add_link(
     Ok(Json(AccountEdited { secret: Some(text), ..made.await?.0 }))
 }
 
+/// Creates an API token, which is read-only (a viewer) unless the request names another role.
 pub(in crate::api) async fn add_token(
     cx: Context,
     body: Body<NewToken>,
@@ -128,6 +130,7 @@ pub(in crate::api) async fn set_role(
     edit(cx, name, Edit::SetRole(role), PARAMETERS).await
 }
 
+/// Lets an admin reset a user's forgotten password, without knowing the old one.
 pub(in crate::api) async fn set_password(
     cx: Context,
     NamePath(name): NamePath,

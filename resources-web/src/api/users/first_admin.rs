@@ -52,6 +52,7 @@ pub(in crate::api) async fn show(cx: PublicContext) -> ApiResult<Json<FirstAdmin
     Ok(Json(FirstAdmin { state: found }))
 }
 
+/// Creates the first admin, if the request has the one-time code from the server's log.
 pub(in crate::api) async fn add(
     cx: PublicContext,
     body: Body<NewAdmin>,
