@@ -49,7 +49,7 @@ impl Check {
         outcome
     }
 
-    /// Adds a warning to an attempt that passed, if its response time is above the threshold.
+    /// Marks a passed attempt as slow, with a warning, if it exceeds the slow response threshold.
     fn mark_slow(&self, outcome: &mut Outcome) {
         let Some(slow) = self.slow.filter(|slow| outcome.duration > Some(*slow)) else { return };
         let warning = format!("slower than {}", humantime::format_duration(slow));

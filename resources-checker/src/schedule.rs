@@ -59,7 +59,7 @@ pub(crate) struct CheckResult {
 }
 
 impl CheckResult {
-    /// Whether `check` has failed, but not yet often enough for an alert.
+    /// Whether `check` has failed, but has not yet reached its number of failures before an alert.
     pub(crate) fn is_pending(&self, check: &Check) -> bool {
         (1..check.failures).contains(&self.failures)
     }
@@ -213,6 +213,7 @@ impl Schedule {
     }
 
     /// Takes the result of an attempt. It is ignored if the check has changed in the meantime.
+    /// A first failure is retried once before it counts, unless the check's `retry` is off.
     pub(crate) fn finish(&mut self, check: &Arc<Check>, mut outcome: Outcome, now_ms: u64) {
         let slot = self.slots.iter_mut().find(|slot| Arc::ptr_eq(&slot.check, check));
         let Some((read_ms, slot)) = slot.and_then(|it| Some((it.running_ms.take()?, it))) else {

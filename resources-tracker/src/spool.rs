@@ -206,6 +206,7 @@ impl Spool {
         }
     }
 
+    /// Keeps the spool within its size limit: drops the oldest segments until `more` bytes fit.
     fn evict_to_fit(&mut self, more: u64) {
         while self.bytes + more > self.limit_bytes {
             let Some((&oldest, _)) = self.segments.first_key_value() else { return };

@@ -60,6 +60,7 @@ impl Content {
         examined.map_err(|_| unknown("the search in the body was aborted"))
     }
 
+    /// Tests the body for expected and forbidden keywords, then for patterns and JSON conditions.
     pub(super) fn mismatch(&self, body: &[u8], is_cut: bool) -> Option<Mismatch> {
         let text = String::from_utf8_lossy(body);
         let mismatch =

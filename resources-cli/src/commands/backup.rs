@@ -101,6 +101,7 @@ impl Target {
         Ok(Self { file, work: create_work_dir(&dir)? })
     }
 
+    /// Refuses a backup that would run out of space for its copy of the hub's files.
     fn check_space(&self, manifest: &Manifest) -> Result<(), Failure> {
         // The files are first copied, and then archived. An archive on this disk needs at most half
         // as much space as the copies, because history compresses at least that well.
@@ -202,6 +203,7 @@ async fn save(manifest: Manifest, target: &Target) -> Result<(), Failure> {
 }
 
 /// Stops the flow of samples, waits until history has the last one, and stops the services.
+/// This is how `backup --move` prepares to move the hub to another server.
 async fn shut_down_for_move(hub: LocalHub, bus: &BusArgs) -> Result<(), Failure> {
     let config = broker::config(bus)?;
     let history = hub.history_file()?;

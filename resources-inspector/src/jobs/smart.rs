@@ -183,6 +183,7 @@ impl LastQuery {
     }
 }
 
+/// Reads a drive's SMART data with `-n standby`, so that a sleeping drive is not woken up.
 fn query(smartctl: &Program, path: &str, kind: Option<&str>) -> DriveResponse {
     let mut arguments = vec!["--json=c", "-a", "-n", "standby"];
     arguments.extend(kind.into_iter().flat_map(|kind| ["-d", kind]));

@@ -203,6 +203,7 @@ fn item(pool: &Pool, space: Option<[f64; 2]>, scrub_age_s: Option<u64>) -> Item 
     item.with_text(&text)
 }
 
+/// Decides the health of a ZFS pool: one that is not `ONLINE`, such as a degraded one, is failed.
 fn verdict(pool: &Pool) -> (ItemState, String) {
     let mut parts = vec![pool.state.clone()];
     for device in pool.devices.iter().filter(|device| device.is_leaf && !device.works()) {

@@ -45,6 +45,7 @@ impl MemoryReader {
         memory
     }
 
+    /// Reads the size of the ZFS cache (ARC), which counts as available memory.
     fn zfs_cache(&mut self, now: Instant) -> ZfsCache {
         if !is_due(self.zfs_missed, now, ZFS_PERIOD) {
             return ZfsCache::default();

@@ -42,6 +42,7 @@ impl Sandbox {
         }
     }
 
+    /// Detects whether the load is shared with the outer host, as inside LXC, and what is hidden.
     fn examine(&mut self, proc: &Path) {
         let device = |name: &str| fs::metadata(proc.join(name)).ok().map(|file| file.dev());
         let kernel_device = device("self");

@@ -180,6 +180,7 @@ impl Devices {
     }
 }
 
+/// Marks a btrfs file system as failed if it has a missing device or is out of metadata space.
 fn item(host: &Host, name: &str, uuid: &str, devices: &Devices) -> Item {
     let disks = host.names(&format!("{SYSFS_DIR}/{uuid}/devices")).unwrap_or_default();
     let missing = devices.missing.as_deref().unwrap_or_default();

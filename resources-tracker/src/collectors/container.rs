@@ -382,6 +382,7 @@ impl NameState {
     }
 }
 
+/// Marks a container as failed because it ran out of memory and had a process OOM killed.
 fn killed(mut item: Item, count: u64, since_ms: Option<u64>) -> Item {
     let columns = description::CONTAINER.columns.len();
     item.values.resize(columns - 1, None);

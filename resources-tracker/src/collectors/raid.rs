@@ -152,6 +152,7 @@ impl<'a> Array<'a> {
 
     /// Builds the array's item. `former` lists the members that the array had when it was last
     /// complete.
+    /// A degraded or inactive RAID array is failed.
     fn item(&self, former: &[String]) -> Item {
         let (working, failed) = (self.members.len() as u32, self.failed.len() as u32);
         let is_plain = matches!(self.level, "raid0" | "linear");

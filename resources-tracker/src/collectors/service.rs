@@ -124,6 +124,7 @@ fn cause(unit: &Unit) -> String {
     }
 }
 
+/// Decides a systemd unit's state. A wanted unit is also failed while it is stopped or missing.
 fn item(unit: &Unit) -> Item {
     use ItemState::{Failed, Ok, Unknown};
 

@@ -124,6 +124,7 @@ impl Traffic {
     }
 }
 
+/// Compares the month's traffic with the bandwidth quota: a warning near it, failed above it.
 fn item(month: &Month, settings: &CollectorArgs) -> Item {
     let [received, transmitted] = month.bytes.map(|bytes| bytes.min(MAX_INTEGER / 2) as f64);
     let (billed, words) = match settings.traffic_direction {

@@ -195,6 +195,7 @@ impl File {
     }
 
     /// The list to report, or the reason why it is unknown; `None` if there is nothing to report.
+    /// A script's file is stale, and its list unknown, once it is more than three periods old.
     pub(super) fn content(&self, now_ms: u64) -> Option<Result<&List, String>> {
         match &self.shown {
             FileReading::Content { content, written_ms } => {

@@ -87,6 +87,7 @@ impl CaCertificates {
         self.0.is_empty()
     }
 
+    /// Decides whether a certificate is trusted, including a self-signed one in `authorities`.
     pub(super) fn verify(
         authorities: &[&Self],
         leaf: &Fields<'_>,

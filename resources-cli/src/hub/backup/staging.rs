@@ -86,6 +86,7 @@ impl StagedFiles {
     }
 
     /// Renames the staged files to their destinations. The services must be stopped.
+    /// A restore keeps the previous files as `.replaced`.
     pub(crate) fn swap_in(self) -> Result<(), Failure> {
         for root in &self.roots {
             let (new, old) = (root.join(STAGED_SUFFIX), root.join(REPLACED_SUFFIX));

@@ -282,6 +282,7 @@ impl History {
     }
 
     /// Derives the state and its text. A container that was stopped on purpose has no state.
+    /// A container is failed if it crashed, is in a restart loop, or fails its health check.
     fn evaluate(&self, container: &Container, now_ms: u64) -> (Option<ItemState>, String) {
         use ItemState::{Failed, Ok, Unknown, Warning};
         let state = &container.state;

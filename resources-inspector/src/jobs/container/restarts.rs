@@ -28,6 +28,7 @@ pub(super) struct Restarts {
 }
 
 impl Restarts {
+    /// Counts a crash, and starts a restart loop at the third crash in ten minutes.
     pub(super) fn add(&mut self, at_ms: u64) {
         let is_relapse = self.is_loop
             && self.times_ms.front().is_some_and(|last_ms| {

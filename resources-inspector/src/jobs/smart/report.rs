@@ -205,6 +205,7 @@ impl Report {
     }
 }
 
+/// Derives how far an ATA SSD is worn out, in percent, from its vendor's SMART attributes.
 fn ata_wear(json: &Value) -> Option<u64> {
     let stated = count(&json["endurance_used"]["current_percent"]);
     let family = json["model_family"].as_str().unwrap_or_default();

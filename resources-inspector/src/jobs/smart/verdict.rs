@@ -55,6 +55,7 @@ impl Counter {
     }
 }
 
+/// Decides if a drive is failing: SMART status, self-test, pending sectors, overheating or wear.
 /// Sets the state, text and problem of `item`. `last_item` is the disk's previous item, and
 /// `was_hot` is whether the previous report was [`Report::is_hot`].
 pub(super) fn apply(

@@ -259,7 +259,7 @@ impl<'a> Tree<'a> {
 
 /// Selects the disks that `filter` admits, sorted by name. Each device appears once, under the name
 /// that `df` gives it. With `host_root`, only the mounts below it count, and they get the host's
-/// names.
+/// names. For disks in closed directories, also finds their mounts below `/run/resources-disks`.
 pub(super) fn select(
     mounts: &[Mount],
     host_root: Option<&Path>,

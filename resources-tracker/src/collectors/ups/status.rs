@@ -150,6 +150,7 @@ impl Trend {
 
 /// Finds the most serious condition among the status flags. Returns its state, its severity, and a
 /// description that can follow "is".
+/// A UPS that runs on battery, as in a power cut, is failed unless it tests or calibrates itself.
 fn classify(has: impl Fn(&'static str) -> bool) -> Option<(ItemState, u32, &'static str)> {
     use ItemState::{Failed, Warning};
     let rules: [(&[&str], _, _, _); 12] = [
