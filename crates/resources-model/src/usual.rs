@@ -1,5 +1,5 @@
-//! Computes the usual range of a metric. The observer raises alerts when a metric leaves it, and
-//! the dashboard draws it. This module does no I/O and reads no clock.
+//! Computes the usual range of a metric, for anomaly detection. The observer raises alerts when a
+//! metric leaves it, and the dashboard draws it. This module does no I/O and reads no clock.
 //!
 //! The range reaches from the lowest to the highest value of the last four weeks, plus a margin. So
 //! a value that has occurred once counts as usual at any time of day. The range does not depend on

@@ -140,7 +140,7 @@ impl AlertSlot {
         }
     }
 
-    /// Repeats the raised alert when `repeat_ms` have passed since its last message.
+    /// Sends a reminder of the raised alert when `repeat_ms` have passed since its last message.
     pub fn repeat(
         &mut self,
         subject: Subject<'_>,
@@ -185,6 +185,8 @@ impl AlertSlot {
 
     /// Records that the problem is present at `at_ms`, has passed its hold time, and has lasted for
     /// `lasted_ms` without a break. Raises, updates or repeats the alert as needed.
+    ///
+    /// During quiet hours no alert is raised or repeated; a remaining problem is raised afterwards.
     pub fn fail(
         &mut self,
         at_ms: u64,

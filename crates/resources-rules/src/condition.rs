@@ -133,6 +133,7 @@ impl Condition {
         self.unconfirmed.take_if(|unconfirmed| *unconfirmed == Unconfirmed::NewTracker);
     }
 
+    /// Raises the alert after the hold time or for flapping, and clears it after the clear hold.
     fn decide(
         &mut self,
         is_met: bool,

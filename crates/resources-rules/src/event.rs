@@ -174,7 +174,7 @@ impl EventRule {
         self.grace_or_share_ms(10)
     }
 
-    /// How long a job may run after it has reported its start.
+    /// How long a job may run after it has reported its start: its grace time, if one is set.
     pub fn longest_run_ms(&self) -> u64 {
         self.grace_or_share_ms(1)
     }

@@ -119,7 +119,8 @@ impl HostRules {
         Self { metrics: MetricRules::new(rules.metrics.rules), needs_survey, ..rules }
     }
 
-    /// Disables every rule, so that open alerts end as they do when their rule is removed.
+    /// Pauses a host ("Pause alerts") by disabling every rule, so that open alerts end as they do
+    /// when their rule is removed.
     fn turned_off(mut self) -> Self {
         self.metrics = MetricRules::new(Entries::default());
         (self.states, self.lists) = Default::default();

@@ -1,4 +1,6 @@
 //! Quiet hours are times of the week in which no alert is raised.
+//!
+//! `AlertSlot::fail` in `alert_slot.rs` suppresses alerts during quiet hours.
 
 use std::fmt;
 

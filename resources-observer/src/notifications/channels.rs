@@ -78,7 +78,7 @@ impl Channels {
     /// Sends an example alert through the channel `name`, at once and without retries. Returns a
     /// text that shows what was sent, and the response. A channel with `per_alert` is also sent the
     /// message that clears the alert, so that no incident stays open at a service such as
-    /// PagerDuty.
+    /// PagerDuty. `resources observer test-reaction` sends its test notification with this.
     ///
     /// # Errors
     /// When there is no such channel, or the attempt failed for any of its receivers.

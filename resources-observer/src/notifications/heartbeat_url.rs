@@ -1,5 +1,5 @@
-//! Calls the heartbeat URL of the rules file regularly, so that an external service notices when
-//! the observer is down.
+//! Calls the heartbeat URL of the rules file regularly, so that an external heartbeat service, such
+//! as healthchecks.io, notices when the observer or the hub itself is down.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
-//! Writes the daily or weekly summary from the problems of its period and the current state. It
-//! does no I/O and reads no clock.
+//! Writes the daily or weekly report (`summary`) from the problems of its period and the current
+//! state. It does no I/O and reads no clock.
 
 use std::cmp::Reverse;
 use std::fmt;

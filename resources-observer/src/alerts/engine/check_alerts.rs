@@ -202,6 +202,7 @@ fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
 }
 
 /// Assesses whether the check `name` is down.
+/// A new alert waits for "Failures before an alert" (`failures`), to ignore short outages.
 fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Assessment {
     match tally.is_down() {
         None => return Assessment::Unknown,
@@ -223,7 +224,8 @@ fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Assessment {
     Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
-/// Assesses the certificate that is closest to its threshold, among those that the locations see.
+/// Decides the certificate alert, which warns before an SSL (TLS) certificate expires. Among
+/// the certificates that the locations see, the one closest to its threshold counts.
 fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessment {
     let check = tally.check;
     let Some(threshold) = check.rule.certificate else {

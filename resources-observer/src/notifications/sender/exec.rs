@@ -1,5 +1,5 @@
-//! Sends a notification by running a program, which gets it as JSON on its standard input and as
-//! environment variables.
+//! Runs the script or program of an `exec` channel, which gets the notification as JSON on its
+//! standard input and as environment variables.
 
 use std::collections::BTreeMap;
 use std::error::Error as _;

@@ -70,7 +70,7 @@ impl Silences {
         }
     }
 
-    /// Whether a silence covers `alert` now.
+    /// Whether a silence or a maintenance window covers `alert` now, and mutes its notifications.
     pub(super) fn cover(&self, alert: &Alert, now_ms: u64) -> bool {
         self.known.iter().any(|known| {
             !known.state.over && applies_to(known, alert) && known.running_at(now_ms).is_some()

@@ -1,4 +1,4 @@
-//! Estimates how fast a disk is filling, and raises an alert if it will be full soon.
+//! Estimates how fast a disk is filling up, and raises an alert if it will run out of space soon.
 
 use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
 use resources_rules::HostRules;

@@ -172,7 +172,7 @@ impl Host {
         self.offline.evaluate(is_met, context.now_ms, &rule, context);
     }
 
-    /// Whether the rules allow an alert that the host is offline.
+    /// Whether the rules allow an alert that the host is offline. `expected_offline` forbids it.
     pub(in super::super) fn has_offline_rule(&self) -> bool {
         self.rules.offline.enabled && !self.rules.expected_offline
     }

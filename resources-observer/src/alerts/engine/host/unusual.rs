@@ -1,5 +1,5 @@
-//! Raises an alert when a metric leaves its usual range, by its moving average over either a few
-//! minutes or an hour.
+//! Anomaly detection: raises an alert when an unusual metric leaves its usual range, by its moving
+//! average over either a few minutes or an hour.
 //!
 //! Four weeks of hourly values would not fit into the state of a host. So the engine only
 //! accumulates the current hour. `alerts/hours` stores each hour that ends, and returns the usual

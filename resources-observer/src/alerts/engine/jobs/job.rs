@@ -191,8 +191,10 @@ impl Job {
         was_set_back
     }
 
-    /// When the next run is overdue. `None` for a job that is paused, and for a job that is down,
-    /// which stays down until a run succeeds.
+    /// When the next run is overdue: at its expected time plus the grace time.
+    ///
+    /// `None` for a job that is paused, and for a job that is down, which stays down until a run
+    /// succeeds.
     fn late_ms(&self, rule: &EventRule) -> Option<u64> {
         let is_awaited = !self.is_paused() && self.state.verdict != Verdict::Down;
         is_awaited.then(|| self.window.expected_ms + rule.grace_ms())
@@ -213,6 +215,9 @@ impl Job {
     /// Advances the job's time to `at_ms`, and adds overdue runs to `runs`. The web server has been
     /// receiving pings without a break since `receiving_since_ms`, so only earlier ones may have
     /// been missed. Returns whether anything changed.
+    ///
+    /// A job goes down here when a run is missing after the grace time, or hangs after its start.
+    /// A run is unknown instead if the hub was down, up to a limit of `MAX_UNKNOWN_RUNS`.
     pub(super) fn pass_time(
         &mut self,
         at_ms: u64,
@@ -331,6 +336,7 @@ impl Job {
     }
 
     /// Sets the verdict and the next window after `run` has succeeded or failed.
+    /// A failure takes the job down immediately, with its exit status as the cause.
     fn end(&mut self, run: &JobRun, lines: LogLines, at_ms: u64, rule: &EventRule) {
         (self.window, self.planned_ms) = (window_after(at_ms, self.succeeded_ms, rule), at_ms);
         self.outages_ms.clear();

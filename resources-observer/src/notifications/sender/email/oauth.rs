@@ -1,5 +1,5 @@
 //! Gets the access token with which an email channel signs in, by OAuth 2 with client credentials
-//! (RFC 6749, section 4.4).
+//! (RFC 6749, section 4.4). Email through Microsoft 365 signs in this way.
 
 use std::time::Duration;
 
