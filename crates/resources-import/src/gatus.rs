@@ -125,7 +125,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     let timeout = endpoint.duration("client.timeout").unwrap_or(TIMEOUT);
     let slowest = expectations::add(draft, kind, &conditions)?;
     draft.schedule(every, timeout);
-    // Omit a threshold at or above the timeout, which could never be reached.
+    // Drop a `[RESPONSE_TIME]` condition at or above the timeout, which could never be reached.
     if let Some(slow) = slowest.filter(|slow| *slow < timeout.min(*TIMEOUT_RANGE.end())) {
         draft.set("slow", slow.max(Duration::from_millis(1)));
         draft.differs(

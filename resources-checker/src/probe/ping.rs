@@ -1,4 +1,5 @@
-//! Runs a ping check. It needs no privileges, because it uses an ICMP datagram socket.
+//! Runs a ping check, which measures packet loss and the round-trip time. It needs no privileges,
+//! because it uses an ICMP datagram socket.
 
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr};

@@ -153,7 +153,7 @@ impl Triage {
         if alert.progress().worse_revision > episode.worse_revision {
             episode.worse_revision = alert.progress().worse_revision;
             episode.worsened_in_silence = is_silenced && !is_old;
-            // A problem that got worse needs a new acknowledgement.
+            // A problem that got worse needs a new acknowledgement, and escalates without one.
             if std::mem::take(&mut episode.acknowledged) {
                 episode.waiting_since_ms = Some(step.now_ms);
             }
