@@ -14,11 +14,11 @@ export const GRADES: readonly Grade[] = ['OFFLINE', 'HIGH', 'UNKNOWN', 'MEDIUM',
 /** Higher for a worse grade; 0 for LOW. */
 export const urgency = (grade: Grade): number => GRADES.length - 1 - GRADES.indexOf(grade);
 
-const LEVEL_BY_NUMBER: readonly Level[] = ['LOW', 'MEDIUM', 'HIGH'];
+export const LEVELS: readonly Level[] = ['LOW', 'MEDIUM', 'HIGH'];
 
 /** Decodes a level from the number (0, 1 or 2) that the server sends for it. */
 export const levelOfNumber = (number = NaN): Level | 'UNKNOWN' =>
-  LEVEL_BY_NUMBER[number] ?? 'UNKNOWN';
+  LEVELS[number] ?? 'UNKNOWN';
 
 export type Counts = Record<Grade, number>;
 
