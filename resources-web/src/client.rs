@@ -147,6 +147,10 @@ impl View {
         silent.retain(|host| change.active.is_none() && !changed.contains_key(host));
         silent.extend(change.silent.iter().cloned());
         silent.sort_unstable();
+        let mut statuses = std::mem::take(&mut self.alerts.statuses);
+        statuses.retain(|(host, _)| change.active.is_none() && !changed.contains_key(host));
+        statuses.extend(change.statuses.iter().cloned());
+        statuses.sort_unstable();
         hosts.extend(changed);
         hosts.retain(|_, count| *count > 0);
         let mut silences: BTreeMap<_, _> = match change.active {
@@ -167,6 +171,7 @@ impl View {
             cleared: Vec::new(),
             reasons: Vec::new(),
             silent,
+            statuses,
             planned,
             silences: silences.into_iter().collect(),
             hosts: hosts.into_iter().collect(),

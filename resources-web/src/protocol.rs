@@ -47,6 +47,7 @@ mod diagnosis;
 mod enrollment;
 mod host_metrics;
 mod host_requests;
+mod host_status;
 mod jobs;
 mod lists;
 mod login;
@@ -84,6 +85,7 @@ pub use enrollment::{
 };
 pub use host_metrics::{Field, HostMetrics};
 pub use host_requests::{HostMove, HostRequest, HostRequestError};
+pub use host_status::HostStatus;
 pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
     FleetItem, FleetItems, HostList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,

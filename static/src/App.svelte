@@ -18,16 +18,13 @@
   import { clock } from './lib/clock.svelte';
   import { showInTab } from './lib/favicon';
   import { requestExtraData } from './lib/filter/requested.svelte';
-  import { selection } from './lib/filter/selection.svelte';
   import { firstScreen } from './lib/first-screen.svelte';
   import { checkTitle, hostTitle } from './lib/fleet/display-names.svelte';
   import { fleet } from './lib/fleet/fleet.svelte';
-  import { noCounts } from './lib/fleet/levels';
   import { loadKindLinks } from './lib/lists/kinds.svelte';
   import { connection } from './lib/live/connection.svelte';
   import { SocketProblem } from './lib/live/socket-problem';
   import * as messages from './lib/messages/app';
-  import { STATE_NAMES } from './lib/messages/common';
   import { NOTICE_ACTIONS } from './lib/messages/status';
   import { link, route, type View } from './lib/route.svelte';
   import { loadChoice } from './lib/storage';
@@ -114,11 +111,9 @@
   const isWall = $derived(name === 'wall' && !visitor.mustSignIn);
 
   $effect(() => {
-    const { checks, isLive } = connection;
     const shownName = route.host ? hostTitle(route.host) : route.check && checkTitle(route.check);
-    const high = STATE_NAMES[selection.gradeStates.HIGH];
-    if (visitor.mustSignIn) showInTab(noCounts(), 0, true, undefined, 0);
-    else showInTab(fleet.counts, alerts.urgentCount, isLive, shownName, checks.down, high);
+    if (visitor.mustSignIn) showInTab(0, true);
+    else showInTab(alerts.urgentCount, connection.isLive, shownName);
   });
 
   // The server closes the connection when the visitor must sign in or their permissions have
@@ -184,7 +179,7 @@
       </svg>
       <h1>Resources</h1>
     </a>
-    {#if !visitor.mustSignIn}<Navigation kinds={kinds()} />{/if}
+    {#if !visitor.mustSignIn}<Navigation />{/if}
     <div class="cluster end">
       {#if !visitor.mustSignIn}<HubFaults />{/if}
       <MoreMenu kinds={kinds().filter(({ kind }) => kind !== 'container')} />
@@ -264,7 +259,8 @@
     align-items: center;
     min-height: 3rem;
     padding-inline: max(var(--gutter), 50% - 62rem + var(--gutter));
-    border-bottom: 1px solid var(--line-strong);
+    background: var(--surface);
+    border-bottom: 1px solid var(--line);
   }
 
   .cluster {

@@ -30,7 +30,8 @@ use resources_store::is_new_stream;
 
 use super::Event;
 use crate::protocol::{
-    Acknowledged, AlertEntry, Alerting, Alerts, AlertsStatus, MAX_ACTIVE, Silence, StorageProblem,
+    Acknowledged, AlertEntry, Alerting, Alerts, AlertsStatus, HostStatus, MAX_ACTIVE, Silence,
+    StorageProblem,
 };
 use active::Active;
 use outgoing::Outgoing;
@@ -415,7 +416,7 @@ impl Board {
 
     /// Whether the observer reports `host` as offline. The server has no rule of its own for that.
     pub(crate) fn is_offline(&self, host: &HostName) -> bool {
-        self.active.is_offline(host)
+        self.active.status(host) == Some(HostStatus::Offline)
     }
 
     /// Whether the observer found two hosts that send under the name `host`.
@@ -518,11 +519,13 @@ impl Board {
         summary
     }
 
-    /// Fills in how many alerts each of `hosts` has, and which of them are offline.
+    /// Fills in how many alerts each of `hosts` has, and its status.
     fn fill_hosts(&self, hosts: impl IntoIterator<Item = HostName>, message: &mut Alerts) {
         message.hosts = self.active.counts(hosts);
         let names = message.hosts.iter().map(|(host, _)| host);
-        message.silent = names.filter(|host| self.is_offline(host)).cloned().collect();
+        message.silent = names.clone().filter(|host| self.is_offline(host)).cloned().collect();
+        message.statuses =
+            names.filter_map(|host| Some((host.clone(), self.active.status(host)?))).collect();
     }
 
     // Writes to the database

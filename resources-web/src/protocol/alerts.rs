@@ -6,7 +6,7 @@ use resources_core::contract::{self, AlertKind, EndReason, HostName, Repeat, Sil
 use resources_history::alerts::AlertEntry;
 use serde::{Deserialize, Serialize};
 
-use super::{Alerting, StorageProblem};
+use super::{Alerting, HostStatus, StorageProblem};
 
 /// The maximum number of active alerts that a dashboard is sent. It gets the newest.
 pub const MAX_ACTIVE: usize = 1_000;
@@ -65,6 +65,10 @@ pub struct Alerts {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<HostName>>", optional))]
     pub silent: Vec<HostName>,
+    /// The status of the hosts in `hosts`. A host is left out if none of its alerts is failing now.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(test, ts(as = "Option<Vec<(HostName, HostStatus)>>", optional))]
+    pub statuses: Vec<(HostName, HostStatus)>,
     /// All paused hosts, about which no alert is raised. After a snapshot, this field is present if
     /// any host is paused. Otherwise it is present if the paused hosts have changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -3,22 +3,35 @@
   actions, the most urgent alerts, the search field and the state filters.
 -->
 <script lang="ts">
+  import { withStates } from '../lib/filter/filter';
+  import { selection } from '../lib/filter/selection.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
+  import { STATUS_TONES, STATUSES, type Status } from '../lib/fleet/status';
   import { trackerHosts } from '../lib/hosts/trackers';
   import { HOST_VIEWS, NAVIGATION, outdatedTrackers } from '../lib/messages/app';
+  import { STATUS_NAMES } from '../lib/messages/common';
+  import { STATUS_EXPLANATIONS } from '../lib/messages/filter';
   import { link, route } from '../lib/route.svelte';
   import { table } from '../lib/table/table.svelte';
   import { visitor } from '../lib/visitor.svelte';
+  import StateFilters from '../ui/StateFilters.svelte';
   import AlertBanner from './alerts/AlertBanner.svelte';
   import FilterActions from './filter/FilterActions.svelte';
   import FilterBar from './filter/FilterBar.svelte';
   import AddButton from './hosts/AddButton.svelte';
   import OrderNote from './OrderNote.svelte';
-  import Summary from './Summary.svelte';
   import TableMenu from './table/TableMenu.svelte';
 
   const outdated = $derived(visitor.may('operator') ? trackerHosts(fleet).outdated.length : 0);
+  const { states } = $derived(selection.filter);
+
+  function toggle(status: Status | undefined) {
+    const others = states.filter((one) => one !== status);
+    const isAdded = status !== undefined && others.length === states.length;
+    const chosen = isAdded ? [...others, status] : others;
+    route.change({ q: withStates(route.query.q ?? '', status ? chosen : []) });
+  }
 </script>
 
 <div class="stack">
@@ -46,7 +59,17 @@
   <AlertBanner />
   <FilterBar>
     <FilterActions />
-    <Summary />
+    <StateFilters
+      total={fleet.total}
+      states={STATUSES}
+      countOf={(status: Status) => fleet.counts[status]}
+      names={STATUS_NAMES}
+      tones={STATUS_TONES}
+      explanations={STATUS_EXPLANATIONS}
+      chosen={states}
+      {toggle}
+      isLive={fleet.canDetectLateness}
+    />
   </FilterBar>
 </div>
 

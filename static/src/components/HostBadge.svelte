@@ -1,10 +1,10 @@
-<!-- This badge shows the state of a host, such as OK, high or offline. -->
+<!-- This badge shows the status of a host, such as OK, Critical or Offline. -->
 <script lang="ts">
-  import { STATE_TONES, type HostState } from '../lib/fleet/host-state';
-  import { STATE_NAMES } from '../lib/messages/common';
+  import { STATUS_TONES, type Status } from '../lib/fleet/status';
+  import { STATUS_NAMES } from '../lib/messages/common';
   import Badge from '../ui/Badge.svelte';
 
-  const { state }: { state: HostState } = $props();
+  const { status }: { status: Status } = $props();
 </script>
 
-<Badge tone={STATE_TONES[state]}>{STATE_NAMES[state]}</Badge>
+<Badge tone={STATUS_TONES[status]}>{STATUS_NAMES[status]}</Badge>

@@ -3,21 +3,25 @@
   beside it.
 -->
 <script lang="ts">
-  import type { Grade } from '../lib/fleet/levels';
+  import type { AlertLevel } from '../lib/alerts/colour';
+  import type { Level } from '../lib/generated';
 
   interface Props {
     /** 0–100; `NaN` leaves the bar empty. */
     percentage: number;
-    /** Sets the bar's colour. The default is grey. */
-    level?: Grade;
+    /** Usage only makes the bar darker. Without a level it is grey. */
+    level?: Level | undefined;
+    /** Only an alert makes the bar amber or red. */
+    alertLevel?: AlertLevel | undefined;
   }
-  const { percentage, level = 'UNKNOWN' }: Props = $props();
+  const { percentage, level, alertLevel }: Props = $props();
 </script>
 
 <span class="track" aria-hidden="true">
   <span
     class="fill"
     data-level={level}
+    data-alert-level={alertLevel}
     style:transform="scaleX({(percentage / 100 || 0).toFixed(3)})"
   ></span>
 </span>
@@ -25,10 +29,10 @@
 <style>
   .track {
     display: block;
-    height: 4px;
+    height: 5px;
     overflow: hidden;
     background: var(--track);
-    border-radius: 2px;
+    border-radius: 3px;
   }
 
   .fill {
@@ -42,11 +46,15 @@
     background: var(--chart-low);
   }
 
-  .fill[data-level='MEDIUM'] {
+  .fill:is([data-level='MEDIUM'], [data-level='HIGH']) {
+    background: var(--accent);
+  }
+
+  .fill[data-alert-level='MEDIUM'] {
     background: var(--chart-medium);
   }
 
-  .fill[data-level='HIGH'] {
+  .fill[data-alert-level='HIGH'] {
     background: var(--chart-high);
   }
 </style>

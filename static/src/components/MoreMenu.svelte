@@ -5,13 +5,11 @@
 <script lang="ts">
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
-  import * as format from '../lib/format';
   import type { KindLink } from '../lib/lists/kinds.svelte';
-  import { MORE, NAVIGATION, THEME_LABELS } from '../lib/messages/app';
+  import { MORE, THEME_LABELS } from '../lib/messages/app';
   import { link, route, type View } from '../lib/route.svelte';
   import { theme } from '../lib/theme.svelte';
   import { visitor } from '../lib/visitor.svelte';
-  import Badge from '../ui/Badge.svelte';
   import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
 
@@ -35,14 +33,7 @@
   <Menu label={MORE.label}>
     {#snippet button()}{MORE.button}<Icon name="down" />{/snippet}
     {#if !visitor.mustSignIn}
-      {#each kinds as { kind, title, href, failed } (kind)}
-        <a {href}>
-          {title}
-          {#if failed > 0}<Badge tone="bad" isCount
-              >{format.count(failed)} {NAVIGATION.problems.container}</Badge
-            >{/if}
-        </a>
-      {/each}
+      {#each kinds as { kind, title, href } (kind)}<a {href}>{title}</a>{/each}
       {#if kinds.length > 0}<hr />{/if}
       <!--
         The table and the map are normally reached through "Hosts" in the main navigation. With a

@@ -1,30 +1,21 @@
 <!--
-  The main navigation links to the dashboard's sections, and shows the number of problems in each.
-  On a phone it is a bar at the bottom of the screen.
+  The main navigation links to the dashboard's sections. Only Alerts has a count, so that each
+  problem is counted once. On a phone the navigation is a bar at the bottom of the screen.
 -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
+  import { areWarnings } from '../lib/alerts/list';
   import { firstScreen } from '../lib/first-screen.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
   import * as format from '../lib/format';
-  import type { KindLink } from '../lib/lists/kinds.svelte';
-  import { connection } from '../lib/live/connection.svelte';
   import { NAVIGATION } from '../lib/messages/app';
   import { link, route, type View } from '../lib/route.svelte';
   import Badge from '../ui/Badge.svelte';
   import Icon from '../ui/Icon.svelte';
 
-  const { kinds }: { kinds: readonly KindLink[] } = $props();
-
   /** Each section's name is also the name of its icon. */
   const SECTIONS = ['host', 'container', 'check', 'alert', 'settings'] as const;
   type Section = (typeof SECTIONS)[number];
-
-  /**
-   * A kind of item, such as services, gets an extra link while it has failures or is being shown.
-   * This is the maximum number of such links.
-   */
-  const MAX_OTHERS = 3;
 
   const SECTION_OF: Readonly<Partial<Record<View, Section>>> = {
     table: 'host',
@@ -39,15 +30,6 @@
     settings: 'settings',
   };
 
-  const shownKind = $derived(route.view === 'items' ? route.query.kind : undefined);
-  const current = $derived(
-    (shownKind ?? 'container') === 'container' ? SECTION_OF[route.view] : undefined,
-  );
-  const containers = $derived(kinds.find(({ kind }) => kind === 'container'));
-  const others = $derived(
-    kinds.filter((one) => one !== containers && (one.failed > 0 || one.kind === shownKind)),
-  );
-
   const hostsView = $derived(route.fleetView === 'map' ? 'map' : 'table');
   /** The links to hosts and to alerts keep the current search. */
   const links = $derived({
@@ -57,46 +39,27 @@
     alert: firstScreen.link('alerts'),
     settings: link('settings'),
   });
-  const problems = $derived({
-    host: fleet.counts.OFFLINE + fleet.counts.HIGH,
-    container: containers?.failed ?? 0,
-    check: connection.checks.down,
-    alert: alerts.urgentCount,
-    settings: 0,
-  });
+  const { urgentCount } = $derived(alerts);
+  const tone = $derived(areWarnings(alerts.active) && alerts.areAllListed ? 'warning' : 'bad');
 </script>
-
-{#snippet badge(number: number, section: Section)}
-  {#if number > 0}
-    {@const count = format.count(number)}
-    {@const meaning = `${count} ${NAVIGATION.problems[section]}`}
-    <span class="count" title={meaning}>
-      <Badge tone="bad" isCount aria-hidden="true">{count}</Badge>
-      <span class="unseen">{meaning}</span>
-    </span>
-  {/if}
-{/snippet}
 
 <nav aria-label={NAVIGATION.label}>
   {#each SECTIONS as section (section)}
     <a
       href={links[section]}
       data-to={section}
-      aria-current={current === section ? 'page' : undefined}
+      aria-current={SECTION_OF[route.view] === section ? 'page' : undefined}
     >
       <Icon name={section} />
       {NAVIGATION.sections[section]}
-      {@render badge(problems[section], section)}
+      {#if section === 'alert' && urgentCount > 0}
+        <span class="count" title={NAVIGATION.open(urgentCount)}>
+          <Badge {tone} isCount aria-hidden="true">{format.count(urgentCount)}</Badge>
+          <span class="unseen">{NAVIGATION.open(urgentCount)}</span>
+        </span>
+      {/if}
     </a>
   {/each}
-  <div class="others">
-    {#each others.slice(0, MAX_OTHERS) as { kind, title, href, failed } (kind)}
-      <a {href} aria-current={kind === shownKind ? 'page' : undefined}>
-        {title}
-        {@render badge(failed, 'container')}
-      </a>
-    {/each}
-  </div>
 </nav>
 
 <style>
@@ -104,33 +67,6 @@
     display: flex;
     flex: auto;
     align-self: stretch;
-  }
-
-  /*
-   * The extra links use only spare space. A link that does not fit wraps onto a hidden line, but is
-   * still in the "More" menu.
-   */
-  .others {
-    display: flex;
-    flex: 1;
-    flex-wrap: wrap;
-    overflow: hidden;
-    contain: size;
-
-    &::before,
-    a {
-      height: 100%;
-      white-space: nowrap;
-    }
-
-    &::before {
-      width: 1px;
-      content: '';
-    }
-
-    @media (width <= 60rem) {
-      display: none;
-    }
   }
 
   a {
@@ -156,11 +92,10 @@
 
   .count {
     display: flex;
-  }
 
-  @media (width > 40rem) and (width <= 60rem) {
-    a :global(svg) {
-      display: none;
+    :global([data-tone='bad']) {
+      color: var(--high-ink);
+      background: var(--high);
     }
   }
 

@@ -1,6 +1,5 @@
 /** Shows the fleet's problems in the browser tab's title and icon. */
 
-import type { Counts } from './fleet/levels';
 import { title } from './messages/app';
 
 const SIZE = 32;
@@ -9,23 +8,14 @@ let usualIcon: string | undefined;
 let shown = '';
 
 /**
- * Updates the tab. The title has four counts: open alerts, offline hosts, HIGH hosts, and checks
- * that are down. It also names the host or check whose page is open. The icon has space only for
- * the sum of those hosts and checks. Unless `isLive`, the title and the icon show that the values
- * are stale.
+ * Shows the number of open alerts in the tab's title and icon. The title also names the host or
+ * check whose page is open. Unless `isLive`, both show that the values are stale.
  */
-export function showInTab(
-  counts: Counts,
-  openAlerts: number,
-  isLive: boolean,
-  shownName: string | undefined,
-  checksDown: number,
-  highLabel?: string,
-): void {
-  const text = title(counts, openAlerts, isLive, shownName, checksDown, highLabel);
+export function showInTab(openAlerts: number, isLive: boolean, shownName?: string): void {
+  const text = title(openAlerts, isLive, shownName);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
-  const sign = iconText(counts.OFFLINE + counts.HIGH + checksDown, isLive);
+  const sign = iconText(openAlerts, isLive);
   if (icon === null || sign === shown) return;
   shown = sign;
   usualIcon ??= icon.href;

@@ -1,6 +1,5 @@
 /** Chooses the light or dark theme: the system's, unless the URL or the user selects another. */
 
-import type { Level } from './generated';
 import { printing } from './printing.svelte';
 import { parseHash } from './route';
 import { route } from './route.svelte';
@@ -20,13 +19,8 @@ export interface ChartColours {
 class ThemeChoice {
   #system: Theme = $state('light');
   #chosen: Theme | undefined = $state();
-  /** The sparkline colours for each level. Canvases cannot use style sheets. */
-  charts: Readonly<Record<Level | 'UNKNOWN', ChartColours>> = $state.raw({
-    UNKNOWN: { line: '#000', area: '#0000' },
-    LOW: { line: '#000', area: '#0000' },
-    MEDIUM: { line: '#000', area: '#0000' },
-    HIGH: { line: '#000', area: '#0000' },
-  });
+  /** The colours of sparklines. Canvases cannot use style sheets. */
+  sparkline: ChartColours = $state.raw({ line: '#000', area: '#0000' });
 
   get current(): Theme {
     return this.#chosen ?? this.#system;
@@ -73,15 +67,9 @@ class ThemeChoice {
     if (this.#chosen === undefined) delete root.dataset.theme;
     else root.dataset.theme = this.#chosen;
     const style = getComputedStyle(root);
-    const colours = (name: string): ChartColours => ({
-      line: style.getPropertyValue(`--chart-${name}`),
-      area: style.getPropertyValue(`--chart-${name}-area`),
-    });
-    this.charts = {
-      UNKNOWN: { line: '#868f95', area: '#0000' },
-      LOW: colours('low'),
-      MEDIUM: colours('medium'),
-      HIGH: colours('high'),
+    this.sparkline = {
+      line: style.getPropertyValue('--chart-low'),
+      area: style.getPropertyValue('--chart-low-area'),
     };
   }
 }

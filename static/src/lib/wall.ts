@@ -1,13 +1,13 @@
 /** Chooses the hosts that the wall display shows, and lays out their tiles. */
 
-import { GRADES, noCounts, urgency, type Counts } from './fleet/levels';
+import { STATUSES, noCounts, urgency, type Counts } from './fleet/status';
 import { compareNames, titleOf } from './fleet/names';
 import type { Store } from './fleet/store';
 
 export interface WorstHosts {
   /** The worst first. Ties are sorted by name, so that tiles seldom move. */
   readonly hosts: readonly string[];
-  /** The number of hosts in each grade, including the hosts that are not shown. */
+  /** The number of hosts in each status, including the hosts that are not shown. */
   readonly counts: Counts;
 }
 
@@ -32,7 +32,7 @@ const orZero = (value = 0) => (Number.isNaN(value) ? 0 : value);
 
 /**
  * Selects the worst `max` hosts. Hosts with an open alert (`alerted`) come first, and then hosts
- * are ranked by grade. Within a grade, hosts with any active alert, even a silenced one
+ * are ranked by status. Within a status, hosts with any active alert, even a silenced one
  * (`withAlerts`), come first. Among hosts of equal rank, the highest CPU, memory or disk usage
  * decides which are selected.
  */
@@ -48,15 +48,15 @@ export function worst(
   const counts = noCounts();
   const scores = new Float32Array(indices.length);
   indices.forEach((index, i) => {
-    const grade = store.grade(index, serverNowMs);
-    counts[grade] += 1;
+    const status = store.status(index, serverNowMs);
+    counts[status] += 1;
     const percentage = Math.max(orZero(cpu[index]), orZero(memory[index]), orZero(disk[index]));
-    const rank = urgency(grade) + (alerted.has(index) ? GRADES.length : 0);
+    const rank = urgency(status) + (alerted.has(index) ? STATUSES.length : 0);
     scores[i] = (2 * rank + (withAlerts?.has(index) ? 1 : 0)) * RANK_SCORE + percentage;
   });
   // Sorting plain numbers is cheap. Only the few hosts that make the cutoff are sorted by name.
   const cutoff = scores.toSorted().at(-max) ?? 0;
-  const taken: { host: string; title: string; grade: number }[] = [];
+  const taken: { host: string; title: string; status: number }[] = [];
   for (const isAtCutoff of [false, true]) {
     scores.forEach((score, i) => {
       if (taken.length === max || !(isAtCutoff ? score === cutoff : score > cutoff)) return;
@@ -64,11 +64,11 @@ export function worst(
       taken.push({
         host: info?.host ?? '',
         title: titleOf(info),
-        grade: Math.floor(score / RANK_SCORE),
+        status: Math.floor(score / RANK_SCORE),
       });
     });
   }
-  taken.sort((one, other) => other.grade - one.grade || compareNames(one.title, other.title));
+  taken.sort((one, other) => other.status - one.status || compareNames(one.title, other.title));
   return { hosts: taken.map(({ host }) => host), counts };
 }
 

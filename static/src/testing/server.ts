@@ -3,10 +3,12 @@
  * against the types that are generated from the real server.
  */
 
+import { statusOfAlert } from '../lib/alerts/colour';
 import type {
   AlertEntry,
   Alerts,
   Detail,
+  HostStatus,
   Info,
   Message,
   DashboardMessage,
@@ -111,7 +113,7 @@ export class Server {
       total: alerts.length,
       active: [...alerts],
       hosts: byHost(alerts).map(([host, its]) => [host, its.length]),
-      silent: alerts.filter(({ kind }) => kind === 'silent').map(({ host }) => host),
+      statuses: byHost(alerts).flatMap(worstStatus),
       silences: byHost(silences),
       ...alertsMessage,
     };
@@ -140,6 +142,12 @@ export class Server {
 function byHost<T extends { readonly host: string }>(all: readonly T[]): [string, T[]][] {
   const hosts = [...new Set(all.map(({ host }) => host))];
   return hosts.map((host) => [host, all.filter((one) => one.host === host)]);
+}
+
+function worstStatus([host, alerts]: [string, AlertEntry[]]): [string, HostStatus][] {
+  const all = alerts.map(statusOfAlert);
+  const worst = (['offline', 'critical', 'warning'] as const).find((one) => all.includes(one));
+  return worst ? [[host, worst]] : [];
 }
 
 function infoOf({ host, labels = {}, info }: TestHost): Info {

@@ -42,10 +42,10 @@
     background: var(--track);
   }
 
-  [data-tone='bad'],
-  [data-tone='high'] {
-    color: var(--high-ink);
-    background: var(--high);
+  [data-tone='bad'] {
+    color: var(--high);
+    background: var(--high-soft);
+    border-color: color-mix(in srgb, var(--high) 35%, transparent);
   }
 
   [data-tone='warning'] {
@@ -59,14 +59,10 @@
     border: 1px dashed var(--control);
   }
 
-  [data-tone='low'] {
-    font-weight: 500;
-    color: var(--low);
-  }
-
+  /* A healthy state has no background, so that problems stand out. */
   [data-tone='good'] {
+    padding-inline: 0;
+    font-weight: 500;
     color: var(--good);
-    background: var(--good-soft);
-    border-color: color-mix(in srgb, var(--good) 35%, transparent);
   }
 </style>

@@ -7,10 +7,8 @@
 
   const COLOURS: Readonly<Record<Tone, string>> = {
     bad: '--high',
-    high: '--high',
     warning: '--medium',
     unknown: '--ink-soft',
-    low: '--low',
     good: '--good',
   };
 </script>

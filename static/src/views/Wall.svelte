@@ -16,13 +16,12 @@
   import { alertMatcher } from '../lib/filter/match';
   import { selection } from '../lib/filter/selection.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
-  import { sharedStates } from '../lib/fleet/host-state';
-  import { GRADES } from '../lib/fleet/levels';
+  import { STATUSES } from '../lib/fleet/status';
   import * as format from '../lib/format';
   import { connection } from '../lib/live/connection.svelte';
   import { alertingProblem } from '../lib/messages/alerting';
   import { CONNECTING, MORE } from '../lib/messages/app';
-  import { hosts as countOfHosts, STATE_NAMES } from '../lib/messages/common';
+  import { hosts as countOfHosts, STATUS_NAMES } from '../lib/messages/common';
   import { OPEN_TO_OTHERS } from '../lib/messages/sign-in';
   import { alertsLag } from '../lib/messages/status';
   import * as messages from '../lib/messages/wall';
@@ -93,10 +92,6 @@
     worst(matching.indices, tiles, alerted, fleet.store, matching.atMs, alerts.indices),
   );
 
-  const states = $derived(
-    sharedStates(fleet.store, matching.indices, matching.atMs, (host) => alerts.of(host)),
-  );
-
   /** When the newest sample of a matching host arrived. */
   const newestMs = $derived(
     matching.indices.reduce((ms, i) => Math.max(ms, fleet.store.columns.receivedMs[i] ?? 0), 0),
@@ -127,20 +122,20 @@
         <b>{countOfHosts(total)}</b>
         {[route.query.q, tiles < total && messages.worstOf(tiles)].filter(Boolean).join(' · ')}
       </span>
-      {#each GRADES as grade (grade)}
-        {#if counts[grade]}<span data-count={grade.toLowerCase()}
-            ><b>{format.count(counts[grade])}</b> {STATE_NAMES[states[grade]]}</span
+      {#each STATUSES as status (status)}
+        {#if counts[status]}<span data-count={status}
+            ><b>{format.count(counts[status])}</b> {STATUS_NAMES[status]}</span
           >{/if}
       {/each}
       {#if connection.checks.down > 0}
-        <span data-count="high"
+        <span data-count="critical"
           ><b>{format.count(connection.checks.down)}</b>
           {messages.checksDown(connection.checks.down)}</span
         >
       {/if}
       <span
         class="alerts"
-        data-count={openCount > open.filter(isDormant).length ? 'high' : undefined}
+        data-count={openCount > open.filter(isDormant).length ? 'critical' : undefined}
       >
         {#if isCounted}<b>{messages.openAlerts(openCount)}</b>{/if}
         {#if handled > 0}{messages.handled(handled)}{/if}
@@ -157,7 +152,7 @@
       />{/if}
     <ul bind:clientWidth={width} bind:clientHeight={height} style:--columns={columns}>
       {#each hosts as host (host)}
-        <WallTile {host} hasOpenAlert={alerted.has(fleet.indexOf(host))} {nowMs} />
+        <WallTile {host} {nowMs} />
       {:else}
         <li class="none">{fleet.known ? messages.NO_HOST : CONNECTING.heading}</li>
       {/each}
@@ -223,15 +218,15 @@
   }
 
   [data-count='offline'],
-  [data-count='high'] {
+  [data-count='critical'] {
     --count: var(--high);
   }
 
-  [data-count='medium'] {
+  [data-count='warning'] {
     --count: var(--medium);
   }
 
-  [data-count='low'] {
+  [data-count='ok'] {
     --count: var(--good);
   }
 

@@ -5,10 +5,10 @@ use std::collections::{BTreeSet, HashSet};
 use std::ops::Bound::{Excluded, Unbounded};
 
 use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
-use resources_core::contract::{Alert, AlertKind, HostName};
+use resources_core::contract::{Alert, HostName};
 use resources_history::alerts::Filter;
 
-use crate::protocol::AlertEntry;
+use crate::protocol::{AlertEntry, HostStatus};
 
 /// The active alerts, and the ids of those that ended recently.
 #[derive(Debug, Default)]
@@ -123,11 +123,9 @@ impl Active {
         self.alerts.hosts()
     }
 
-    /// Whether an alert says that `host` is offline or stopped now. A dormant alert does not count:
-    /// it stays open between two episodes of a recurring problem, while the host is back.
-    pub(super) fn is_offline(&self, host: &HostName) -> bool {
-        self.of_host(host)
-            .any(|entry| entry.kind.slot() == AlertKind::Silent && !entry.is_dormant())
+    /// The worst status that an alert gives `host`.
+    pub(super) fn status(&self, host: &HostName) -> Option<HostStatus> {
+        self.of_host(host).filter_map(HostStatus::of).max()
     }
 
     /// How many alerts each of `hosts` has, sorted by name.

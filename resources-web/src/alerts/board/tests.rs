@@ -568,6 +568,18 @@ fn a_host_is_offline_while_it_has_an_alert_of_kind_silent_or_stopped() {
 }
 
 #[test]
+fn a_host_has_the_status_of_its_worst_alert() {
+    let mut board = Board::default();
+    let warning = Alert { level: Some(Level::Medium), ..raised("w", "a", 5) };
+    let critical = Alert { resource: Some("memory".into()), ..raised("c", "a", 5) };
+    board.apply(event(warning), 10);
+    board.apply(event(critical.clone()), 10);
+    assert_eq!(board.take_update(1, 10).statuses, [(host("a"), HostStatus::Critical)]);
+    board.apply(event(cleared(&critical, 20)), 20);
+    assert_eq!(board.take_update(2, 20).statuses, [(host("a"), HostStatus::Warning)]);
+}
+
+#[test]
 fn dashboards_get_the_paused_hosts_in_a_snapshot_and_when_they_change() {
     let (mut board, hosts) = (Board::default(), vec![HostName::new("web-1").unwrap()]);
     let report = |rule| {

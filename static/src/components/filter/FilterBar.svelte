@@ -57,7 +57,7 @@
   });
 
   const offlineText = $derived(
-    fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.OFFLINE) : '',
+    fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.offline) : '',
   );
 </script>
 
@@ -83,7 +83,7 @@
     class="listed soft"
     class:unseen={listed === undefined && !selection.isFiltered}
   >
-    {listed ?? messages.listed(selection.indices.length, fleet.total)}
+    {listed ?? messages.listed(selection.indices.length, fleet.total, selection.isByContainer)}
   </p>
   {#if listed === undefined}<p role="status" class="unseen">{offlineText}</p>{/if}
   {@render children?.()}

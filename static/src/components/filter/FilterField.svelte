@@ -5,12 +5,11 @@
   import type { Snippet } from 'svelte';
   import { selection } from '../../lib/filter/selection.svelte';
   import { completed, metricsWanted, suggest } from '../../lib/filter/suggest';
-  import { isShortcut } from '../../lib/keyboard';
   import { hosts } from '../../lib/messages/common';
   import * as messages from '../../lib/messages/filter';
   import { MetricNames } from '../../lib/metric-names.svelte';
   import { route } from '../../lib/route.svelte';
-  import Icon from '../../ui/Icon.svelte';
+  import SearchField from '../../ui/SearchField.svelte';
 
   interface Props {
     /** The id of the element that shows the filter's error, if there is one. */
@@ -22,7 +21,6 @@
   }
   let { problemId, isSuggesting = $bindable(), typed, children }: Props = $props();
 
-  let input: HTMLInputElement;
   /**
    * The text for which the user wants suggestions. Text that comes from the URL, for example after
    * Back, differs from it and gets none.
@@ -48,7 +46,7 @@
   function type(q: string, wantsSuggestions: boolean) {
     route.change({ q }, 'replace');
     // The suggestions close on blur, so they may open only while the input has the focus.
-    wantedFor = wantsSuggestions && document.activeElement === input ? q : undefined;
+    wantedFor = wantsSuggestions && document.activeElement?.id === 'filter' ? q : undefined;
     activeTerm = undefined;
     typed();
   }
@@ -85,47 +83,30 @@
     }
     event.preventDefault();
   }
-
-  function focusOnSlash(event: KeyboardEvent) {
-    if (event.key !== '/' || !isShortcut(event)) return;
-    event.preventDefault();
-    input.focus();
-    input.select();
-  }
 </script>
 
-<svelte:document onkeydown={focusOnSlash} />
-
-<div class="field">
-  <Icon name="search" />
-  <input
-    id="filter"
-    type="search"
-    role="combobox"
-    aria-label={messages.FILTER.label}
-    aria-keyshortcuts="/"
-    aria-autocomplete="list"
-    aria-expanded={isOpen}
-    aria-controls={isOpen ? 'suggestions' : undefined}
-    aria-activedescendant={active < 0 ? undefined : `suggestion-${active}`}
-    aria-invalid={problemId !== undefined}
-    aria-describedby={problemId}
-    placeholder={messages.FILTER.placeholder}
-    autocomplete="off"
-    autocapitalize="off"
-    spellcheck="false"
-    bind:this={input}
-    value={text}
-    oninput={({ currentTarget: { value, selectionStart } }) => {
-      // Suggest only when the caret is at the end, and the last term has at least one character.
-      type(value, selectionStart === value.length && /\S$/.test(value));
-    }}
-    onclick={() => {
-      wantedFor = /\S$/.test(text) ? undefined : text;
-    }}
-    onblur={close}
-    {onkeydown}
-  />
+<SearchField
+  label={messages.FILTER.label}
+  id="filter"
+  role="combobox"
+  aria-autocomplete="list"
+  aria-expanded={isOpen}
+  aria-controls={isOpen ? 'suggestions' : undefined}
+  aria-activedescendant={active < 0 ? undefined : `suggestion-${active}`}
+  aria-invalid={problemId !== undefined}
+  aria-describedby={problemId}
+  placeholder={messages.FILTER.placeholder}
+  value={text}
+  oninput={({ currentTarget: { value, selectionStart } }) => {
+    // Suggest only when the caret is at the end, and the last term has at least one character.
+    type(value, selectionStart === value.length && /\S$/.test(value));
+  }}
+  onclick={() => {
+    wantedFor = /\S$/.test(text) ? undefined : text;
+  }}
+  onblur={close}
+  {onkeydown}
+>
   {@render children()}
   {#if isOpen}
     <!-- Preventing `mousedown` keeps the focus in the input, which handles the keys. -->
@@ -154,38 +135,9 @@
       {/each}
     </ul>
   {/if}
-</div>
+</SearchField>
 
 <style>
-  .field {
-    position: relative;
-    display: flex;
-    flex: 1 1 12rem;
-    align-items: center;
-
-    > :global(:is(svg, button)) {
-      position: absolute;
-      color: var(--ink-soft);
-    }
-
-    > :global(svg) {
-      left: 0.6rem;
-    }
-
-    > :global(button) {
-      right: 0.2rem;
-    }
-
-    @media (width > 40rem) {
-      max-width: 22rem;
-    }
-  }
-
-  input {
-    width: 100%;
-    padding-inline: 2rem;
-  }
-
   ul {
     position: absolute;
     inset: calc(100% + 0.3rem) 0 auto;

@@ -18,7 +18,7 @@
   import type { MapPalette } from '../../lib/map/palette';
   import { MapScreen } from '../../lib/map/screen.svelte';
   import { nameWidth } from '../../lib/map/tile';
-  import { STATE_NAMES } from '../../lib/messages/common';
+  import { STATUS_NAMES } from '../../lib/messages/common';
   import { KEYS, MAP } from '../../lib/messages/map';
   import type { OrderFreeze } from '../../lib/order-freeze.svelte';
   import { link } from '../../lib/route.svelte';
@@ -157,7 +157,7 @@
   /** Screen readers announce this text when the focused host changes its state. */
   const change = $derived(
     hasFocus && focusedHost !== undefined
-      ? `${focusedHost.title}: ${STATE_NAMES[focusedHost.state]}`
+      ? `${focusedHost.title}: ${STATUS_NAMES[focusedHost.status]}`
       : '',
   );
 

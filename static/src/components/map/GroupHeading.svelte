@@ -1,13 +1,11 @@
 <!--
-  The heading of a group on the map shows its name, and how many of its hosts are in each state.
+  The heading of a group on the map shows its name, and how many of its hosts have each status.
 -->
 <script lang="ts">
-  import { selection } from '../../lib/filter/selection.svelte';
-  import { STATE_TONES } from '../../lib/fleet/host-state';
-  import { GRADES } from '../../lib/fleet/levels';
+  import { STATUS_TONES, STATUSES } from '../../lib/fleet/status';
   import * as format from '../../lib/format';
   import type { Group, Tally } from '../../lib/map/grouping';
-  import { hosts, STATE_NAMES } from '../../lib/messages/common';
+  import { hosts, STATUS_NAMES } from '../../lib/messages/common';
   import { groupName } from '../../lib/messages/map';
   import Shape from '../../ui/Shape.svelte';
 
@@ -23,8 +21,7 @@
   }
   const { group, label, tally, left, top, width }: Props = $props();
 
-  const states = $derived(selection.gradeStates);
-  const name = $derived(groupName(group, label, states));
+  const name = $derived(groupName(group, label));
 </script>
 
 <div class="heading" style:transform="translate({left}px, {top}px)" style:width="{width}px">
@@ -32,12 +29,12 @@
   <p>
     <span>{hosts(tally.hosts)}</span>
     {#if group.kind !== 'level'}
-      {#each GRADES as level (level)}
-        {@const count = tally.counts[level]}
+      {#each STATUSES as status (status)}
+        {@const count = tally.counts[status]}
         {#if count > 0}
-          <span class="level" data-level={level} title={STATE_NAMES[states[level]]}>
-            <Shape tone={STATE_TONES[states[level]]} isColoured />{format.count(count)}
-            <span class="unseen">{STATE_NAMES[states[level]]}</span>
+          <span data-status={status} title={STATUS_NAMES[status]}>
+            <Shape tone={STATUS_TONES[status]} isColoured />{format.count(count)}
+            <span class="unseen">{STATUS_NAMES[status]}</span>
           </span>
         {/if}
       {/each}
@@ -75,7 +72,7 @@
     color: var(--ink-soft);
   }
 
-  .level {
+  [data-status] {
     display: inline-flex;
     align-items: center;
     gap: 0.25rem;

@@ -7,7 +7,6 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import { stateOf } from '../../lib/fleet/host-state';
   import type { MapLayout } from '../../lib/map/layout';
   import { leadingResource } from '../../lib/map/look';
   import { Painter, type CellSource } from '../../lib/map/painter';
@@ -37,7 +36,7 @@
   let silencedHosts = alerts.silencedIndices;
 
   const source: CellSource = {
-    grade: (index) => fleet.store.grade(index, clock.serverNowMs),
+    status: (index) => fleet.store.status(index, clock.serverNowMs),
     cpu: (index) => fleet.store.columns.cpu[index] ?? NaN,
     isLate: (index) => fleet.store.freshness(index, clock.serverNowMs) === 'late',
     hasAlerts: (index) => alertedHosts.has(index),
@@ -46,8 +45,7 @@
       const resource = leadingResource(fleet.store.columns, index);
       return {
         name: tileName(fleet.store, index),
-        grade: source.grade(index),
-        state: stateOf(fleet.store, index, source.grade(index), (host) => alerts.of(host)),
+        status: source.status(index),
         resource,
         percentage: fleet.store.columns[resource][index] ?? NaN,
         isLate: source.isLate(index),

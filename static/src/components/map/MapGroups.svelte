@@ -4,7 +4,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { clock } from '../../lib/clock.svelte';
-  import { selection } from '../../lib/filter/selection.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { tally, type Arrangement, type Grouping } from '../../lib/map/grouping';
   import type { MapLayout } from '../../lib/map/layout';
@@ -24,21 +23,18 @@
     grouping.startsWith('label:') ? grouping.slice('label:'.length) : undefined,
   );
 
-  const states = $derived(selection.gradeStates);
   const tallies = $derived.by(() => {
     if (fleet.version === 0) return [];
     const { store } = fleet;
     const serverNowMs = untrack(() => clock.serverNowMs);
-    return tally(arrangement, (index) => store.grade(index, serverNowMs));
+    return tally(arrangement, (index) => store.status(index, serverNowMs));
   });
 
   const summary = $derived(
     arrangement.groups
       .map((group, i) => {
         const counted = tallies[i];
-        return counted === undefined
-          ? ''
-          : `${groupName(group, label, states)}: ${describeTally(counted, states)}`;
+        return counted === undefined ? '' : `${groupName(group, label)}: ${describeTally(counted)}`;
       })
       .join(' '),
   );

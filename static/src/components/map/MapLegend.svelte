@@ -2,12 +2,11 @@
   The map's legend explains its colours and marks. It draws them with the same code as the map.
 -->
 <script lang="ts">
-  import { selection } from '../../lib/filter/selection.svelte';
-  import { GRADES } from '../../lib/fleet/levels';
+  import { STATUSES } from '../../lib/fleet/status';
   import { drawCell } from '../../lib/map/atlas';
   import { lookOf } from '../../lib/map/look';
   import type { MapPalette } from '../../lib/map/palette';
-  import { STATE_NAMES } from '../../lib/messages/common';
+  import { STATUS_NAMES } from '../../lib/messages/common';
   import {
     COLOURS,
     LATE,
@@ -34,18 +33,18 @@
   interface Entry {
     readonly text: string;
     /**
-     * The example cells beside the text. Each is given as the arguments of `lookOf`: `[grade, cpu,
+     * The example cells beside the text. Each is given as the arguments of `lookOf`: `[status, cpu,
      * isLate, hasAlerts, isSilenced]`.
      */
     readonly looks: readonly Readonly<Parameters<typeof lookOf>>[];
   }
 
-  /** The entries that follow those for the hosts' states, such as OK or offline. */
+  /** The entries that follow those for the hosts' statuses, such as OK or offline. */
   const MARKS: readonly Entry[] = [
-    { text: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['LOW', cpu]) },
-    { text: LATE, looks: [['UNKNOWN', 0, true]] },
-    { text: WITH_ALERTS, looks: [['LOW', 60, false, true]] },
-    { text: WITH_SILENCE, looks: [['LOW', 60, false, false, true]] },
+    { text: MORE_CPU, looks: [0, 30, 60, 90].map((cpu) => ['ok', cpu]) },
+    { text: LATE, looks: [['unknown', 0, true]] },
+    { text: WITH_ALERTS, looks: [['ok', 60, false, true]] },
+    { text: WITH_SILENCE, looks: [['ok', 60, false, false, true]] },
   ];
 
   /** The legend's cells are as large as the map's, but no taller than a line of text. */
@@ -81,10 +80,8 @@
 {/snippet}
 
 <ul aria-label={LEGEND}>
-  {#each GRADES as grade (grade)}
-    {@render entry(STATE_NAMES[selection.gradeStates[grade]], [
-      [grade, grade === 'HIGH' ? 90 : 60],
-    ])}
+  {#each STATUSES.filter((one) => one !== 'paused') as status (status)}
+    {@render entry(STATUS_NAMES[status], [[status, status === 'critical' ? 90 : 60]])}
   {/each}
   {#each MARKS as { text, looks } (text)}{@render entry(text, looks)}{/each}
   <li><a href={link('settings', { tab: 'limits' })}>{COLOURS}</a></li>

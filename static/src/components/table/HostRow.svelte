@@ -4,9 +4,8 @@
   import { alertLevelOf } from '../../lib/alerts/colour';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import { stateOf } from '../../lib/fleet/host-state';
   import { levelOfNumber } from '../../lib/fleet/levels';
-  import { LEVEL_NAMES } from '../../lib/messages/common';
+  import { STATUS_NAMES } from '../../lib/messages/common';
   import * as messages from '../../lib/messages/table';
   import { cellText, type ValueColumn } from '../../lib/table/cells';
   import {
@@ -22,6 +21,7 @@
   } from '../../lib/table/columns';
   import type { LiveRows } from '../../lib/table/live-rows';
   import Meter from '../Meter.svelte';
+  import UsageLevel from '../UsageLevel.svelte';
   import HostName from './HostName.svelte';
   import HostStatus from './HostStatus.svelte';
   import LabelValue from './LabelValue.svelte';
@@ -48,6 +48,10 @@
 
   /** For each column, the series or series prefix whose alerts colour its value. */
   const SERIES: Partial<Record<ValueColumn, string>> = {
+    cpu: 'cpu',
+    memory: 'memory',
+    swap: 'swap',
+    disk: 'disk:',
     load: 'load_1m',
     received: 'network:',
     sent: 'network:',
@@ -74,11 +78,11 @@
   const info = $derived(live.store.info(index) ?? { host: '' });
   const raised = $derived(alerts.of(info.host));
   const freshness = $derived(live.store.freshness(index, clock.serverNowMs));
-  const grade = $derived(live.store.grade(index, clock.serverNowMs));
-  const hostState = $derived(stateOf(live.store, index, grade, () => raised));
+  const status = $derived(live.store.status(index, clock.serverNowMs));
+  const level = $derived(levelOfNumber(live.store.columns.level[index]));
   const named = $derived(unalerted(info.host));
   const problems = $derived(
-    messages.hostProblems(live.store, index, hostState, raised, clock.serverNowMs, named),
+    messages.hostProblems(live.store, index, raised, clock.serverNowMs, named),
   );
 
   const showsLabel = (name: string, value: string) =>
@@ -91,13 +95,10 @@
     return cellText(live.store, index, column, column === 'age' ? clock.serverNowMs : NaN);
   }
 
-  const levelOf = (column: 'cpu' | 'memory' | 'swap' | 'disk') =>
-    levelOfNumber(live.store.columns[`${column}Level`][index]);
-
   function titleOf(column: ValueColumn): string | undefined {
     if (column === 'uptime' && info.booted_ms !== undefined)
       return messages.upSince(info.booted_ms);
-    if (isUsage(column)) return messages.raisedLevel(column, levelOf(column));
+    if (column === 'usage') return messages.usageCauses(live.store, index);
     return column === 'age' ? messages.sampleTimes(live.store.columns, index) : undefined;
   }
 </script>
@@ -107,40 +108,44 @@
     <span class="soft" aria-hidden="true">–</span><span class="unseen">{messages.NOT_SENT}</span>
   {:else if isLabelColumn(column)}
     <LabelValue name={labelOf(column)} value={text} />
-  {:else if isUsage(column)}
-    {@const level = levelOf(column)}
-    <span class="figure">{text}</span>
-    <span class="unseen">{LEVEL_NAMES[level]}</span>
+  {:else if column === 'usage'}
+    <UsageLevel {level} />
+  {:else}
+    {@const series = isMetricColumn(column) ? metricOf(column) : SERIES[column]}
+    {@const alertLevel = series === undefined ? undefined : alertLevelOf(raised, series)}
+    <span class="figure" data-alert-level={alertLevel}>{text}</span>
+    {#if alertLevel}
+      <span class="unseen">{STATUS_NAMES[alertLevel === 'HIGH' ? 'critical' : 'warning']}</span>
+    {/if}
     {#if column === 'memory' && info.memory_total_bytes !== undefined}
       <small class="total not-on-phone">{messages.totalNote(info.memory_total_bytes)}</small>
     {/if}
-    <Meter percentage={live.store.columns[column][index] ?? NaN} {level} />
-  {:else}
-    {@const series = isMetricColumn(column) ? metricOf(column) : SERIES[column]}
-    {@const level = series === undefined ? undefined : alertLevelOf(raised, series)}
-    <span class="figure" data-alert-level={level}>{text}</span>
-    {#if level}<span class="unseen">{LEVEL_NAMES[level]}</span>{/if}
+    {#if isUsage(column)}
+      {@const { columns } = live.store}
+      {@const level = levelOfNumber(columns[`${column}Level`][index])}
+      <Meter percentage={columns[column][index] ?? NaN} {level} {alertLevel} />
+    {/if}
   {/if}
 {/snippet}
 
 <div
   {id}
   class="row"
-  class:stale={freshness !== 'fresh' || !live.canDetectLateness || hostState === 'paused'}
+  class:stale={freshness !== 'fresh' || !live.canDetectLateness || status === 'paused'}
   role="row"
   tabindex="-1"
   aria-rowindex={position + 1}
   aria-selected={isSelected}
   data-host={info.host}
   data-index={index}
-  data-level={grade}
+  data-status={status}
   data-freshness={freshness}
 >
   {#each columns as column (column)}
     {#if column === 'name'}
       <HostName {info} {showsLabel} {picked} />
     {:else if column === 'level'}
-      <HostStatus {info} state={hostState} {problems} />
+      <HostStatus {info} {status} {problems} />
     {:else if column === 'chart'}
       <div role="gridcell" class="chart" data-cell="chart">
         <Sparkline {index} tick={live.tick} />
@@ -215,8 +220,8 @@
     color: var(--ink-soft);
   }
 
-  .stale:not([data-level='OFFLINE']) :global(.badge),
-  .stale :is(.chart, :global(.track)) {
+  .stale:not([data-status='offline']) :global(.badge),
+  .stale :is(.chart, .value) {
     filter: grayscale(1);
   }
 
@@ -238,9 +243,10 @@
   /* These heights must add up to `cardHeightRem` in lib/table/layout.ts. */
   @media (width <= 40rem) {
     .row {
-      grid-template: 1.25rem 1.8rem / repeat(4, minmax(0, 1fr));
+      grid-template: 1.4rem 1.9rem / repeat(4, minmax(0, 1fr));
       grid-auto-rows: 2.5rem;
-      padding: 0.3rem var(--gap);
+      align-items: start;
+      padding: 0.55rem var(--gap) 0.35rem;
       font-size: var(--text-small);
       line-height: 1.2;
     }

@@ -1,11 +1,11 @@
 <!--
-  This cell of the host table shows a host's state, its alerts and silences, and its main problems.
+  This cell of the host table shows a host's status, its silences and its main problems.
 -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import type { HostState } from '../../lib/fleet/host-state';
+  import type { Status } from '../../lib/fleet/status';
   import type { Info } from '../../lib/generated';
   import * as alertMessages from '../../lib/messages/alerts';
   import * as messages from '../../lib/messages/table';
@@ -14,19 +14,22 @@
 
   interface Props {
     info: Info;
-    state: HostState;
+    status: Status;
     problems: readonly string[];
   }
-  const { info, state, problems }: Props = $props();
+  const { info, status, problems }: Props = $props();
+
+  const MAX_PROBLEMS = 2;
 
   const alertCount = $derived(alerts.countOf(info.host));
   const silences = $derived(alerts.silencesOf(info.host));
 </script>
 
 <div role="gridcell" data-cell="level">
-  <HostBadge {state} />
+  <HostBadge {status} />
   <span class="marks">
-    {#if alertCount > 0}
+    <!-- The count matters only if some alerts are not among the problems that are shown. -->
+    {#if alertCount > Math.min(problems.length, MAX_PROBLEMS)}
       <small
         class="alerts"
         title={alertMessages.describeHostAlerts(alertCount, alerts.of(info.host))}
@@ -43,14 +46,15 @@
     {/if}
   </span>
   <span class="problems" title={problems.slice(0, 10).join('\n')}>
-    {#each problems.slice(0, 2) as problem, position (position)}<span>{problem}</span>{/each}
+    {#each problems.slice(0, MAX_PROBLEMS) as problem, position (position)}<span>{problem}</span
+      >{/each}
   </span>
 </div>
 
 <style>
   div {
     display: grid;
-    grid-template-columns: minmax(5.6rem, auto) minmax(0, 1fr);
+    grid-template-columns: minmax(5.3rem, auto) minmax(0, 1fr);
     column-gap: var(--gap-small);
     place-items: center start;
     overflow: hidden;
@@ -61,7 +65,6 @@
     display: flex;
     grid-area: 2 / 1;
     gap: var(--gap-small);
-    padding-left: 0.4rem;
   }
 
   .problems {
@@ -79,12 +82,12 @@
   @media (width <= 40rem) {
     div {
       grid-column: 1 / -1;
+      height: 100%;
       grid-template-columns: auto minmax(0, 1fr) auto;
     }
 
     .marks {
       grid-area: 1 / 3;
-      padding: 0;
     }
 
     .problems {

@@ -7,10 +7,9 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import { stateOf } from '../../lib/fleet/host-state';
   import { titleOf } from '../../lib/fleet/names';
   import { alerts as alertCount, silenceMark } from '../../lib/messages/alerts';
-  import { STATE_NAMES } from '../../lib/messages/common';
+  import { STATUS_NAMES } from '../../lib/messages/common';
   import * as messages from '../../lib/messages/table';
   import { printing } from '../../lib/printing.svelte';
   import { route } from '../../lib/route.svelte';
@@ -42,12 +41,10 @@
     if (column === 'name') return titleOf(info);
     if (column !== 'level') return cellText(store, index, column, serverNowMs) || '–';
     const [raised, count] = [alerts.of(info.host), alerts.countOf(info.host)];
-    const state = stateOf(store, index, store.grade(index, serverNowMs), () => raised);
-    const [problem] = messages.hostProblems(store, index, state, raised, serverNowMs);
+    const status = STATUS_NAMES[store.status(index, serverNowMs)];
+    const [problem] = messages.hostProblems(store, index, raised, serverNowMs);
     const silence = silenceMark(alerts.silencesOf(info.host));
-    return [STATE_NAMES[state], problem, count > 0 && alertCount(count), silence]
-      .filter(Boolean)
-      .join(', ');
+    return [status, problem, count > 0 && alertCount(count), silence].filter(Boolean).join(', ');
   }
 
   function captionAndRows() {

@@ -1,7 +1,6 @@
 <!-- This sparkline shows a host's recent CPU usage in the host table. -->
 <script lang="ts">
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import { levelOfNumber } from '../../lib/fleet/levels';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
   import { CHART_LABEL } from '../../lib/messages/table';
   import { sparkline } from '../../lib/table/sparkline.svelte';
@@ -15,13 +14,13 @@
   const { index, tick }: Props = $props();
 
   const spark = $derived.by(() => {
-    const { cpuLevel, intervalMs } = fleet.store.columns;
+    const { intervalMs } = fleet.store.columns;
     return {
       tick,
       series: fleet.series(index),
       intervalMs:
         fleet.store.info(index)?.sample_interval_ms ?? intervalMs[index] ?? DEFAULT_INTERVAL_MS,
-      colours: theme.charts[levelOfNumber(cpuLevel[index])],
+      colours: theme.sparkline,
     };
   });
 </script>
@@ -36,10 +35,5 @@
     display: block;
     width: 100%;
     height: 100%;
-  }
-
-  div {
-    /* The background marks the range from 0 to 100 %, so that a flat line's height can be read. */
-    background: var(--surface-raised);
   }
 </style>

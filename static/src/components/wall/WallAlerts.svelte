@@ -1,6 +1,6 @@
 <!-- This list on the wall display shows as many open alerts as fit, and counts the rest. -->
 <script lang="ts">
-  import { levelOfAlert } from '../../lib/alerts/colour';
+  import { statusOfAlert } from '../../lib/alerts/colour';
   import { isDormant } from '../../lib/alerts/recurrence';
   import type { AlertEntry } from '../../lib/generated';
   import { asOf, condition, recurring, subjectName } from '../../lib/messages/alerts';
@@ -22,7 +22,7 @@
 <ul>
   {#each shown as alert (alert.id)}
     {@const time = asOf(alert, nowMs)}
-    <li data-alert={alert.id} data-level={isDormant(alert) ? 'LOW' : levelOfAlert(alert)}>
+    <li data-alert={alert.id} data-status={statusOfAlert(alert) ?? 'ok'}>
       <b><bdi>{subjectName(alert)}</bdi></b>
       <p>{condition(alert)}</p>
       <small>
@@ -54,12 +54,12 @@
     border-radius: 0.4em;
   }
 
-  [data-level='MEDIUM'] {
+  [data-status='warning'] {
     color: var(--surface);
     background: var(--medium);
   }
 
-  [data-level='LOW'] {
+  [data-status='ok'] {
     color: inherit;
     background: var(--track);
   }

@@ -1,32 +1,31 @@
-<!-- This tile shows one host on the wall display, with its name, its state and three metrics. -->
+<!-- This tile shows one host on the wall display, with its status, its usage and three metrics. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { isDormant } from '../../lib/alerts/recurrence';
+  import { alertLevelOf } from '../../lib/alerts/colour';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import { stateOf } from '../../lib/fleet/host-state';
   import { levelOfNumber } from '../../lib/fleet/levels';
   import * as format from '../../lib/format';
   import { alerts as countOfAlerts, silenceMark } from '../../lib/messages/alerts';
-  import { FRESHNESS_NAMES, STATE_NAMES } from '../../lib/messages/common';
+  import { STATUS_NAMES } from '../../lib/messages/common';
   import { METRIC_NAMES } from '../../lib/messages/wall';
   import Meter from '../Meter.svelte';
+  import UsageLevel from '../UsageLevel.svelte';
 
   interface Props {
     host: string;
-    hasOpenAlert: boolean;
     /** The server's current time. The metrics are read again whenever it changes. */
     nowMs: number;
   }
-  const { host, hasOpenAlert, nowMs }: Props = $props();
+  const { host, nowMs }: Props = $props();
 
   const shown = $derived.by(() => {
     const index = fleet.indexOf(host) ?? -1;
     const { columns } = fleet.store;
     const freshness = fleet.store.freshness(index, nowMs);
-    const grade = fleet.store.grade(index, nowMs);
+    const status = fleet.store.status(index, nowMs);
     const rank = (name: keyof typeof METRIC_NAMES) => columns[`${name}Level`][index] ?? NaN;
-    // Show swap instead of memory if its level is higher, so that the cause of the state is
+    // Show swap instead of memory if its level is higher, so that the cause of the usage is
     // visible.
     const names = [
       'cpu',
@@ -35,40 +34,34 @@
     ] as const;
     const count = alerts.countOf(host);
     const age = format.age(nowMs - (columns.receivedMs[index] ?? nowMs));
-    const level = STATE_NAMES[stateOf(fleet.store, index, grade, () => alerts.of(host))];
-    const text = freshness === 'fresh' ? level : `${FRESHNESS_NAMES[freshness]} ${age}`;
-    const silence = silenceMark(alerts.silencesOf(host));
+    const notes = [freshness !== 'fresh' && age, count > 0 && countOfAlerts(count)];
+    const levelOf = (number?: number) =>
+      freshness === 'fresh' ? levelOfNumber(number) : undefined;
     return {
-      state: grade,
-      silence,
-      // A silenced alert still marks the tile: a silence stops notifications, not the problem.
-      isAlerted:
-        hasOpenAlert || (count > alerts.of(host).filter(isDormant).length && silence !== ''),
-      text: count > 0 ? `${text} · ${countOfAlerts(count)}` : text,
+      status,
+      silence: silenceMark(alerts.silencesOf(host)),
+      text: [STATUS_NAMES[status], ...notes].filter(Boolean).join(' · '),
+      level: levelOf(columns.level[index]),
       metrics: names.map((name) => ({
         name,
         percentage: columns[name][index] ?? NaN,
-        level: freshness === 'fresh' ? levelOfNumber(rank(name)) : ('UNKNOWN' as const),
+        level: levelOf(rank(name)),
+        alertLevel: alertLevelOf(alerts.of(host), name === 'disk' ? 'disk:' : name),
       })),
     };
   });
 </script>
 
-<li
-  data-host={host}
-  data-state={shown.state}
-  class:alerted={shown.isAlerted}
-  style:--letters={hostTitle(host).length}
->
+<li data-host={host} data-status={shown.status} style:--letters={hostTitle(host).length}>
   <div class="tile">
     <h3><bdi>{hostTitle(host)}</bdi></h3>
-    <p>{shown.text}</p>
+    <p><span>{shown.text}</span><UsageLevel level={shown.level} /></p>
     {#if shown.silence}<small>{shown.silence}</small>{/if}
-    {#each shown.metrics as { name, percentage, level }, i (i)}
+    {#each shown.metrics as { name, percentage, level, alertLevel }, i (i)}
       {@const text = format.wholePercentage(percentage)}
-      <div data-level={level}>
+      <div class:stale={level === undefined} data-alert-level={alertLevel}>
         <b style:--characters={text.length}>{text}</b>
-        <Meter {percentage} {level} />
+        <Meter {percentage} {level} {alertLevel} />
         {METRIC_NAMES[name]}
       </div>
     {/each}
@@ -84,35 +77,35 @@
     border-radius: 0.4em;
   }
 
-  [data-state='LOW'] {
+  [data-status='ok'] {
     --state: var(--good);
   }
 
-  [data-state='UNKNOWN'] {
+  [data-status='paused'],
+  [data-status='unknown'] {
     background: none;
     border-color: var(--ink-soft);
   }
 
-  [data-state='MEDIUM'] {
+  [data-status='warning'] {
     --state: var(--medium);
     background: var(--medium-soft);
     border-color: var(--chart-medium);
   }
 
-  .alerted,
-  [data-state='HIGH'],
-  [data-state='OFFLINE'] {
+  [data-status='critical'],
+  [data-status='offline'] {
     --state: var(--high);
     border-color: var(--high);
   }
 
-  [data-state='OFFLINE'],
-  [data-state='HIGH'] {
+  [data-status='offline'],
+  [data-status='critical'] {
     background: var(--high-soft);
   }
 
-  [data-state='OFFLINE'],
-  [data-state='UNKNOWN'] {
+  [data-status='offline'],
+  [data-status='unknown'] {
     border-style: dashed;
   }
 
@@ -141,9 +134,11 @@
     border-bottom-left-radius: 0.4em;
   }
 
-  h3,
-  p {
+  :is(h3, p) {
     grid-column: 1 / -1;
+  }
+
+  :is(h3, span) {
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
@@ -157,13 +152,15 @@
   }
 
   p {
+    display: flex;
+    gap: 0.5em;
+    justify-content: space-between;
     margin-bottom: 0.3em;
-    font-weight: 600;
-    color: var(--state);
   }
 
-  p::first-letter {
-    text-transform: uppercase;
+  span {
+    font-weight: 600;
+    color: var(--state);
   }
 
   /* A small percentage has more digits, so its font shrinks while the line keeps its height. */
@@ -176,15 +173,15 @@
     color: var(--ink);
   }
 
-  [data-level='MEDIUM'] b {
+  [data-alert-level='MEDIUM'] b {
     color: var(--medium);
   }
 
-  [data-level='HIGH'] b {
+  [data-alert-level='HIGH'] b {
     color: var(--high);
   }
 
-  [data-level='UNKNOWN'] b {
+  .stale b {
     font-weight: 400;
     color: var(--ink-soft);
   }

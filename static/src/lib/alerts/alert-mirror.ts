@@ -12,6 +12,7 @@ import type {
   Alerts as SentAlerts,
   AlertsStatus,
   EndReason,
+  HostStatus,
   Silence,
   StorageProblem,
 } from '../generated';
@@ -34,8 +35,8 @@ export interface ActiveAlerts {
   readonly active: readonly AlertEntry[];
   /** The number of active alerts of each host that has any; absent if unchanged. */
   readonly hosts?: ReadonlyMap<string, number>;
-  /** The hosts that the observer considers offline; absent if unchanged. */
-  readonly offline?: ReadonlySet<string>;
+  /** The status of each host that has one; present whenever `hosts` is. */
+  readonly statuses?: ReadonlyMap<string, HostStatus>;
   /** The hosts whose alerts are paused; absent if unchanged. */
   readonly paused?: ReadonlySet<string>;
   /** Why recent alerts ended, by alert id; absent if unchanged. */
@@ -49,7 +50,7 @@ export interface ActiveAlerts {
 export class AlertMirror {
   readonly #alerts = new Map<string, AlertEntry>();
   readonly #hosts = new Map<string, number>();
-  readonly #offline = new Set<string>();
+  readonly #statuses = new Map<string, HostStatus>();
   /** Holds at most `MAX_ACTIVE` entries; the oldest is dropped. */
   readonly #reasons = new Map<string, EndReason>();
   readonly #silences = new Map<string, readonly Silence[]>();
@@ -58,7 +59,6 @@ export class AlertMirror {
   #paused: ReadonlySet<string> | undefined;
   #haveSilencesChanged = false;
   #haveHostsChanged = false;
-  #hasOfflineChanged = false;
   #haveReasonsChanged = false;
   #alerting = UNKNOWN_ALERTING;
   #status: AlertsStatus = { state: 'reading' };
@@ -73,7 +73,6 @@ export class AlertMirror {
     this.#status = status;
     this.#alerting = alerting;
     this.#storage = message.storage;
-    this.#updateOffline(message);
     // A snapshot (a message with `active`) omits `paused` when no host is paused. So a snapshot
     // without that field empties the set, whereas other messages without it leave the set alone.
     if ((message.paused ?? active) !== undefined) this.#paused = new Set(message.paused);
@@ -85,11 +84,14 @@ export class AlertMirror {
     if (active !== undefined) {
       this.#alerts.clear();
       this.#hosts.clear();
+      this.#statuses.clear();
     }
     for (const [host, alertCount] of hosts ?? []) {
       if (alertCount > 0) this.#hosts.set(host, alertCount);
       else this.#hosts.delete(host);
+      this.#statuses.delete(host);
     }
+    for (const [host, hostStatus] of message.statuses ?? []) this.#statuses.set(host, hostStatus);
     for (const id of cleared ?? []) this.#alerts.delete(id);
     for (const alert of [...(active ?? []), ...(changed ?? [])]) {
       if (alert.cleared_ms === undefined) this.#alerts.set(alert.id, alert);
@@ -106,8 +108,9 @@ export class AlertMirror {
   next(): ActiveAlerts | undefined {
     if (!this.#hasChanged) return undefined;
     this.#hasChanged = false;
-    const hosts = this.#haveHostsChanged ? { hosts: this.#hosts } : {};
-    const offline = this.#hasOfflineChanged ? { offline: new Set(this.#offline) } : {};
+    const hosts = this.#haveHostsChanged
+      ? { hosts: this.#hosts, statuses: new Map(this.#statuses) }
+      : {};
     const paused = this.#paused && { paused: this.#paused };
     this.#paused = undefined;
     const reasons = this.#haveReasonsChanged ? { reasons: new Map(this.#reasons) } : {};
@@ -115,7 +118,7 @@ export class AlertMirror {
       ? { silences: new Map(this.#silences), planned: new Map(this.#planned) }
       : {};
     this.#haveSilencesChanged = false;
-    this.#haveHostsChanged = this.#hasOfflineChanged = this.#haveReasonsChanged = false;
+    this.#haveHostsChanged = this.#haveReasonsChanged = false;
     return {
       status: this.#status,
       alerting: this.#alerting,
@@ -124,21 +127,10 @@ export class AlertMirror {
       total: this.#total,
       active: this.#newestFirst(),
       ...hosts,
-      ...offline,
       ...paused,
       ...reasons,
       ...silences,
     };
-  }
-
-  /** The server's field `silent` names the offline hosts among the updated `hosts`. */
-  #updateOffline({ active, hosts = [], silent = [] }: SentAlerts): void {
-    const sizeBefore = this.#offline.size;
-    const hasNew = silent.some((host) => !this.#offline.has(host));
-    if (active !== undefined) this.#offline.clear();
-    for (const [host] of hosts) this.#offline.delete(host);
-    for (const host of silent) this.#offline.add(host);
-    this.#hasOfflineChanged ||= hasNew || this.#offline.size !== sizeBefore;
   }
 
   #updateSilences({ active, silences = [], planned = [] }: SentAlerts): void {

@@ -11,11 +11,11 @@ import type {
   Alerting,
   AlertsStatus,
   EndReason,
+  HostStatus,
   Silence,
   StorageProblem,
 } from '../generated';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
-import { minLevels } from './colour';
 import { isOpen } from './list';
 import { isDormant } from './recurrence';
 
@@ -32,23 +32,15 @@ export class Alerts {
   /** The number of active alerts of each host that has any, including unlisted alerts. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #counts: ReadonlyMap<string, number> = $state.raw(new Map());
-  /** The hosts with a `silent` or `stopped` alert, listed or not. Only these count as offline. */
+  /** The status that the server has derived from each host's alerts, listed or not. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
-  offlineHosts: ReadonlySet<string> = $state.raw(new Set());
+  statuses: ReadonlyMap<string, HostStatus> = $state.raw(new Map());
   /** The hosts whose alerts are paused. */
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   paused: ReadonlySet<string> = $state.raw(new Set());
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #reasons: ReadonlyMap<string, EndReason> = $state.raw(new Map());
   readonly #byHost: ReadonlyMap<string, readonly AlertEntry[]> = $derived(byHost(this.active));
-  /**
-   * The lowest levels at which each host and its metrics may be shown, given the host's listed
-   * alerts. See `minLevels` in `colour.ts`.
-   */
-  readonly minLevels: ReadonlyMap<string, readonly number[]> = $derived(
-    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
-    new Map([...this.#byHost].map(([host, list]) => [host, minLevels(list)])),
-  );
   // eslint-disable-next-line svelte/prefer-svelte-reactivity -- replaced as a whole
   #silences: ReadonlyMap<string, readonly Silence[]> = $state.raw(new Map());
   /** The scheduled silences of each host. They have not begun, so they mark nothing as silenced. */
@@ -119,6 +111,10 @@ export class Alerts {
     return [...this.#counts.keys()];
   }
 
+  isOffline(host: string): boolean {
+    return this.statuses.get(host) === 'offline';
+  }
+
   countOf(host: string): number {
     return this.#counts.get(host) ?? 0;
   }
@@ -143,7 +139,7 @@ export class Alerts {
   receive(newest: ActiveAlerts): void {
     this.#newest = newest;
     if (newest.hosts !== undefined) this.#counts = newest.hosts;
-    if (newest.offline !== undefined) this.offlineHosts = newest.offline;
+    if (newest.statuses !== undefined) this.statuses = newest.statuses;
     if (newest.paused !== undefined) this.paused = newest.paused;
     if (newest.reasons !== undefined) this.#reasons = newest.reasons;
     if (newest.silences !== undefined) this.#silences = newest.silences;

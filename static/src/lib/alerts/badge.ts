@@ -3,10 +3,11 @@
  * effects.
  */
 
-import { GRADE_TONES, type Tone } from '../../ui/tone';
+import type { Tone } from '../../ui/tone';
+import { STATUS_TONES } from '../fleet/status';
 import type { AlertEntry } from '../generated';
-import { LEVEL_NAMES } from '../messages/common';
-import { levelOfAlert } from './colour';
+import { STATUS_NAMES } from '../messages/common';
+import { statusOfAlert } from './colour';
 import {
   CERTIFICATE,
   CHECK,
@@ -17,41 +18,27 @@ import {
   partsOf,
   SHARED_NAME,
 } from './kinds';
-import { isDormant } from './recurrence';
 
 export interface AlertBadge {
   readonly label: string;
   readonly tone: Tone;
 }
 
-/**
- * Only alerts about metrics are High or Medium. The badges of other alerts say Down, Failed,
- * Offline and so on.
- */
+/** The badge has the status that the alert gives its host, or a more exact word such as Down. */
 export function badgeOf(alert: AlertEntry): AlertBadge {
-  if (isDormant(alert)) return { label: 'Recurring', tone: 'unknown' };
-  const level = levelOfAlert(alert) ?? 'MEDIUM';
-  const tone = level === 'HIGH' ? 'bad' : 'warning';
-  const [family] = partsOf(alert.resource ?? '');
-  switch (alert.kind) {
-    case 'level':
-    case 'flapping':
-    case 'filling':
-    case 'unusual':
-      return { label: LEVEL_NAMES[level], tone: GRADE_TONES[level] };
-    case 'silent':
-    case 'stopped':
-      return { label: 'Offline', tone: 'bad' };
-    case 'pipeline':
-      return { label: 'Down', tone: 'bad' };
-    case 'missing':
-      return { label: 'Overdue', tone };
-    case 'failed':
-      if (family === CERTIFICATE || family === HUB_CERTIFICATE) return { label: 'Expiring', tone };
-      if (family === LIST) return { label: 'Unknown', tone: 'warning' };
-      if (tone === 'warning' || family === SHARED_NAME || family === HUB_DISK) break;
-      return { label: family === CHECK || family === CUT_OFF ? 'Down' : 'Failed', tone };
-    default:
-  }
-  return { label: 'Warning', tone };
+  const status = statusOfAlert(alert);
+  if (status === undefined) return { label: 'Recurring', tone: 'unknown' };
+  const tone = STATUS_TONES[status];
+  return { label: exactWord(alert, tone) ?? STATUS_NAMES[status], tone };
+}
+
+function exactWord({ kind, resource = '' }: AlertEntry, tone: Tone): string | undefined {
+  const [family] = partsOf(resource);
+  if (kind === 'pipeline') return 'Down';
+  if (kind === 'missing') return 'Overdue';
+  if (kind !== 'failed') return undefined;
+  if (family === CERTIFICATE || family === HUB_CERTIFICATE) return 'Expiring';
+  if (family === LIST) return 'Unknown';
+  if (tone === 'warning' || family === SHARED_NAME || family === HUB_DISK) return undefined;
+  return family === CHECK || family === CUT_OFF ? 'Down' : 'Failed';
 }

@@ -3,7 +3,8 @@
  * that the alert is about. The functions have no side effects.
  */
 
-import type { AlertEntry, Level } from '../generated';
+import type { AlertEntry, HostStatus, Level } from '../generated';
+import { LIST, partsOf } from './kinds';
 import { isDormant } from './recurrence';
 import { shows } from './series';
 
@@ -27,6 +28,15 @@ export function levelOfAlert({ kind, level }: AlertEntry): AlertLevel | undefine
   return HIGH_KINDS.includes(kind) ? 'HIGH' : undefined;
 }
 
+/** The status that an alert gives its host, as the server decides it. It colours the alert too. */
+export function statusOfAlert(alert: AlertEntry): HostStatus | undefined {
+  const { kind, resource = '' } = alert;
+  if (isDormant(alert)) return undefined;
+  if (kind === 'silent' || kind === 'stopped') return 'offline';
+  if (kind === 'failed' && partsOf(resource)[0] === LIST) return 'warning';
+  return kind === 'pipeline' || levelOfAlert(alert) === 'HIGH' ? 'critical' : 'warning';
+}
+
 /** Whether an alert is about the metric `series`. */
 export function isAbout({ resource, details }: AlertEntry, series: string): boolean {
   const sensor = resource === 'temperature' ? details?.sensor : undefined;
@@ -34,7 +44,7 @@ export function isAbout({ resource, details }: AlertEntry, series: string): bool
 }
 
 /** The highest level among the alerts that are failing now and match `isMeant`. */
-export function highestLevel(
+function highestLevel(
   alerts: readonly AlertEntry[],
   isMeant: (alert: AlertEntry) => boolean,
 ): AlertLevel | undefined {
@@ -49,35 +59,11 @@ export function alertLevelOf(
   alerts: readonly AlertEntry[],
   series: string,
 ): AlertLevel | undefined {
+  // The free and used bytes of a disk are about its usage too.
+  const family = ({ resource = '' }: AlertEntry) => resource.replace(/^disk_(free|used):/, 'disk:');
   return highestLevel(
     alerts,
     (alert) =>
-      isAbout(alert, series) ||
-      (series.endsWith(':') && `${alert.resource ?? ''}:`.startsWith(series)),
+      isAbout(alert, series) || (series.endsWith(':') && `${family(alert)}:`.startsWith(series)),
   );
-}
-
-/** The level of `series`: its `analysedLevel`, unless an alert about it has a higher one. */
-export function withAlerts<Analysed extends Level | 'UNKNOWN' | undefined>(
-  analysedLevel: Analysed,
-  alerts: readonly AlertEntry[],
-  series: string,
-): Analysed | AlertLevel {
-  return analysedLevel === 'HIGH' ? analysedLevel : (alertLevelOf(alerts, series) ?? analysedLevel);
-}
-
-/**
- * The lowest levels at which a host with these alerts may be shown. The five entries are for the
- * host itself, its CPU, memory, swap and disks. They are encoded as in the host store: 0 for no
- * minimum, 1 for MEDIUM, 2 for HIGH.
- */
-export function minLevels(alerts: readonly AlertEntry[]): number[] {
-  const about = ['cpu', 'memory', 'swap', 'disk:'].map((series) => alertLevelOf(alerts, series));
-  // An alert about the free or used bytes of any disk also colours the disk column.
-  about[3] ??= highestLevel(alerts, ({ resource = '' }) => /^disk_(free|used):/.test(resource));
-  // An alert without a level, such as one about a wrong clock, makes the host MEDIUM.
-  const hasAny = alerts.some((one) => one.cleared_ms === undefined && !isDormant(one));
-  const hostLevel =
-    highestLevel(alerts, ({ resource }) => resource !== undefined) ?? (hasAny && 'MEDIUM');
-  return [hostLevel, ...about].map((level) => (level === 'HIGH' ? 2 : level ? 1 : 0));
 }

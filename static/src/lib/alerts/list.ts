@@ -9,7 +9,7 @@ import { compareNames } from '../fleet/names';
 import type { AlertEntry } from '../generated';
 import { ALERT_MINUTES_MS } from '../generated/constants';
 import { formatHash, type Query } from '../route';
-import { levelOfAlert } from './colour';
+import { levelOfAlert, statusOfAlert } from './colour';
 import { CHECK, checkOf, CUT_OFF, isRealHost, LIST } from './kinds';
 import { isDormant, latestEpisode, startOf } from './recurrence';
 
@@ -46,6 +46,10 @@ export function isOfRule(alert: AlertEntry, { host, resource, kind }: AlertSelec
 export function isOpen(alert: AlertEntry, serverNowMs: number): boolean {
   return alert.acknowledged === undefined && !isSilenced(alert, serverNowMs);
 }
+
+/** Whether none of the open alerts is worse than a warning. */
+export const areWarnings = (list: readonly AlertEntry[]): boolean =>
+  list.every((alert) => !isOpen(alert, 0) || (statusOfAlert(alert) ?? 'warning') === 'warning');
 
 export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: number): boolean {
   return silenced_until_ms !== undefined && silenced_until_ms > serverNowMs;

@@ -1,12 +1,15 @@
 /** Tests the logic that exists in both TypeScript and Rust. The Rust tests read the same tables. */
 
 import { expect, it } from 'vitest';
+import { statusOfAlert } from '../alerts/colour';
 import { parseFilter } from '../filter/filter';
 import { matcher } from '../filter/match';
 import { amount } from '../format';
+import type { AlertEntry } from '../generated';
 import { storeOf } from '../live/fixtures';
 import { filters, hosts } from './filters.json';
 import quantities from './quantities.json';
+import statuses from './statuses.json';
 
 type Quantity = [value: number, unit: string, text: string];
 
@@ -39,4 +42,8 @@ it.each(Object.entries(filters))('%s finds what a route does', (text, expected) 
   );
   const matches = matcher(parseFilter(text), store, 0);
   expect(hosts.filter((_, index) => matches(index)).map(({ host }) => host)).toEqual(expected);
+});
+
+it.each(statuses as [AlertEntry, string | null][])('the alert %j is %s', (alert, status) => {
+  expect(statusOfAlert(alert) ?? null).toBe(status);
 });

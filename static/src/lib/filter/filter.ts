@@ -11,6 +11,7 @@
  */
 
 import { GRADES, type Grade } from '../fleet/levels';
+import { STATUSES, type Status } from '../fleet/status';
 import type { Columns, Freshness } from '../fleet/store';
 import type { ItemState } from '../generated';
 import { isItemState } from '../lists/states';
@@ -88,7 +89,7 @@ export interface Filter {
   readonly hasAlerts: boolean;
   /** The accepted grades. An empty list accepts all. */
   readonly levels: readonly Grade[];
-  readonly states: readonly Freshness[];
+  readonly states: readonly State[];
   readonly comparisons: readonly Comparison[];
   readonly labels: readonly WantedLabel[];
   readonly items: readonly WantedItem[];
@@ -100,7 +101,10 @@ export interface Filter {
   readonly problems: readonly FilterProblem[];
 }
 
-const STATES: readonly Freshness[] = ['fresh', 'late', 'offline'];
+/** A value of `state:`, which is a host's status or says how fresh its values are. */
+export type State = Status | Freshness;
+
+export const STATES: readonly State[] = [...STATUSES, 'late', 'fresh'];
 const COMPARISON = /^([\w./-]+):?(>=|<=|>|<|=)(.*)$/;
 /**
  * A comparison of an item's metric, such as `container:db:memory>2GiB`. The item's name may contain
@@ -149,8 +153,8 @@ export function parseFilter(text: string): Filter {
     );
     if (isEmpty(negated)) problems.push({ term, kind: negated.problems[0]?.kind ?? 'negation' });
     else if (negated.levels.length === 0) excluded.push(negated);
-    // Express a negated level as the remaining levels. The state buttons above the hosts then show
-    // those levels as selected, and a list of alerts can compare them with each alert's own level.
+    // Express a negated level as the remaining levels, so that a list of alerts can compare them
+    // with each alert's own level.
     else if (rest.length > 0) levels = rest;
     // No level remains. An empty `levels` would accept every host, so exclude all instead.
     else excluded.push({ ...negated, levels: GRADES });
@@ -163,7 +167,7 @@ function parseTerms(terms: readonly string[]): Filter {
   const hosts: string[] = [];
   let hasAlerts = false;
   const levels = new Set<Grade>();
-  const states = new Set<Freshness>();
+  const states = new Set<State>();
   const comparisons: Comparison[] = [];
   const labels: WantedLabel[] = [];
   const items: WantedItem[] = [];
@@ -331,30 +335,11 @@ export function withLabel(text: string, name: string, value: string): string {
   return [...others, labelTerm(name, value)].join(' ');
 }
 
-/** Adds `has:alerts` to a filter's text, or removes it. */
-export function withAlerts(text: string, hasAlerts: boolean): string {
-  return withTerm(text, 'has', hasAlerts ? ['alerts'] : []);
-}
-
-/** Replaces the levels in a filter's text. All other terms stay as typed. */
-export function withLevels(text: string, levels: readonly Grade[]): string {
-  return withTerm(
-    text,
-    'level',
-    levels.map((level) => level.toLowerCase()),
-  );
-}
-
 /** Replaces the states in a filter's text. All other terms stay as typed. */
-export function withStates(text: string, states: readonly Freshness[]): string {
-  return withTerm(text, 'state', states);
-}
-
-function withTerm(text: string, key: string, values: readonly string[]): string {
+export function withStates(text: string, states: readonly State[]): string {
   const keyOf = (term: string) => KEYED.exec(term.replace(NEGATION, ''))?.[1]?.toLowerCase();
-  const others = termsOf(text).filter((term) => keyOf(term) !== key);
-  const newTerm = `${key}:${values.join(',')}`;
-  return (values.length > 0 ? [newTerm, ...others] : others).join(' ');
+  const others = termsOf(text).filter((term) => keyOf(term) !== 'state');
+  return (states.length > 0 ? [`state:${states.join(',')}`, ...others] : others).join(' ');
 }
 
 /**

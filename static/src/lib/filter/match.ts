@@ -2,6 +2,7 @@
 
 import { checkOf, isRealHost } from '../alerts/kinds';
 import { checkTitle } from '../fleet/display-names.svelte';
+import { levelOfNumber, type Grade } from '../fleet/levels';
 import type { Store } from '../fleet/store';
 import type { AlertEntry, Info } from '../generated';
 import {
@@ -10,6 +11,7 @@ import {
   countedState,
   isCompared,
   itemKey,
+  parseFilter,
   requestedItems,
   type Comparison,
   type Filter,
@@ -37,12 +39,13 @@ export function matcher(
   const excluded = filter.excluded.map((one) => matcher(one, store, serverNowMs, alerted));
   return (index) => {
     if (excluded.some((matches) => matches(index))) return false;
-    if (levels.length > 0 && !levels.includes(store.grade(index, serverNowMs))) return false;
+    if (levels.length > 0 && !levels.includes(gradeOf(store, index, serverNowMs))) return false;
     if (filter.hasAlerts && alerted?.has(index) === false) return false;
     if (!comparisons.every((holds) => holds(index))) return false;
     if (!items.every((has) => has(store.info(index)))) return false;
     if (filter.states.length > 0) {
-      if (!filter.states.includes(store.freshness(index, serverNowMs))) return false;
+      const states = [store.status(index, serverNowMs), store.freshness(index, serverNowMs)];
+      if (!states.some((state) => filter.states.includes(state))) return false;
     }
     if (names.length + hosts.length + filter.labels.length === 0) return true;
     const info = store.info(index);
@@ -59,6 +62,33 @@ export function matcher(
       filter.labels.every((label) => hasLabel(info, label))
     );
   };
+}
+
+/** The worse of a host's level and its status. */
+function gradeOf(store: Store, index: number, serverNowMs: number): Grade {
+  const status = store.status(index, serverNowMs);
+  const level = levelOfNumber(store.columns.level[index]);
+  if (status === 'offline') return 'OFFLINE';
+  if (status === 'paused') return 'UNKNOWN';
+  // A stale HIGH still counts, but a stale lower level does not prove that the host is healthy.
+  if (status === 'critical' || level === 'HIGH') return 'HIGH';
+  if (store.freshness(index, serverNowMs) === 'late') return 'UNKNOWN';
+  return status === 'warning' ? 'MEDIUM' : (level ?? 'UNKNOWN');
+}
+
+/**
+ * Turns each plain word that matches no host into a search for a container with that name. A word
+ * that does match a host keeps its meaning, so `db` does not find every host with a database.
+ */
+export function withContainerNames(filter: Filter, store: Store): Filter {
+  const matchesNoHost = (name: string) =>
+    /^[\w.-]+$/.test(name) &&
+    ![...store.all()].some(matcher({ ...parseFilter(''), names: [name] }, store, 0));
+  const containers = filter.names.filter(matchesNoHost);
+  if (containers.length === 0) return filter;
+  const items = containers.map((name) => ({ kind: 'container', name, state: undefined }));
+  const names = filter.names.filter((name) => !containers.includes(name));
+  return { ...filter, names, items: [...filter.items, ...items] };
 }
 
 /**
@@ -100,7 +130,8 @@ function termsMatcher(filter: Filter, store: Store, serverNowMs: number): AlertT
     const mayMatch =
       names.every((fits) => subjectNames.some((name) => fits(name.toLowerCase()))) &&
       allows(filter.levels, isOffline ? 'OFFLINE' : 'UNKNOWN') &&
-      allows(filter.states, isOffline ? 'offline' : 'late') &&
+      (allows(filter.states, isOffline ? 'offline' : 'late') ||
+        (!isOffline && filter.states.includes('unknown'))) &&
       filter.comparisons.length + filter.items.length === 0;
     return mayMatch && filter.labels.length > 0 ? undefined : mayMatch;
   };

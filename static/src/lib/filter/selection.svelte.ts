@@ -4,11 +4,10 @@ import { untrack } from 'svelte';
 import { alerts } from '../alerts/alerts.svelte';
 import { clock } from '../clock.svelte';
 import { fleet } from '../fleet/fleet.svelte';
-import { sharedStates } from '../fleet/host-state';
 import { route } from '../route.svelte';
 import { catalogueOf, type Catalogue } from './catalogue';
 import { dependsOnAlerts, isEmpty, parseFilter, type Filter } from './filter';
-import { matcher, namedHost } from './match';
+import { matcher, namedHost, withContainerNames } from './match';
 
 /** The actions that keys in the filter field trigger on a view's results. */
 export interface Results {
@@ -21,7 +20,17 @@ class Selection {
   readonly #text: string = $derived(route.query.q ?? '');
   #results: Results | undefined;
 
-  readonly filter: Filter = $derived(parseFilter(this.#text));
+  readonly #typed: Filter = $derived(parseFilter(this.#text));
+  /** In a list of alerts, a word that matches no host may be the name of a check. */
+  readonly #findsContainers = $derived(route.view === 'table' || route.view === 'map');
+
+  readonly filter: Filter = $derived(
+    this.#findsContainers && fleet.membership > 0
+      ? withContainerNames(this.#typed, fleet.store)
+      : this.#typed,
+  );
+  /** Whether a word of the search is looked up among containers. */
+  readonly isByContainer: boolean = $derived(this.filter !== this.#typed);
   readonly isFiltered: boolean = $derived(!isEmpty(this.filter));
   /** The matching hosts, unsorted. Updated with `fleet.version`. */
   readonly indices: Uint32Array = $derived.by(() => {
@@ -41,20 +50,6 @@ class Selection {
   readonly catalogue: Catalogue = $derived(
     fleet.membership > 0 ? catalogueOf(fleet.store) : { labels: new Map(), longestName: '' },
   );
-
-  /**
-   * The state under which each grade is shown. For example, the grade HIGH is shown as "Failed" if
-   * that is the state of all HIGH hosts in the fleet. Updated with `fleet.version`.
-   */
-  readonly gradeStates = $derived.by(() => {
-    const all = fleet.version > 0 ? fleet.store.all() : [];
-    return sharedStates(
-      fleet.store,
-      all,
-      untrack(() => clock.serverNowMs),
-      (host) => alerts.of(host),
-    );
-  });
 
   get results(): Results | undefined {
     return this.#results;

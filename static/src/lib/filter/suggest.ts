@@ -14,6 +14,7 @@ import {
   metricTerm,
   NEGATION,
   quotedIfNeeded,
+  STATES,
   withExcluded,
   type Filter,
 } from './filter';
@@ -38,7 +39,7 @@ const FIELDS = [
 
 const VALUES = [
   ...['high', 'medium', 'low', 'unknown', 'offline'].map((level) => `level:${level}`),
-  ...['offline', 'late', 'fresh'].map((state) => `state:${state}`),
+  ...STATES.map((state) => `state:${state}`),
   HAS_ALERTS,
   ...['failed', 'warning', 'unknown'].map((state) => `has:${state}`),
 ];

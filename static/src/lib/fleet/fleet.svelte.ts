@@ -7,12 +7,12 @@
  */
 
 import { untrack } from 'svelte';
-import type { Info } from '../generated';
+import type { HostStatus, Info } from '../generated';
 import { POINT_NUMBERS, type Batch } from '../live/mirror';
 import { FIELD_COUNT } from '../live/rows';
 import { withLists, type Detail } from './detail';
-import { GRADES, noCounts, type Counts } from './levels';
 import { CpuSeries } from './series';
+import { noCounts, STATUSES, type Counts } from './status';
 import { HostStore, type Store } from './store';
 
 /**
@@ -113,18 +113,16 @@ export class Fleet {
     });
   }
 
-  /** Sets the hosts that the observer considers offline. */
-  setOfflineHosts(hosts: ReadonlySet<string>): void {
-    this.#changed ||= hosts !== this.#store.offlineHosts;
-    this.#store.offlineHosts = hosts;
-  }
-
-  /** Sets the minimum levels that active alerts impose on their hosts. */
-  setMinLevels(levels: ReadonlyMap<string, readonly number[]>): void {
-    const indices = Uint32Array.from(this.#store.setMinLevels(levels));
-    if (indices.length === 0) return;
+  /** Sets the statuses that alerts give their hosts. */
+  setStatuses(statuses: ReadonlyMap<string, HostStatus>): void {
+    const before = this.#store.statuses;
+    if (statuses === before) return;
+    this.#store.statuses = statuses;
     this.#changed = true;
-    for (const listener of this.#listeners) listener(indices);
+    const indices = [...before.keys(), ...statuses.keys()]
+      .filter((host) => before.get(host) !== statuses.get(host))
+      .flatMap((host) => this.#store.indexOf(host) ?? []);
+    for (const listener of this.#listeners) listener(Uint32Array.from(indices));
   }
 
   /** Sets the hosts whose alerts are paused. */
@@ -274,10 +272,10 @@ export class Fleet {
     const counts = noCounts();
     let late = 0;
     for (const index of this.#store.all()) {
-      counts[this.#store.grade(index, serverNowMs)] += 1;
+      counts[this.#store.status(index, serverNowMs)] += 1;
       if (this.#store.freshness(index, serverNowMs) === 'late') late += 1;
     }
-    if (GRADES.some((grade) => this.counts[grade] !== counts[grade])) this.counts = counts;
+    if (STATUSES.some((status) => this.counts[status] !== counts[status])) this.counts = counts;
     this.late = late;
   }
 }

@@ -4,17 +4,17 @@
  * copying their numbers.
  */
 
-import type { Info } from '../generated';
+import type { HostStatus, Info } from '../generated';
 import { DEFAULT_INTERVAL_MS, FIELD } from '../live/rows';
-import { levelOfNumber, type Grade } from './levels';
 import { MetricValues } from './metric-values';
+import type { Status } from './status';
 
 /**
  * One array for each metric; `NaN` is a missing value. The arrays are replaced by longer ones as
  * hosts are added, so read them from the store each time.
  */
 export interface Columns {
-  /** 0 for LOW, 1 for MEDIUM and 2 for HIGH. An active alert can raise it. */
+  /** The analyzer's level of usage: 0 for LOW, 1 for MEDIUM and 2 for HIGH. */
   readonly level: Float32Array;
   /** Percentages. */
   readonly cpu: Float32Array;
@@ -54,13 +54,6 @@ export interface Store {
   readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
   /** The hosts that match each item term, by `itemKey`. No entry until the server has responded. */
   readonly itemHosts: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The hosts whose alerts are paused. */
-  readonly paused: ReadonlySet<string>;
-  /**
-   * The time from which missing samples count towards lateness, by the server's clock. It is
-   * `Infinity` while no samples can arrive.
-   */
-  readonly lateCountsFromMs: number;
   /** Number of hosts. */
   readonly size: number;
   has(index: number): boolean;
@@ -74,15 +67,13 @@ export interface Store {
    */
   freshness(index: number, serverNowMs: number): Freshness;
   /**
-   * The host's level, or `OFFLINE`. It is `UNKNOWN` if the host is paused, or if its values are too
-   * old or too few to call it healthy.
+   * The status that the server has decided from the host's alerts and failed items. The dashboard
+   * only withholds trust: a host whose values are too old or too few is unknown.
    */
-  grade(index: number, serverNowMs: number): Grade;
+  status(index: number, serverNowMs: number): Status;
   /** Whether the observer considers a host offline, even a host that is not in the fleet. */
   isOffline(host: string): boolean;
 }
-
-const LEVEL_COLUMNS = ['level', 'cpuLevel', 'memoryLevel', 'swapLevel', 'diskLevel'] as const;
 
 /** The writable implementation of `Store`. */
 export class HostStore implements Store {
@@ -92,23 +83,20 @@ export class HostStore implements Store {
   #size = 0;
   readonly metrics = new MetricValues();
   readonly itemHosts = new Map<string, ReadonlySet<string>>();
+  /**
+   * The time from which missing samples count towards lateness, by the server's clock. It is
+   * `Infinity` while no samples can arrive.
+   */
   lateCountsFromMs = -Infinity;
   /**
    * Missing samples count towards lateness only up to this server time. Samples after that time
    * could not have reached the dashboard yet.
    */
   lateCountsUntilMs = Infinity;
-  /** The hosts that the observer considers offline. */
-  offlineHosts: ReadonlySet<string> = new Set();
+  /** The status of each host that has an alert which is failing now. */
+  statuses: ReadonlyMap<string, HostStatus> = new Map();
+  /** The hosts whose alerts are paused. */
   paused: ReadonlySet<string> = new Set();
-
-  /** The minimum values that alerts impose on the `LEVEL_COLUMNS`, by host name. */
-  #minLevels: ReadonlyMap<string, readonly number[]> = new Map();
-  /**
-   * For each host whose levels were raised by alerts, the analyzer's original levels, by index.
-   * They are restored when the alerts end.
-   */
-  readonly #analysed = new Map<number, readonly number[]>();
 
   get columns(): Columns {
     return this.#columns;
@@ -136,8 +124,7 @@ export class HostStore implements Store {
   }
 
   freshness(index: number, serverNowMs: number): Freshness {
-    if (this.offlineHosts.size > 0 && this.isOffline(this.#infos[index]?.host ?? ''))
-      return 'offline';
+    if (this.statuses.size > 0 && this.isOffline(this.#infos[index]?.host ?? '')) return 'offline';
     const untilMs = Math.min(serverNowMs, this.lateCountsUntilMs);
     const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.lateCountsFromMs);
     const idleMs = untilMs - fromMs;
@@ -145,22 +132,22 @@ export class HostStore implements Store {
     return idleMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';
   }
 
-  grade(index: number, serverNowMs: number): Grade {
-    const freshness = this.freshness(index, serverNowMs);
-    if (freshness === 'offline') return 'OFFLINE';
-    // A paused host is not monitored, so it is neither healthy nor alarming.
-    if (this.paused.size > 0 && this.paused.has(this.#infos[index]?.host ?? '')) return 'UNKNOWN';
-    const level = levelOfNumber(this.#columns.level[index]);
-    // A stale HIGH still counts, but a stale lower level does not prove that the host is healthy.
-    if (freshness === 'late' && level !== 'HIGH') return 'UNKNOWN';
-    // A failed service or drive shows as MEDIUM immediately. Its alert, if any, makes the host
-    // HIGH.
-    const items = this.#infos[index]?.items;
-    return level === 'LOW' && (items?.failed || items?.warning) ? 'MEDIUM' : level;
+  status(index: number, serverNowMs: number): Status {
+    const { host = '', items } = this.#infos[index] ?? {};
+    const alerted = this.statuses.get(host);
+    if (alerted === 'offline') return alerted;
+    if (this.paused.has(host)) return 'paused';
+    if (alerted === 'critical') return alerted;
+    if (this.freshness(index, serverNowMs) === 'late') return 'unknown';
+    // A failed service or drive is a warning at once. Its alert, if any, makes the host critical.
+    if (alerted !== undefined || items?.failed || items?.warning) return 'warning';
+    const isProven =
+      this.lateCountsFromMs !== Infinity && !Number.isNaN(this.#columns.level[index]);
+    return isProven ? 'ok' : 'unknown';
   }
 
   isOffline(host: string): boolean {
-    return this.offlineHosts.has(host);
+    return this.statuses.get(host) === 'offline';
   }
 
   /** Adds a host, or replaces its info, such as its name and labels. */
@@ -170,7 +157,6 @@ export class HostStore implements Store {
     if (before === undefined) {
       this.#size += 1;
       erase(this.#columns, index);
-      this.#analysed.delete(index);
     } else if (before.host !== info.host) {
       this.#byName.delete(before.host);
     }
@@ -212,33 +198,6 @@ export class HostStore implements Store {
     const promisedMs = at(FIELD.promisedIntervalMs);
     const seenMs = at(FIELD.seenIntervalMs);
     columns.intervalMs[index] = promisedMs || seenMs || DEFAULT_INTERVAL_MS;
-    if (this.#minLevels.size > 0) this.#applyMinLevels(index);
-  }
-
-  /**
-   * Raises the levels of hosts to those of their alerts. Returns the hosts that may have changed.
-   */
-  setMinLevels(levels: ReadonlyMap<string, readonly number[]>): Set<number> {
-    const before = [...this.#analysed.keys()];
-    for (const [index, analysed] of this.#analysed) {
-      LEVEL_COLUMNS.forEach((name, i) => (this.#columns[name][index] = analysed[i] ?? NaN));
-    }
-    this.#analysed.clear();
-    this.#minLevels = levels;
-    for (const host of levels.keys()) this.#applyMinLevels(this.indexOf(host) ?? -1);
-    return new Set([...before, ...this.#analysed.keys()].filter((index) => this.has(index)));
-  }
-
-  #applyMinLevels(index: number): void {
-    const min = this.#minLevels.get(this.#infos[index]?.host ?? '');
-    // The first entry is the host's overall level. If it is 0, the others are 0 too.
-    if (!min?.[0]) return;
-    const analysed = LEVEL_COLUMNS.map((name) => this.#columns[name][index] ?? NaN);
-    this.#analysed.set(index, analysed);
-    LEVEL_COLUMNS.forEach((name, i) => {
-      const level = min[i] ?? 0;
-      if (level > ((analysed[i] ?? 0) || 0)) this.#columns[name][index] = level;
-    });
   }
 
   /** Takes over the content of another store, which must not be used afterwards. */
@@ -248,8 +207,6 @@ export class HostStore implements Store {
     this.#size = other.#size;
     this.#byName.clear();
     for (const [name, index] of other.#byName) this.#byName.set(name, index);
-    this.#analysed.clear();
-    this.setMinLevels(this.#minLevels);
   }
 
   #grow(index: number): void {

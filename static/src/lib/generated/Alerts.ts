@@ -69,6 +69,7 @@ hosts?: Array<[HostName, number]>,
  * The hosts in `hosts` that have an active alert of kind `silent` or `stopped`.
  */
 silent?: Array<HostName>, 
+statuses?: Array<[HostName, import('./HostStatus').HostStatus]>,
 /**
  * All paused hosts, about which no alert is raised. After a snapshot, this field is present if
  * any host is paused. Otherwise it is present if the paused hosts have changed.

@@ -59,6 +59,7 @@ export type { HostGroup } from "./HostGroup";
 export type { HostList } from "./HostList";
 export type { HostName } from "./HostName";
 export type { HostRules } from "./HostRules";
+export type { HostStatus } from './HostStatus';
 export type { HostSeries } from "./HostSeries";
 export type { ImportedEntry } from "./ImportedEntry";
 export type { Info } from "./Info";

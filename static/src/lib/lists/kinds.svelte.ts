@@ -10,7 +10,6 @@ export interface KindLink {
   readonly kind: string;
   readonly title: string;
   readonly href: string;
-  readonly failed: number;
 }
 
 /** Limits reloads, because the server counts every item of the fleet for each response. */
@@ -27,7 +26,6 @@ export function loadKindLinks(): () => readonly KindLink[] {
       kind: one.kind,
       title: titleOf(one),
       href: link('items', { kind: one.kind }),
-      failed: one.failed,
     })),
   );
   return () => links;

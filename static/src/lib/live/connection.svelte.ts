@@ -348,8 +348,7 @@ export class Connection {
     if (batch.addHostCommand !== undefined) this.addHostCommand = batch.addHostCommand;
     if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
     if (batch.alerts !== undefined) alerts.receive(batch.alerts);
-    this.#fleet.setOfflineHosts(alerts.offlineHosts);
-    if (batch.alerts !== undefined) this.#fleet.setMinLevels(alerts.minLevels);
+    this.#fleet.setStatuses(alerts.statuses);
     this.#fleet.setPausedHosts(alerts.paused);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);

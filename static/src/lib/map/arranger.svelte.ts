@@ -70,7 +70,7 @@ export class Arranger {
         hosts,
         request.grouping,
         (index) => store.info(index),
-        (index) => store.grade(index, serverNowMs),
+        (index) => store.status(index, serverNowMs),
       );
       if (!isSameArrangement(next, this.current)) this.current = next;
     });

@@ -3,26 +3,25 @@
  * is one possible appearance of a cell, encoded as a number (see `look.ts`). With every look in the
  * atlas, drawing a cell only copies a rectangle.
  *
- * The map can be read without colours. The more urgent a host's level, the more of its cell is
- * filled: a LOW cell has a margin, a MEDIUM cell lacks a corner, and a HIGH cell is full. Large
- * cells also show the level's icon, such as a triangle for HIGH. An offline host always has a
- * cross, and a host in an unknown state is only an outline.
+ * The map can be read without colours. The more urgent a host's status, the more of its cell is
+ * filled: an OK cell has a margin, a warning lacks a corner, and a critical cell is full. Large
+ * cells also show an icon. An offline host always has a cross, and an unknown or paused host is
+ * only an outline.
  */
 
-import { GRADE_TONES } from '../../ui/tone';
-import type { Grade } from '../fleet/levels';
+import { STATUS_TONES, type Status } from '../fleet/status';
 import { decode, LOOKS } from './look';
 import type { MapPalette } from './palette';
 import { drawShape, drawStripes } from './shapes';
 
-/** The opacity of a cell for each level, in four steps from low to high CPU usage. */
-export const OPACITY: Readonly<Partial<Record<Grade, readonly number[]>>> = {
-  LOW: [0.46, 0.62, 0.8, 1],
-  MEDIUM: [0.62, 0.74, 0.86, 1],
-  HIGH: [0.86, 0.92, 0.96, 1],
+/** The opacity of a cell for each status, in four steps from low to high CPU usage. */
+export const OPACITY: Readonly<Partial<Record<Status, readonly number[]>>> = {
+  ok: [0.46, 0.62, 0.8, 1],
+  warning: [0.62, 0.74, 0.86, 1],
+  critical: [0.86, 0.92, 0.96, 1],
 };
 
-/** Cells of at least this width, in CSS pixels, show the icon ("shape") of their level. */
+/** Cells of at least this width, in CSS pixels, show the icon ("shape") of their status. */
 const MIN_SHAPE_CELL_PX = 13;
 
 export interface CellSize {
@@ -71,13 +70,13 @@ function drawHost(
   { pitch, gap, rem }: CellSize,
   palette: MapPalette,
 ): void {
-  const { grade, step, isLate } = decode(look);
+  const { status, step, isLate } = decode(look);
   const side = pitch - gap;
   const fitsShape = side >= (MIN_SHAPE_CELL_PX * rem) / 16;
   const shape = Math.round(side * 0.5);
   const shapeAt = Math.round((side - shape) / 2);
 
-  if (grade === 'UNKNOWN') {
+  if (STATUS_TONES[status] === 'unknown') {
     const line = Math.max(1, Math.round(side * 0.09));
     const inset = Math.max(1, Math.round(side * 0.08));
     context.strokeStyle = palette.inkSoft;
@@ -86,13 +85,13 @@ function drawHost(
     context.strokeRect(x + at, y + at, length, length);
     if (isLate) drawStripes(context, x + at, y + at, length, length, side * 0.1, palette.inkSoft);
     else if (fitsShape)
-      drawShape(context, GRADE_TONES[grade], x + shapeAt, y + shapeAt, shape, palette.inkSoft);
+      drawShape(context, STATUS_TONES[status], x + shapeAt, y + shapeAt, shape, palette.inkSoft);
     return;
   }
 
-  const inset = grade === 'LOW' ? Math.max(1, Math.round(side * 0.1)) : 0;
-  context.globalAlpha = palette.isStrong ? 1 : (OPACITY[grade]?.[step] ?? 1);
-  context.fillStyle = palette.levels[grade];
+  const inset = status === 'ok' ? Math.max(1, Math.round(side * 0.1)) : 0;
+  context.globalAlpha = palette.isStrong ? 1 : (OPACITY[status]?.[step] ?? 1);
+  context.fillStyle = palette.fills[status];
   context.fillRect(x + inset, y + inset, side - 2 * inset, side - 2 * inset);
   context.globalAlpha = 1;
   if (isLate) {
@@ -105,10 +104,11 @@ function drawHost(
       context.fillRect(x + shapeAt - margin, y + shapeAt - margin, box, box);
     }
   }
-  if (grade === 'OFFLINE' || (fitsShape && grade !== 'LOW')) {
-    const mark = grade === 'MEDIUM' ? palette.mediumMark : palette.mark;
-    drawShape(context, GRADE_TONES[grade], x + shapeAt, y + shapeAt, shape, mark);
-  } else if (grade === 'MEDIUM') {
+  if (status === 'offline' || (fitsShape && status !== 'ok')) {
+    const mark = status === 'warning' ? palette.mediumMark : palette.mark;
+    const icon = status === 'critical' ? 'triangle' : STATUS_TONES[status];
+    drawShape(context, icon, x + shapeAt, y + shapeAt, shape, mark);
+  } else if (status === 'warning') {
     cutCorner(context, x, y, side, palette.ground);
   }
 }

@@ -33,12 +33,15 @@ const over = (colour: Colour, ground: Colour, opacity: number) =>
 
 describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
   it.each([
-    ['medium', 'MEDIUM', 'chart-medium-ink'],
-    ['high', 'HIGH', 'high-ink'],
-  ] as const)('the shape of %s is visible on every strength of its colour', (level, grade, ink) => {
-    for (const opacity of OPACITY[grade] ?? []) {
-      const cell = over(token(`chart-${level}`, theme), token('ground', theme), opacity);
-      expect(contrast(token(ink, theme), cell)).toBeGreaterThanOrEqual(3);
-    }
-  });
+    ['medium', 'warning', 'chart-medium-ink'],
+    ['high', 'critical', 'high-ink'],
+  ] as const)(
+    'the shape of %s is visible on every strength of its colour',
+    (level, status, ink) => {
+      for (const opacity of OPACITY[status] ?? []) {
+        const cell = over(token(`chart-${level}`, theme), token('ground', theme), opacity);
+        expect(contrast(token(ink, theme), cell)).toBeGreaterThanOrEqual(3);
+      }
+    },
+  );
 });

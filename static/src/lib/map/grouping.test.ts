@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { noCounts, type Grade } from '../fleet/levels';
+import { noCounts, type Status } from '../fleet/levels';
 import {
   arrange,
   isSameArrangement,
@@ -12,7 +12,7 @@ import {
 } from './grouping';
 
 interface TestHost extends GroupableHost {
-  readonly level?: Grade;
+  readonly level?: Status;
 }
 
 function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
@@ -20,7 +20,7 @@ function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
     hosts.map((_, index) => index),
     grouping,
     (index) => hosts[index],
-    (index) => hosts[index]?.level ?? 'LOW',
+    (index) => hosts[index]?.level ?? 'ok',
   );
 }
 
@@ -74,10 +74,10 @@ describe('arrange', () => {
 
   it('puts the most urgent level first and leaves out levels without hosts', () => {
     const hosts = [
-      { host: 'a', level: 'LOW' },
-      { host: 'b', level: 'HIGH' },
-      { host: 'c', level: 'LOW' },
-      { host: 'd', level: 'OFFLINE' },
+      { host: 'a', level: 'ok' },
+      { host: 'b', level: 'critical' },
+      { host: 'c', level: 'ok' },
+      { host: 'd', level: 'offline' },
     ] as const;
     expect(written(arranged(hosts, 'level'))).toBe('OFFLINE:3 HIGH:1 LOW:0,2');
   });
@@ -129,7 +129,7 @@ describe('isSameArrangement', () => {
 });
 
 it('each group is counted by itself', () => {
-  const grades = ['LOW', 'UNKNOWN', 'OFFLINE', 'HIGH', 'LOW'] as const;
+  const grades = ['ok', 'unknown', 'offline', 'critical', 'ok'] as const;
   const tallies = tally(
     {
       order: Uint32Array.of(4, 2, 0, 1, 3),
@@ -138,7 +138,7 @@ it('each group is counted by itself', () => {
         { kind: 'name', key: 'b', first: 2, end: 5 },
       ],
     },
-    (index) => grades[index] ?? 'LOW',
+    (index) => grades[index] ?? 'ok',
   );
   expect(tallies).toEqual([
     { hosts: 2, counts: { ...noCounts(), LOW: 1, OFFLINE: 1 } },

@@ -1,8 +1,8 @@
-/** Groups and orders the hosts of the map, and counts each group's hosts by grade. */
+/** Groups and orders the hosts of the map, and counts each group's hosts by status. */
 
-import { GRADES, noCounts, type Counts, type Grade } from '../fleet/levels';
+import { STATUSES, noCounts, type Counts, type Status } from '../fleet/status';
 
-/** The grouping as the URL spells it. */
+/** The grouping as the URL spells it. `level` groups by status. */
 export type Grouping = 'none' | 'level' | 'name' | `label:${string}`;
 
 /** What the hosts of a group have in common. */
@@ -20,7 +20,7 @@ export type GroupKind =
 
 export interface Group {
   readonly kind: GroupKind;
-  /** The level, name prefix or label value; empty for the other kinds. */
+  /** The status, name prefix or label value; empty for the other kinds. */
   readonly key: string;
   /** The position of the group's first host in `Arrangement.order`. */
   readonly first: number;
@@ -79,21 +79,21 @@ function isDigit(code: number): boolean {
 /**
  * Groups `hosts`, which are indices. Within each group they keep their order, usually by name.
  *
- * Levels are sorted by urgency. Other groups are sorted by size and not by the state of their
+ * Statuses are sorted by urgency. Other groups are sorted by size and not by the state of their
  * hosts, so that a group stays where the user last saw it.
  */
 export function arrange(
   hosts: readonly number[] | Uint32Array,
   grouping: Grouping,
   describe: (index: number) => GroupableHost | undefined,
-  gradeOf: (index: number) => Grade,
+  statusOf: (index: number) => Status,
 ): Arrangement {
   if (grouping === 'none') {
     const groups: Group[] =
       hosts.length === 0 ? [] : [{ kind: 'all', key: '', first: 0, end: hosts.length }];
     return { order: Uint32Array.from(hosts), groups };
   }
-  if (grouping === 'level') return toArrangement(byGrade(hosts, gradeOf));
+  if (grouping === 'level') return toArrangement(byStatus(hosts, statusOf));
   return toArrangement(byKey(hosts, grouping, describe));
 }
 
@@ -103,9 +103,9 @@ interface Members {
   readonly hosts: readonly number[];
 }
 
-function byGrade(hosts: Iterable<number>, gradeOf: (index: number) => Grade): Members[] {
-  const members = GRADES.map((key) => ({ kind: 'level' as const, key, hosts: [] as number[] }));
-  for (const index of hosts) members[GRADES.indexOf(gradeOf(index))]?.hosts.push(index);
+function byStatus(hosts: Iterable<number>, statusOf: (index: number) => Status): Members[] {
+  const members = STATUSES.map((key) => ({ kind: 'level' as const, key, hosts: [] as number[] }));
+  for (const index of hosts) members[STATUSES.indexOf(statusOf(index))]?.hosts.push(index);
   return members.filter(({ hosts }) => hosts.length > 0);
 }
 
@@ -188,11 +188,14 @@ export interface Tally {
   readonly counts: Counts;
 }
 
-/** Counts the hosts of each group by grade. */
-export function tally({ order, groups }: Arrangement, gradeOf: (index: number) => Grade): Tally[] {
+/** Counts the hosts of each group by status. */
+export function tally(
+  { order, groups }: Arrangement,
+  statusOf: (index: number) => Status,
+): Tally[] {
   return groups.map(({ first, end }) => {
     const counts = noCounts();
-    for (const index of order.subarray(first, end)) counts[gradeOf(index)] += 1;
+    for (const index of order.subarray(first, end)) counts[statusOf(index)] += 1;
     return { hosts: end - first, counts };
   });
 }

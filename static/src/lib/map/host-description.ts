@@ -1,12 +1,12 @@
 /** Describes one host of the map in text, for the tooltip and for screen readers. */
 
 import type { Alerts } from '../alerts/alerts.svelte';
-import { stateOf, type HostState } from '../fleet/host-state';
 import { titleOf } from '../fleet/names';
+import type { Status } from '../fleet/status';
 import type { Store } from '../fleet/store';
 import type { Info } from '../generated';
 import { alerts as alertCount, silenceMark } from '../messages/alerts';
-import { STATE_NAMES } from '../messages/common';
+import { STATUS_NAMES } from '../messages/common';
 import { COLUMN_NAMES, hostProblems } from '../messages/table';
 import { cellText, labelTexts } from '../table/cells';
 
@@ -15,7 +15,7 @@ const MAX_PROBLEMS = 5;
 export interface HostDescription {
   readonly host: string;
   readonly title: string;
-  readonly state: HostState;
+  readonly status: Status;
   /** What is wrong; may be empty. */
   readonly problem: string;
   /** Its active alerts; empty without any. */
@@ -34,17 +34,14 @@ export function describeHost(
   alerts: Pick<Alerts, 'of' | 'countOf' | 'silencesOf'>,
 ): HostDescription {
   const [count, raised] = [alerts.countOf(info.host), alerts.of(info.host)];
-  const state = stateOf(store, index, store.grade(index, serverNowMs), () => raised);
   return {
     host: info.host,
     title: titleOf(info),
-    state,
-    problem: hostProblems(store, index, state, raised, serverNowMs)
-      .slice(0, MAX_PROBLEMS)
-      .join(', '),
+    status: store.status(index, serverNowMs),
+    problem: hostProblems(store, index, raised, serverNowMs).slice(0, MAX_PROBLEMS).join(', '),
     alerts: count === 0 ? '' : alertCount(count),
     silence: silenceMark(alerts.silencesOf(info.host)),
-    metrics: (['cpu', 'memory', 'disk', 'load', 'age'] as const)
+    metrics: (['usage', 'cpu', 'memory', 'disk', 'load', 'age'] as const)
       .map((column) => [COLUMN_NAMES[column], cellText(store, index, column, serverNowMs)] as const)
       .filter(([, text]) => text !== ''),
     labels: labelTexts(info),
@@ -54,7 +51,7 @@ export function describeHost(
 /** Joins a description into one sentence. */
 export function accessibleLabel({
   title,
-  state,
+  status,
   problem,
   alerts,
   silence,
@@ -62,7 +59,7 @@ export function accessibleLabel({
   labels,
 }: HostDescription): string {
   const values = metrics.map((metric) => metric.join(' '));
-  return [title, STATE_NAMES[state], problem, alerts, silence, ...values, ...labels]
+  return [title, STATUS_NAMES[status], problem, alerts, silence, ...values, ...labels]
     .filter(Boolean)
     .join(', ');
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { GRADES } from '../fleet/levels';
+import { STATUSES } from '../fleet/status';
 import { storeOf, type FieldValues } from '../live/fixtures';
 import { decode, leadingResource, lookOf, LOOKS, STEPS, tileKey } from './look';
 
@@ -7,14 +7,14 @@ describe('lookOf', () => {
   it('gives each look a code that can be decoded', () => {
     const codes = new Set<number>();
     for (const isLate of [false, true]) {
-      for (const grade of GRADES) {
+      for (const status of STATUSES) {
         for (const cpu of [0, 25, 50, 75, 100, NaN]) {
           for (const hasAlerts of [false, true]) {
-            const look = lookOf(grade, cpu, isLate, hasAlerts);
+            const look = lookOf(status, cpu, isLate, hasAlerts);
             expect(look).toBeGreaterThanOrEqual(0);
             expect(look).toBeLessThan(LOOKS);
-            expect(decode(look)).toMatchObject({ grade, isLate, hasAlerts });
-            const silenced = decode(lookOf(grade, cpu, isLate, hasAlerts, true));
+            expect(decode(look)).toMatchObject({ status, isLate, hasAlerts });
+            const silenced = decode(lookOf(status, cpu, isLate, hasAlerts, true));
             expect(silenced).toEqual({ ...decode(look), isSilenced: true });
             codes.add(look);
           }
@@ -25,23 +25,23 @@ describe('lookOf', () => {
   });
 
   it('is stronger with more CPU, and weakest without a value', () => {
-    const steps = [NaN, 0, 24.9, 25, 99, 100].map((cpu) => decode(lookOf('LOW', cpu)).step);
+    const steps = [NaN, 0, 24.9, 25, 99, 100].map((cpu) => decode(lookOf('ok', cpu)).step);
     expect(steps).toEqual([0, 0, 0, 1, 3, 3]);
   });
 
   it('does not depend on the values of an offline host', () => {
-    expect(lookOf('OFFLINE', 90)).toBe(lookOf('OFFLINE', 3));
+    expect(lookOf('offline', 90)).toBe(lookOf('offline', 3));
   });
 });
 
 describe('tileKey', () => {
   it('changes only when the tile looks different', () => {
-    const look = lookOf('LOW', 10);
+    const look = lookOf('ok', 10);
     expect(tileKey(look, 10.2)).toBe(tileKey(look, 10.4));
     expect(tileKey(look, 0.02)).not.toBe(tileKey(look, 0.03));
     expect(tileKey(look, 10.2)).not.toBe(tileKey(look, 11));
     expect(tileKey(look, NaN)).not.toBe(tileKey(look, 0));
-    expect(tileKey(look, 10)).not.toBe(tileKey(lookOf('LOW', 10, true), 10));
+    expect(tileKey(look, 10)).not.toBe(tileKey(lookOf('ok', 10, true), 10));
   });
 });
 

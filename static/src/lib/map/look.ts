@@ -3,11 +3,11 @@
  * only when the number changes.
  */
 
-import { GRADES, type Grade } from '../fleet/levels';
+import { STATUS_TONES, STATUSES, type Status } from '../fleet/status';
 import type { Columns } from '../fleet/store';
 
 export interface CellLook {
-  readonly grade: Grade;
+  readonly status: Status;
   /** How strong the colour is, from 0 to `STEPS - 1`. It rises with the host's CPU usage. */
   readonly step: number;
   readonly isLate: boolean;
@@ -15,14 +15,14 @@ export interface CellLook {
   readonly isSilenced: boolean;
 }
 
-/** The number of colour strengths for each grade. */
+/** The number of colour strengths for each status. */
 export const STEPS = 4;
 
 /**
- * The number of looks without a silence: each grade and step, with or without the marks for "late"
+ * The number of looks without a silence: each status and step, with or without the marks for "late"
  * and "has alerts". The look of a silenced host is encoded by adding this number.
  */
-export const LOOKS = GRADES.length * STEPS * 4;
+export const LOOKS = STATUSES.length * STEPS * 4;
 
 /**
  * Encodes a host's look. `cpu` is in percent, or `NaN` if it is missing. A host that is offline,
@@ -30,22 +30,22 @@ export const LOOKS = GRADES.length * STEPS * 4;
  * missing.
  */
 export function lookOf(
-  grade: Grade,
+  status: Status,
   cpu: number,
   isLate = false,
   hasAlerts = false,
   isSilenced = false,
 ): number {
-  const isWeakest = grade === 'OFFLINE' || grade === 'UNKNOWN' || !(cpu > 0);
+  const isWeakest = status === 'offline' || STATUS_TONES[status] === 'unknown' || !(cpu > 0);
   const step = isWeakest ? 0 : Math.min(STEPS - 1, Math.floor((cpu / 100) * STEPS));
   const marks = (isLate ? 2 : 0) + (hasAlerts ? 1 : 0) + (isSilenced ? LOOKS : 0);
-  return (GRADES.indexOf(grade) * STEPS + step) * 4 + marks;
+  return (STATUSES.indexOf(status) * STEPS + step) * 4 + marks;
 }
 
 export function decode(look: number): CellLook {
   const rest = (look % LOOKS) >> 2;
   return {
-    grade: GRADES[Math.floor(rest / STEPS)] ?? 'UNKNOWN',
+    status: STATUSES[Math.floor(rest / STEPS)] ?? 'unknown',
     step: rest % STEPS,
     isLate: (look & 2) !== 0,
     hasAlerts: (look & 1) !== 0,

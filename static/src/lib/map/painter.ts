@@ -3,7 +3,7 @@
  * cells that changed, for a few milliseconds per frame.
  */
 
-import type { Grade } from '../fleet/levels';
+import type { Status } from '../fleet/status';
 import { inFrame, notInFrame } from '../frames';
 import { drawAtlas, drawSilenceMark } from './atlas';
 import type { MapLayout } from './layout';
@@ -23,7 +23,7 @@ export interface Scene {
 
 /** Reads the state of hosts. It is called for every cell on every repaint, so it must be fast. */
 export interface CellSource {
-  grade(index: number): Grade;
+  status(index: number): Status;
   /** The CPU usage in percent; `NaN` if it is missing. */
   cpu(index: number): number;
   isLate(index: number): boolean;
@@ -154,7 +154,7 @@ export class Painter {
     const source = this.#source;
     const hasAlerts = source.hasAlerts(index);
     const isSilenced = source.isSilenced(index);
-    const look = lookOf(source.grade(index), cpu, source.isLate(index), hasAlerts, isSilenced);
+    const look = lookOf(source.status(index), cpu, source.isLate(index), hasAlerts, isSilenced);
     const tile = layout.shape === 'cells' ? undefined : source.tile(index);
     const key = tile ? tileKey(look, tile.percentage, RESOURCES.indexOf(tile.resource)) : look;
     if (this.#drawn[position] === key) return false;

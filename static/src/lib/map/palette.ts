@@ -1,7 +1,7 @@
 /** Reads the theme's colours and font for the map. */
 
 import { readColours } from '../colours';
-import type { Grade } from '../fleet/levels';
+import type { Status } from '../fleet/status';
 import type { Theme } from '../theme.svelte';
 
 export interface MapPalette {
@@ -12,27 +12,28 @@ export interface MapPalette {
   readonly ink: string;
   readonly inkSoft: string;
   readonly track: string;
-  readonly levels: Readonly<Record<Grade, string>>;
-  /** The colour of each grade for text on `surface`. */
-  readonly textColours: Readonly<Record<Grade, string>>;
+  readonly fills: Readonly<Record<Status, string>>;
+  /** The colour of each status for text on `surface`. */
+  readonly textColours: Readonly<Record<Status, string>>;
   readonly mediumSoft: string;
   readonly high: string;
-  /** The colour of shapes and text on a HIGH background. */
+  /** The colour of shapes and text on a red background. */
   readonly mark: string;
-  /** The colour of shapes on a MEDIUM background, however pale that is. */
+  /** The colour of shapes on an amber background, however pale that is. */
   readonly mediumMark: string;
   readonly fontFamily: string;
   /** Whether the user asked for more contrast: colours are then always opaque. */
   readonly isStrong: boolean;
 }
 
-/** With `isStale`, all levels are grey, and differ only in shape and opacity. */
+/** With `isStale`, all statuses are grey, and differ only in shape and opacity. */
 export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): MapPalette {
   return readColours(theme, (colour, fontFamily) => {
-    const levels = (prefix: string): MapPalette['levels'] => {
-      const of = (level: string) => colour(isStale ? 'ink-soft' : prefix + level);
-      const [high, grey] = [of('high'), colour('ink-soft')];
-      return { OFFLINE: high, HIGH: high, UNKNOWN: grey, MEDIUM: of('medium'), LOW: of('low') };
+    const byStatus = (prefix: string): MapPalette['fills'] => {
+      const of = (name: string) => colour(isStale ? 'ink-soft' : prefix + name);
+      const [red, grey] = [of('high'), colour('ink-soft')];
+      const others = { warning: of('medium'), ok: of('low') };
+      return { offline: red, critical: red, unknown: grey, paused: grey, ...others };
     };
     return {
       ground: colour('ground'),
@@ -41,8 +42,8 @@ export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): 
       ink: colour('ink'),
       inkSoft: colour('ink-soft'),
       track: colour('track'),
-      levels: levels('chart-'),
-      textColours: { ...levels(''), LOW: colour(isStale ? 'ink-soft' : 'good') },
+      fills: byStatus('chart-'),
+      textColours: { ...byStatus(''), ok: colour(isStale ? 'ink-soft' : 'good') },
       mediumSoft: colour(isStale ? 'surface' : 'medium-soft'),
       high: colour(isStale ? 'ink-soft' : 'high'),
       mark: colour(isStale ? 'surface' : 'high-ink'),

@@ -1,13 +1,16 @@
-/** Draws the shapes of levels, and the stripes of late hosts, on the map's canvas. */
+/** Draws the shapes of statuses, and the stripes of late hosts, on the map's canvas. */
 
-import { SHAPES, type Tone } from '../../ui/tone';
+import { SHAPES } from '../../ui/tone';
 
-const paths: Partial<Record<Tone, Path2D>> = {};
+/** In a cell without text, a triangle tells a critical host from an offline one. */
+const PATHS = { ...SHAPES, triangle: 'M6 1 11.5 10.7H.5z' };
 
-/** Draws the shape of a tone into a square. */
+const paths: Partial<Record<keyof typeof PATHS, Path2D>> = {};
+
+/** Draws a shape into a square. */
 export function drawShape(
   context: CanvasRenderingContext2D,
-  tone: Tone,
+  shape: keyof typeof PATHS,
   x: number,
   y: number,
   size: number,
@@ -16,7 +19,7 @@ export function drawShape(
   context.save();
   context.transform(size / 12, 0, 0, size / 12, x, y);
   context.fillStyle = colour;
-  context.fill((paths[tone] ??= new Path2D(SHAPES[tone])));
+  context.fill((paths[shape] ??= new Path2D(PATHS[shape])));
   context.restore();
 }
 

@@ -1,11 +1,11 @@
 /** Draws tiles: the map's cells when they are large enough to show a host's name. */
 
-import { STATE_TONES, type HostState } from '../fleet/host-state';
-import type { Grade } from '../fleet/levels';
 import { nameParts } from '../fleet/names';
+import { STATUS_TONES, type Status } from '../fleet/status';
 import type { Store } from '../fleet/store';
 import * as format from '../format';
-import { FRESHNESS_NAMES, STATE_NAMES } from '../messages/common';
+import { STATUS_NAMES } from '../messages/common';
+import { LATE } from '../messages/map';
 import { COLUMN_NAMES } from '../messages/table';
 import { textWidth } from '../text-size.svelte';
 import { drawAlertMark, drawSilenceMark } from './atlas';
@@ -16,8 +16,7 @@ import { drawShape, drawStripes } from './shapes';
 
 export interface Tile {
   readonly name: string;
-  readonly grade: Grade;
-  readonly state: HostState;
+  readonly status: Status;
   /** The resource that gives the host its level. */
   readonly resource: Resource;
   /** The usage of that resource; `NaN` if it is missing. */
@@ -64,12 +63,12 @@ function drawFrame(
   rem: number,
   palette: MapPalette,
 ) {
-  const { grade, isLate } = tile;
-  const isUnknown = grade === 'UNKNOWN';
-  const isFilled = grade === 'HIGH' || grade === 'OFFLINE';
+  const { status, isLate } = tile;
+  const isUnknown = STATUS_TONES[status] === 'unknown';
+  const isFilled = status === 'critical' || status === 'offline';
   const line = Math.max(1, Math.round(rem / 16));
   const ink = isFilled ? palette.mark : palette.ink;
-  const labelColour = isFilled ? palette.mark : palette.textColours[grade];
+  const labelColour = isFilled ? palette.mark : palette.textColours[status];
 
   context.fillStyle = palette.ground;
   context.fillRect(x, y, width, height);
@@ -79,7 +78,7 @@ function drawFrame(
     ? palette.ground
     : isFilled
       ? palette.high
-      : grade === 'MEDIUM'
+      : status === 'warning'
         ? palette.mediumSoft
         : palette.surface;
   context.fill();
@@ -100,9 +99,9 @@ function drawFrame(
   }
   context.strokeStyle = isFilled
     ? palette.high
-    : grade === 'LOW'
+    : status === 'ok'
       ? palette.line
-      : palette.levels[grade];
+      : palette.fills[status];
   context.lineWidth = line;
   context.setLineDash(isLate || isUnknown ? [rem / 4, rem / 5] : []);
   context.stroke();
@@ -119,7 +118,7 @@ export function drawTile(
   palette: MapPalette,
 ): void {
   const { isFilled, ink, labelColour } = drawFrame(context, tile, rectangle, rem, palette);
-  const { state } = tile;
+  const { status } = tile;
   const { x, width } = rectangle;
   const y = rectangle.y + (rectangle.height - TILE_HEIGHT * rem) / 2;
   const left = Math.round(x + PADDING * rem);
@@ -158,13 +157,16 @@ export function drawTile(
 
   const labelBaseline = Math.round(y + 2.3 * rem);
   const shape = Math.round(0.62 * rem);
-  drawShape(context, STATE_TONES[state], left, labelBaseline - shape, shape, labelColour);
+  drawShape(context, STATUS_TONES[status], left, labelBaseline - shape, shape, labelColour);
   context.font = `550 ${LABEL_SIZE * rem}px ${palette.fontFamily}`;
   context.fillStyle = labelColour;
   const labelLeft = left + shape + Math.round(0.35 * rem);
-  // In a narrow tile, shape and colour alone show the level.
-  if (context.measureText(`${STATE_NAMES[state]} ${usageText(tile)}`).width <= right - labelLeft) {
-    context.fillText(STATE_NAMES[state], labelLeft, labelBaseline);
+  // In a narrow tile, shape and colour alone show the status.
+  if (
+    context.measureText(`${STATUS_NAMES[status]} ${usageText(tile)}`).width <=
+    right - labelLeft
+  ) {
+    context.fillText(STATUS_NAMES[status], labelLeft, labelBaseline);
   }
   context.textAlign = 'right';
   context.fillStyle = ink;
@@ -181,7 +183,7 @@ export function drawTile(
 }
 
 /**
- * Draws a small tile with only the level's shape and the name. Alerts and silences are marked as on
+ * Draws a small tile with only the status's shape and the name. Alerts and silences are marked as on
  * a cell.
  */
 export function drawName(
@@ -198,7 +200,7 @@ export function drawName(
   const middle = y + height / 2;
   drawShape(
     context,
-    STATE_TONES[tile.state],
+    STATUS_TONES[tile.status],
     left,
     Math.round(middle - shape / 2),
     shape,
@@ -231,30 +233,26 @@ export function drawName(
 /** Draws the usage bar, unless the usage is stale or missing. */
 function drawBar(
   context: CanvasRenderingContext2D,
-  { grade, isLate, percentage }: Tile,
+  { status, isLate, percentage }: Tile,
   { x, y, width, height }: Rectangle,
   isFilled: boolean,
   palette: MapPalette,
 ): void {
-  if (isLate || grade === 'OFFLINE' || Number.isNaN(percentage)) return;
+  if (isLate || status === 'offline' || Number.isNaN(percentage)) return;
   const [top, thickness] = [Math.round(y), Math.max(2, Math.round(height))];
   context.fillStyle = isFilled ? palette.mark : palette.track;
   context.globalAlpha = isFilled ? 0.3 : 1;
   context.fillRect(x, top, width, thickness);
   context.globalAlpha = 1;
-  context.fillStyle = isFilled ? palette.mark : palette.levels[grade];
+  context.fillStyle = isFilled ? palette.mark : palette.fills.ok;
   context.fillRect(x, top, Math.round((width * percentage) / 100), thickness);
 }
 
 function usageText(tile: Tile): string {
-  if (tile.grade === 'OFFLINE') return '';
-  if (tile.isLate) return FRESHNESS_NAMES.late;
-  // Leave out the usage: in these states the problem is something else, such as a failed service.
-  if (tile.state === 'failed' || tile.state === 'warning') return '';
-  const name = COLUMN_NAMES[tile.resource];
-  if (Number.isNaN(tile.percentage))
-    return tile.grade === 'LOW' || tile.grade === 'UNKNOWN' ? '' : name;
-  return `${name} ${format.wholePercentage(tile.percentage)}`;
+  if (tile.status === 'offline') return '';
+  if (tile.isLate) return LATE;
+  if (Number.isNaN(tile.percentage)) return '';
+  return `${COLUMN_NAMES[tile.resource]} ${format.wholePercentage(tile.percentage)}`;
 }
 
 /** As much of a name as fits, with an ellipsis. */

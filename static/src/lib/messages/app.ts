@@ -1,33 +1,13 @@
 /** Defines the texts of the navigation, the tab's title and the empty states. */
 
 import { isLoopback } from '../address';
-import type { Counts } from '../fleet/levels';
 import * as format from '../format';
-import { checks } from './common';
+import { alerts } from './alerts';
 
-/**
- * The title of the browser tab. It begins with "not live" while the values are stale. Then it
- * counts open alerts, hosts that are offline, high or failed, and checks that are down. It ends
- * with the host or check on display.
- */
-export function title(
-  { OFFLINE: offline, HIGH: high }: Pick<Counts, 'OFFLINE' | 'HIGH'>,
-  openAlerts: number,
-  isLive: boolean,
-  shownName?: string,
-  checksDown = 0,
-  highLabel = 'High',
-): string {
+/** The title of the browser tab: `(not live, 2 alerts) nas · Resources`. */
+export function title(openAlerts: number, isLive: boolean, shownName?: string): string {
   const subject = shownName === undefined ? 'Resources' : `${shownName} · Resources`;
-  const parts = [
-    ...(isLive ? [] : ['not live']),
-    ...(openAlerts > 0
-      ? [`${format.count(openAlerts)} ${openAlerts === 1 ? 'alert' : 'alerts'}`]
-      : []),
-    ...(offline > 0 ? [`${format.count(offline)} offline`] : []),
-    ...(high > 0 ? [`${format.count(high)} ${highLabel.toLowerCase()}`] : []),
-    ...(checksDown > 0 ? [`${checks(checksDown)} down`] : []),
-  ];
+  const parts = [!isLive && 'not live', openAlerts > 0 && alerts(openAlerts)].filter(Boolean);
   return parts.length > 0 ? `(${parts.join(', ')}) ${subject}` : subject;
 }
 
@@ -42,14 +22,7 @@ export const NAVIGATION = {
     alert: 'Alerts',
     settings: SETTINGS_LABEL,
   },
-  /** The word after the count beside each section. */
-  problems: {
-    host: 'with problems',
-    container: 'failed',
-    check: 'down',
-    alert: 'open',
-    settings: '',
-  },
+  open: (count: number) => `${format.count(count)} open`,
 } as const;
 
 export const HOST_VIEWS = { label: 'Show hosts as', table: 'Table', map: 'Map' } as const;

@@ -1,35 +1,25 @@
 /** Defines the texts that several views share. */
 
-import type { HostState } from '../fleet/host-state';
-import type { Grade } from '../fleet/levels';
-import type { Freshness } from '../fleet/store';
+import type { Status } from '../fleet/status';
 import * as format from '../format';
+import type { Level } from '../generated';
 
-export const LEVEL_NAMES: Readonly<Record<Grade, string>> = {
-  OFFLINE: 'Offline',
+export const LEVEL_NAMES: Readonly<Record<Level, string>> = {
   HIGH: 'High',
-  UNKNOWN: 'Unknown',
   MEDIUM: 'Medium',
   LOW: 'Low',
 };
 
-export const STATE_NAMES: Readonly<Record<HostState, string>> = {
+export const STATUS_NAMES: Readonly<Record<Status, string>> = {
   offline: 'Offline',
-  failed: 'Failed',
-  high: 'High',
-  highOrFailed: 'High or failed',
+  critical: 'Critical',
   unknown: 'Unknown',
-  paused: 'Paused',
   warning: 'Warning',
-  medium: 'Medium',
+  paused: 'Paused',
   ok: 'OK',
 };
 
-export const FRESHNESS_NAMES: Readonly<Record<Freshness, string>> = {
-  fresh: '',
-  late: 'late',
-  offline: 'offline',
-};
+export const lastSeen = (ageMs: number): string => `Last seen ${format.age(ageMs)} ago`;
 
 /** Shown beside a list whose order is frozen. */
 export const ORDER_PAUSED = {

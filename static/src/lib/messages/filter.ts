@@ -1,27 +1,27 @@
 /** Defines the texts of the host filter, and of the counts that can be clicked to filter. */
 
-import { COMPARED, type FilterProblem } from '../filter/filter';
+import { COMPARED, STATES, type FilterProblem } from '../filter/filter';
 import type { UnknownLabel } from '../filter/suggest';
-import type { Grade } from '../fleet/levels';
+import type { Status } from '../fleet/status';
 import * as format from '../format';
 import { hosts, withoutStop } from './common';
 
-export const GRADE_EXPLANATIONS: Readonly<Partial<Record<Grade, string>>> = {
-  OFFLINE: 'Hosts that have stopped reporting',
-  UNKNOWN: 'Hosts that are paused, missed three samples, or report no CPU, memory or disk',
+export const STATUS_EXPLANATIONS: Readonly<Partial<Record<Status, string>>> = {
+  offline: 'Hosts that have stopped reporting',
+  critical: 'Hosts on which something has failed, or is beyond its alert threshold',
+  unknown: 'Hosts whose last three samples are missing, or that report no CPU, memory or disk',
 };
 
 export const ALL = 'All';
-export const WITH_ALERTS = { name: 'Has alerts', explanation: 'Hosts with active alerts' } as const;
 export const COUNTS_LABEL = 'Filter by status';
 
 export const FILTER = {
   label: 'Filter hosts',
-  placeholder: 'Search: web role:db cpu>80',
+  placeholder: 'Search hosts, labels or containers',
   suggestions: 'Suggestions',
   help: 'Search syntax',
   examples: [
-    ['web', 'part of a name, or the start of a label or tag'],
+    ['web', 'part of a name, the start of a label or tag, or else a container'],
     ['web-1,web-2', 'any of them'],
     ['web-*', 'start of the name; ? is one character'],
     ['role:db', 'a label of the host'],
@@ -29,11 +29,8 @@ export const FILTER = {
     ['-web -role:db', 'hosts that do not match; also !web'],
     ['site:"New York"', 'a value with spaces'],
     ['has:alerts', 'hosts with active alerts'],
-    [
-      'level:high,medium',
-      'high includes failed, medium includes warning; also low, unknown, offline',
-    ],
-    ['state:late', 'missed three samples; also fresh and offline'],
+    ['state:critical,offline', 'also warning, unknown, paused, ok, late and fresh'],
+    ['level:high', 'high usage, or critical; also medium, low, unknown and offline'],
     ['cpu>80', 'also >=, <, <= and ='],
     ['received>10M', 'bytes per second; also k and G'],
     ['container:db:memory>2GiB', 'any metric, by its name'],
@@ -53,8 +50,9 @@ export const ACTIONS = {
   silenceTitle: (label: string) => `Pause notifications of hosts with ${label}`,
 } as const;
 
-export function listed(count: number, total: number): string {
-  return count === total ? hosts(total) : `${format.count(count)} of ${hosts(total)}`;
+export function listed(count: number, total: number, isByContainer = false): string {
+  const text = count === total ? hosts(total) : `${format.count(count)} of ${hosts(total)}`;
+  return isByContainer && count > 0 ? `${text}, by container name` : text;
 }
 
 /** Says how many hosts are offline or late; empty when none is. */
@@ -72,7 +70,7 @@ export function filterProblem({ term, kind }: FilterProblem): string {
     case 'level':
       return `Unknown level in “${term}”. Use high, medium, low, unknown or offline.`;
     case 'state':
-      return `Unknown state in “${term}”. Use fresh, late or offline.`;
+      return `Unknown state in “${term}”. Use ${STATES.join(', ')}.`;
     case 'has':
       return `Unknown term “${term}”. Use has:alerts, has:failed, has:warning or has:unknown.`;
     case 'item':
@@ -116,6 +114,3 @@ export const NO_MATCH = {
   text: 'Change or clear the search.',
   action: 'Show all hosts',
 };
-
-/** The label for hosts that were OK, and are unknown only because a part of the hub is down. */
-export const WAS_OK = 'Unknown, was OK';

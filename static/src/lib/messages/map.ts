@@ -1,13 +1,9 @@
 /** Defines the texts of the host map. */
 
-import type { HostState } from '../fleet/host-state';
-import { GRADES, type Grade } from '../fleet/levels';
+import { STATUSES, type Status } from '../fleet/status';
 import * as format from '../format';
 import type { Group, Tally } from '../map/grouping';
-import { hosts, STATE_NAMES } from './common';
-
-/** The state under which each grade is shown, such as "Failed" or "High" for the grade HIGH. */
-type States = Readonly<Record<Grade, HostState>>;
+import { hosts, STATUS_NAMES } from './common';
 
 export const MAP = 'Map of hosts';
 export const KEYS =
@@ -31,16 +27,12 @@ export const WITH_SILENCE = 'Silenced';
 export const ALERT_SIGN = '!';
 
 /** The heading of a group; `label` is what hosts are grouped by, if it is a label. */
-export function groupName(
-  { kind, key, first, end }: Group,
-  label: string | undefined,
-  states: States,
-): string {
+export function groupName({ kind, key, first, end }: Group, label: string | undefined): string {
   switch (kind) {
     case 'all':
       return 'All hosts';
     case 'level':
-      return STATE_NAMES[states[key as Grade]];
+      return STATUS_NAMES[key as Status];
     case 'name':
       return end - first === 1 ? key : `${key}*`;
     case 'label':
@@ -53,9 +45,9 @@ export function groupName(
 }
 
 /** `120 hosts: 2 Offline, 118 OK.` */
-export function describeTally({ hosts: all, counts }: Tally, states: States): string {
-  const parts = GRADES.filter((grade) => counts[grade] > 0).map(
-    (grade) => `${format.count(counts[grade])} ${STATE_NAMES[states[grade]]}`,
+export function describeTally({ hosts: all, counts }: Tally): string {
+  const parts = STATUSES.filter((status) => counts[status] > 0).map(
+    (status) => `${format.count(counts[status])} ${STATUS_NAMES[status]}`,
   );
   return `${hosts(all)}: ${parts.join(', ')}.`;
 }

@@ -1,9 +1,8 @@
 /** Defines the texts of the host table. */
 
-import { levelOfAlert } from '../alerts/colour';
+import { statusOfAlert } from '../alerts/colour';
 import { isDormant } from '../alerts/recurrence';
-import { isAboutResource, type HostState } from '../fleet/host-state';
-import type { Grade } from '../fleet/levels';
+import { levelOfNumber } from '../fleet/levels';
 import { MAX_PICKED } from '../fleet/picked';
 import type { Columns, Store } from '../fleet/store';
 import * as format from '../format';
@@ -19,13 +18,14 @@ import {
   type LabelColumn,
 } from '../table/columns';
 import { condition } from './alerts';
-import { hosts, LEVEL_NAMES } from './common';
+import { hosts, lastSeen, LEVEL_NAMES } from './common';
 import { itemName, metricName } from './metrics';
 
 /** The short column headings. `COLUMN_EXPLANATIONS` has the long ones. */
 export const COLUMN_NAMES: Readonly<Record<FixedColumn, string>> = {
   name: 'Host',
   level: 'Status',
+  usage: 'Usage',
   cpu: 'CPU',
   chart: 'Recent CPU',
   memory: 'Memory',
@@ -42,7 +42,8 @@ export const COLUMN_NAMES: Readonly<Record<FixedColumn, string>> = {
 
 const COLUMN_EXPLANATIONS: Readonly<Record<FixedColumn, string>> = {
   name: 'Name of the host',
-  level: 'Worst state of its resources, services, drives and alerts',
+  level: 'Whether it is offline, has alerts, or something on it has failed',
+  usage: 'Highest level of its CPU, memory, swap and disks',
   cpu: 'CPU in use, all cores together',
   chart: 'CPU over the last two minutes',
   memory: 'Memory in use',
@@ -142,32 +143,14 @@ export function itemProblem({ kind, name, text }: FleetItem, kinds: readonly Kin
   return (title ? `${title} ${name}` : itemName(kind, name)) + (text ? `: ${text}` : '');
 }
 
-/** Explains an amber or red bar. */
-export function raisedLevel(column: FixedColumn, level: Grade): string | undefined {
-  if (level !== 'MEDIUM' && level !== 'HIGH') return undefined;
-  return `${COLUMN_NAMES[column]} is ${LEVEL_NAMES[level]}. Levels are set in Settings > Thresholds.`;
-}
-
-/** The default percentage range of a disk's Medium (1) and High (2) levels. */
-const DISK_RANGES: Readonly<Partial<Record<number, readonly [number, number]>>> = {
-  1: [80, 90],
-  2: [90, 100],
-};
-
-/**
- * Describes a resource that causes a host's level, as in `Disk / at 84%`.
- *
- * For disks, the table knows only the used space of the fullest one. That percentage is left out if
- * several disks cause the level, or if it is outside the level's default range. The cause may then
- * be inodes or another disk.
- */
-function usage(name: string, causes: readonly string[], columns: Columns, index: number): string {
-  const column = (['cpu', 'memory', 'swap'] as const).find((one) => one === name) ?? 'disk';
-  const value = columns[column][index] ?? NaN;
-  const [from = NaN, to = NaN] = DISK_RANGES[columns.diskLevel[index] ?? 0] ?? [];
-  const isOnlyDisk = causes.filter((cause) => cause.startsWith('disk:')).join() === name;
-  const isKnown = column === 'disk' ? isOnlyDisk && value >= from && value <= to : value >= 0;
-  return `${metricName(name)} ${isKnown ? `at ${format.wholePercentage(value)}` : 'usage'}`;
+/** Names the resources that give a host its level of usage. */
+export function usageCauses(store: Store, index: number): string | undefined {
+  const level = levelOfNumber(store.columns.level[index]);
+  if (level === undefined || level === 'LOW') return undefined;
+  // The server omits `causes` if the CPU is the only cause of the host's level.
+  const { causes = ['cpu'] } = store.info(index) ?? {};
+  const names = causes.map((name) => metricName(name)).join(', ');
+  return `${LEVEL_NAMES[level]} usage: ${names}. Levels are set in Settings > Thresholds.`;
 }
 
 /**
@@ -177,29 +160,21 @@ function usage(name: string, causes: readonly string[], columns: Columns, index:
 export function hostProblems(
   store: Store,
   index: number,
-  state: HostState,
   alerts: readonly AlertEntry[],
   serverNowMs: number,
   named: readonly string[] = [],
 ): string[] {
-  if (state === 'paused') return [];
-  const { receivedMs, cpuLevel } = store.columns;
+  if (store.status(index, serverNowMs) === 'paused') return [];
   if (store.freshness(index, serverNowMs) !== 'fresh')
-    return [`No data for ${format.age(serverNowMs - (receivedMs[index] ?? NaN))}`];
-  // The server omits `causes` if the CPU is the only cause of the host's level.
-  const { causes = cpuLevel[index] ? ['cpu'] : [], items } = store.info(index) ?? {};
-  const rank = (alert: AlertEntry) => Number(levelOfAlert(alert) !== 'HIGH');
+    return [lastSeen(serverNowMs - (store.columns.receivedMs[index] ?? NaN))];
+  const items = store.info(index)?.items;
+  const rank = (alert: AlertEntry) => Number(statusOfAlert(alert) === 'warning');
   const raised = alerts.filter((alert) => !isDormant(alert)).sort((a, b) => rank(a) - rank(b));
-  // Leave out the usage if alerts say the same in more detail.
-  const resources = raised.some(isAboutResource)
-    ? []
-    : causes.map((name) => usage(name, causes, store.columns, index));
   const counted = (['failed', 'warning', 'unknown'] as const).flatMap((word) => {
     if (!items?.[word] || raised.some(({ kind }) => kind === 'failed')) return [];
     return word !== 'unknown' && named.length > 0 ? named : `${items[word]} ${word}`;
   });
-  const others = [...raised.map(condition), ...new Set(counted)];
-  return state === 'high' ? [...resources, ...others] : [...others, ...resources];
+  return [...raised.map(condition), ...new Set(counted)];
 }
 
 export function printedCaption(

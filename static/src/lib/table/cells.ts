@@ -2,9 +2,11 @@
 
 import { COMPARED, type ComparedName } from '../filter/filter';
 import { labelText as oneLabel } from '../fleet/label';
+import { levelOfNumber } from '../fleet/levels';
 import type { Store } from '../fleet/store';
 import * as format from '../format';
 import type { Info } from '../generated';
+import { LEVEL_NAMES } from '../messages/common';
 import {
   isLabelColumn,
   isMetricColumn,
@@ -46,6 +48,10 @@ export function cellText(
   const info = store.info(index);
   const write = (value = NaN, how = format.age) => (Number.isNaN(value) ? '' : how(value));
   if (column === 'labels') return labelText(info);
+  if (column === 'usage') {
+    const level = levelOfNumber(columns.level[index]);
+    return level === undefined ? '' : LEVEL_NAMES[level];
+  }
   if (column === 'age') return write(serverNowMs - (columns.receivedMs[index] ?? NaN));
   if (column === 'uptime')
     return write((columns.timestampMs[index] ?? NaN) - (info?.booted_ms ?? NaN));

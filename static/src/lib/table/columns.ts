@@ -3,10 +3,11 @@
 import { COMPARED } from '../filter/filter';
 import type { Columns } from '../fleet/store';
 
-/** The columns that every table can have. */
+/** The columns that every table can have. `level` is the status, as saved URLs call it so. */
 export const COLUMNS = [
   'name',
   'level',
+  'usage',
   'cpu',
   'chart',
   'memory',
@@ -49,7 +50,9 @@ export const isUsage = (column: string): column is 'cpu' | 'memory' | 'swap' | '
 
 /** Whether a column shows a plain value, which is aligned to the right. */
 export const isNumber = (column: string): boolean =>
-  !isUsage(column) && !isLabelColumn(column) && !['name', 'level', 'chart'].includes(column);
+  !isUsage(column) &&
+  !isLabelColumn(column) &&
+  !['name', 'level', 'usage', 'chart'].includes(column);
 
 /** The columns that have a sort shortcut, which is their first letter. */
 export const SORT_SHORTCUTS = ['cpu', 'memory', 'disk'] as const;
@@ -61,6 +64,7 @@ export type Direction = 'ascending' | 'descending';
 export const DEFAULT_COLUMNS: readonly HostColumn[] = [
   'name',
   'level',
+  'usage',
   'cpu',
   'chart',
   'memory',
@@ -71,7 +75,9 @@ export const DEFAULT_COLUMNS: readonly HostColumn[] = [
 ];
 
 /** The default columns on a phone, where a card fits four values in a line. */
-export const CARD_COLUMNS = DEFAULT_COLUMNS.filter((one) => one !== 'load' && one !== 'received');
+export const CARD_COLUMNS = DEFAULT_COLUMNS.filter(
+  (one) => !['chart', 'load', 'received'].includes(one),
+);
 
 /** A column's minimum width in rem, and its share of the remaining width. */
 interface Width {
@@ -80,15 +86,16 @@ interface Width {
 }
 
 export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
-  name: { min: 8, share: 12.5 },
-  level: { min: 7.5, share: 21 },
-  cpu: { min: 4.8, share: 5 },
-  chart: { min: 6, share: 6 },
-  memory: { min: 8, share: 6 },
+  name: { min: 8, share: 12 },
+  level: { min: 7.5, share: 24 },
+  usage: { min: 5.2, share: 2 },
+  cpu: { min: 4, share: 4.5 },
+  chart: { min: 5, share: 5 },
+  memory: { min: 7.2, share: 5 },
   swap: { min: 4.5, share: 3 },
-  disk: { min: 4.8, share: 5 },
-  load: { min: 3.5, share: 1 },
-  received: { min: 5.5, share: 1 },
+  disk: { min: 4, share: 4.5 },
+  load: { min: 3, share: 1 },
+  received: { min: 5, share: 1 },
   sent: { min: 5.5, share: 1 },
   temperature: { min: 4, share: 1 },
   uptime: { min: 4.5, share: 1 },
@@ -100,7 +107,10 @@ export const widthOfColumn = (column: HostColumn): Width =>
   isMetricColumn(column) ? { min: 7.5, share: 4 } : WIDTHS[column];
 
 /** The store's array for each column that has one. `sort.ts` handles the other columns itself. */
-export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = COMPARED;
+export const SORT_COLUMN: Readonly<Partial<Record<SortKey, keyof Columns>>> = {
+  ...COMPARED,
+  usage: 'level',
+};
 
 export function isSortKey(text: string | undefined): text is SortKey {
   return isColumn(text) ? text !== 'chart' : isLabelColumn(text ?? '');
@@ -176,6 +186,7 @@ const BY_IMPORTANCE: readonly HostColumn[] = [
   'level',
   'cpu',
   'memory',
+  'usage',
   'age',
   'disk',
   'load',

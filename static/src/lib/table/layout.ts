@@ -17,7 +17,7 @@ export const LINE_REM = 3.25;
 export const GAP_REM = 1;
 
 /** The height of a card without metrics: name, status and padding. */
-const CARD_REM = 1.25 + 1.8 + 0.7;
+const CARD_REM = 1.4 + 1.9 + 0.9;
 
 const CARD_LINE_REM = 2.5;
 const METRICS_PER_LINE = 4;

@@ -1,7 +1,7 @@
 /** Sorts the hosts of the table by a column, unless their order is frozen. */
 
-import { urgency } from '../fleet/levels';
 import { NameRanks } from '../fleet/names';
+import { urgency } from '../fleet/status';
 import type { Store } from '../fleet/store';
 import { FreezableList } from '../order-freeze.svelte';
 import { labelText, labelValue } from './cells';
@@ -81,7 +81,7 @@ function sortValueOf(
     return (index) => store.metrics.value(metric, store.info(index)?.host ?? '');
   }
   const name = SORT_COLUMN[key];
-  if (name === undefined) return (index) => urgency(store.grade(index, serverNowMs));
+  if (name === undefined) return (index) => urgency(store.status(index, serverNowMs));
   const column = columns[name];
   return (index) => column[index] ?? NaN;
 }

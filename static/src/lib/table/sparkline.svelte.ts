@@ -20,7 +20,10 @@ const SPAN_INTERVALS = 24;
 /** The line has a gap between two points that are more than this many intervals apart. */
 const GAP_INTERVALS = 1.5;
 
-const LINE_WIDTH = 1.25;
+/** The chart ends at the first of these percentages above its peak, so that an idle host has a shape. */
+const TOPS = [20, 50];
+
+const LINE_WIDTH = 1.5;
 const DOT_RADIUS = 1.6;
 const MARGIN = 3;
 
@@ -85,19 +88,19 @@ function draw(
   if (series === undefined || newestMs === undefined) return;
   const spanMs = Math.max(SPAN_MS, SPAN_INTERVALS * intervalMs);
   const x = (timeMs: number) => MARGIN + (1 - (newestMs - timeMs) / spanMs) * (width - 2 * MARGIN);
-  const y = (percentage: number) => MARGIN + (1 - percentage / 100) * (height - MARGIN - 1);
+  // The series drops points that are close together, so the remaining ones can be
+  // `CLOSEST_POINTS_MS` apart without a gap.
+  const gapMs = Math.max(CLOSEST_POINTS_MS, GAP_INTERVALS * intervalMs);
+  const shown = runs(series, newestMs - spanMs, gapMs);
+  const fits = (top: number) => shown.every((run) => run.every((one) => one.percentage <= top));
+  const top = TOPS.find(fits) ?? 100;
+  const y = (percentage: number) => MARGIN + (1 - percentage / top) * (height - MARGIN - 1);
 
   context.lineWidth = LINE_WIDTH;
   context.lineJoin = 'round';
   context.strokeStyle = colours.line;
   context.fillStyle = colours.area;
-  for (const run of runs(
-    series,
-    newestMs - spanMs,
-    // The series drops points that are close together, so the remaining ones can be
-    // `CLOSEST_POINTS_MS` apart without a gap.
-    Math.max(CLOSEST_POINTS_MS, GAP_INTERVALS * intervalMs),
-  )) {
+  for (const run of shown) {
     const [first, last] = [run[0], run.at(-1)];
     if (first === undefined || last === undefined) continue;
     if (run.length === 1) {

@@ -1,0 +1,56 @@
+//! Decides the status of a host from its alerts. The analyzer's level of usage plays no part: a
+//! busy host without an alert is healthy.
+
+use resources_core::contract::{AlertKind, Level};
+use resources_history::alerts::AlertEntry;
+use resources_model::alert_subject::AlertSubject;
+use serde::{Deserialize, Serialize};
+
+/// The status that a host's active alerts give it. Later variants are worse.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub enum HostStatus {
+    /// Something needs attention, but works.
+    Warning,
+    /// Something is down, has failed, or is beyond its threshold.
+    Critical,
+    /// The host sends no samples, or its tracker was stopped.
+    Offline,
+}
+
+impl HostStatus {
+    /// The status that `alert` gives its host; `None` between two episodes of a recurring problem.
+    pub(crate) fn of(alert: &AlertEntry) -> Option<Self> {
+        let is_list = matches!(alert.subject(), AlertSubject::List(_));
+        let status = match (alert.kind, alert.level) {
+            _ if alert.is_dormant() => return None,
+            (AlertKind::Silent | AlertKind::Stopped, _) => Self::Offline,
+            // A list that cannot be read is unknown, and not known to have failed.
+            _ if is_list => Self::Warning,
+            (_, Some(Level::High)) => Self::Critical,
+            (AlertKind::Unusual | AlertKind::Restarted | AlertKind::Clock, _) | (_, Some(_)) => {
+                Self::Warning
+            }
+            (_, None) => Self::Critical,
+        };
+        Some(status)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    #[test]
+    fn alerts_give_the_same_status_as_in_the_dashboard() {
+        let cases = include_str!("../../../static/src/lib/cases/statuses.json");
+        for (fields, status) in serde_json::from_str::<Vec<(Value, _)>>(cases).unwrap() {
+            let mut alert = json!({"id": "a", "host": "nas", "since_ms": 1, "timestamp_ms": 1});
+            alert.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+            assert_eq!(HostStatus::of(&serde_json::from_value(alert).unwrap()), status, "{fields}");
+        }
+    }
+}

@@ -1,0 +1,1 @@
+export type HostStatus = "warning" | "critical" | "offline";
