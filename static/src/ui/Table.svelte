@@ -21,6 +21,7 @@
 <script lang="ts" generics="Row">
   import type { Snippet } from 'svelte';
   import type { HTMLAttributes } from 'svelte/elements';
+  import { SORT } from '../lib/messages/table';
   import Icon from './Icon.svelte';
   import type { Sort } from './sort';
 
@@ -64,7 +65,7 @@
 <table class:cards={hasCards} class:compact={isCompact}>
   <caption class="unseen">{caption}</caption>
   <thead>
-    <tr>
+    <tr data-sort-label={SORT.label}>
       {#each columns as { id, heading, kind, isSortable } (id)}
         {@const direction = sort?.by === id ? sort.direction : undefined}
         <th scope="col" class={kind} data-column={id} aria-sort={direction}>
@@ -151,14 +152,21 @@
     overflow-wrap: anywhere;
   }
 
+  /* A table full of underlined, coloured names would be restless. */
+  tbody tr:not(.details) :global(a:not(:hover, .button)) {
+    color: inherit;
+    text-decoration: none;
+  }
+
   .name :global(a) {
-    font-weight: 550;
-    text-decoration-color: var(--line-strong);
+    font-weight: 600;
   }
 
   .group th {
     padding-top: var(--gap);
+    font-size: var(--text-small);
     font-weight: 650;
+    color: var(--ink-soft);
     white-space: normal;
     overflow-wrap: anywhere;
   }
@@ -185,13 +193,28 @@
       display: block;
     }
 
+    /* All cards have the same grid, so that their values line up. */
     .cards {
       tr {
+        display: grid;
+        grid-auto-flow: dense;
+        grid-template-columns: repeat(auto-fill, minmax(4.3rem, 1fr));
+        gap: 0.3rem var(--gap-small);
+        padding-block: 0.6rem;
+      }
+
+      thead tr {
         display: flex;
         flex-wrap: wrap;
-        gap: 0.15rem var(--gap);
-        align-items: baseline;
-        padding-block: var(--gap-small);
+        gap: 0 var(--gap);
+        align-items: center;
+        padding-top: 0;
+      }
+
+      thead tr::before {
+        content: attr(data-sort-label);
+        font-size: var(--text-small);
+        font-weight: 600;
       }
 
       :is(th, td) {
@@ -203,8 +226,7 @@
       }
 
       /* On a card each value has its own label, so keep only the headings that sort. */
-      thead :is(tr, th):not(:has(button)),
-      td:empty {
+      thead :is(tr, th):not(:has(button)) {
         display: none;
       }
 
@@ -212,19 +234,35 @@
         border: 0;
       }
 
-      tbody .name {
-        flex: 1 1 calc(100% - 7.5rem);
+      tbody :is(.name, .wide, [colspan]) {
+        grid-column: 1 / -1;
       }
 
-      tbody .name:first-child,
-      tbody .wide,
-      .details td {
-        flex: 1 0 100%;
+      /* The state shares the name's line, at the right. */
+      tbody .state {
+        grid-area: 1 / -3 / 2 / -1;
+        justify-self: end;
       }
 
-      :global([data-label]::before) {
-        content: attr(data-label) ' ';
+      tbody .state + .name {
+        grid-row: 1;
+        padding-right: 5.5rem;
+      }
+
+      .number {
+        text-align: left;
+      }
+
+      :global(td[data-label]) {
+        overflow: hidden;
         font-size: var(--text-small);
+        text-overflow: ellipsis;
+        white-space: nowrap;
+      }
+
+      :global([data-label]:not(:empty)::before) {
+        display: block;
+        content: attr(data-label);
         color: var(--ink-soft);
       }
     }

@@ -31,8 +31,7 @@
   import { PERIODS } from '../lib/checks/uptime';
   import { clock } from '../lib/clock.svelte';
   import type { CsvFile } from '../lib/csv';
-  import * as format from '../lib/format';
-  import type { Check, Checks } from '../lib/generated';
+  import type { Check, Checks, Verdict } from '../lib/generated';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { LOADING, NO_SERVER } from '../lib/messages/app';
@@ -46,16 +45,16 @@
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
   import EmptyState from '../ui/EmptyState.svelte';
-  import Icon from '../ui/Icon.svelte';
   import Menu from '../ui/Menu.svelte';
-  import Shape from '../ui/Shape.svelte';
+  import SearchField from '../ui/SearchField.svelte';
+  import StateFilters from '../ui/StateFilters.svelte';
 
   const ROWS_AT_A_TIME = 50;
   const RESULTS = 30;
 
   const part = PARTS.checks;
   let shownCount = $state(ROWS_AT_A_TIME);
-  let field: HTMLInputElement | undefined = $state();
+  let field: { focus: () => void } | undefined = $state();
 
   const wanted = $derived(VERDICTS.find((one) => one === route.query.state));
   const text = $derived(route.query.find ?? '');
@@ -75,12 +74,6 @@
   const isLive = $derived(connection.isLive && states.problem === undefined);
   const sorted = $derived(worstFirst(states.response?.checks ?? []));
   const all = $derived(isLive ? sorted : sorted.map(lastKnown));
-  const counts = $derived(
-    VERDICTS.map((state) => ({
-      state,
-      count: all.filter(({ verdict }) => verdict === state).length,
-    })).filter(({ state, count }) => count > 0 || state === wanted),
-  );
   const matching = $derived(
     found(all, text).filter(({ verdict }) => verdict === (wanted ?? verdict)),
   );
@@ -163,20 +156,6 @@
   <button type="button" onclick={openImport}>{messages.ALL.import}</button>
 {/snippet}
 
-{#snippet filter(state: (typeof VERDICTS)[number] | undefined, count: number)}
-  <button
-    type="button"
-    data-state={state}
-    aria-pressed={state === wanted}
-    onclick={() => {
-      route.change({ state: state === wanted ? undefined : state });
-    }}
-  >
-    {#if state}<Shape tone={VOTE_TONES[state]} isColoured />{/if}
-    {state ? messages.VOTE_NAMES[state] : messages.ALL.anyState} <b>{format.count(count)}</b>
-  </button>
-{/snippet}
-
 <div class="stack">
   <div class="cluster">
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
@@ -186,10 +165,9 @@
     {#if all.length > 0}
       <div class="cluster end">
         {#if isAdmin}<AddCheck {added} /><AddJob {added} />{/if}
-        <Menu label={messages.ALL.download} class="">
-          {#snippet button()}
-            <Icon name="download" /><span class="not-on-phone">{messages.ALL.download}</span>
-          {/snippet}
+        <Menu label={messages.ALL.moreActions}>
+          {#if mayAdd}{@render importButton()}
+            <hr />{/if}
           <CsvButton what={messages.ALL.list} text={CSV.label(messages.ALL.list)} {file} />
           {#if period && timed.length > 0}
             <CsvButton
@@ -200,46 +178,45 @@
           {/if}
           {#if period}<Reports {period} />{/if}
         </Menu>
-        {#if mayAdd}<Menu label={messages.ALL.moreActions} class="">{@render importButton()}</Menu
-          >{/if}
       </div>
     {/if}
   </div>
 
   {#if all.length > 0}
     <div class="cluster" role="search">
-      <div class="segmented" role="group" aria-label={messages.ALL.states}>
-        {@render filter(undefined, all.length)}
-        {#each counts as { state, count } (state)}{@render filter(state, count)}{/each}
-      </div>
-      <div class="cluster finder">
-        <input
-          type="search"
-          aria-label={messages.ALL.search}
-          placeholder={messages.ALL.search}
-          autocomplete="off"
-          spellcheck="false"
-          value={text}
-          bind:this={field}
-          oninput={({ currentTarget }) => {
-            route.change({ find: currentTarget.value }, 'replace');
+      <SearchField
+        label={messages.ALL.search}
+        value={text}
+        bind:this={field}
+        oninput={({ currentTarget }) => {
+          route.change({ find: currentTarget.value }, 'replace');
+        }}
+      />
+      {#if hasHistory}
+        <select
+          aria-label={messages.ALL.period}
+          value={barsPeriod ?? ''}
+          onchange={({ currentTarget }) => {
+            route.change({ period: currentTarget.value });
           }}
-        />
-        {#if hasHistory}
-          <select
-            class="end"
-            aria-label={messages.ALL.period}
-            value={barsPeriod ?? ''}
-            onchange={({ currentTarget }) => {
-              route.change({ period: currentTarget.value });
-            }}
-          >
-            <option value="">{messages.HEADINGS.results}</option>
-            {#each PERIODS as one (one)}<option value={one}>{uptimeMessages.lastPeriod(one)}</option
-              >{/each}
-          </select>
-        {/if}
-      </div>
+        >
+          <option value="">{messages.HEADINGS.results}</option>
+          {#each PERIODS as one (one)}<option value={one}>{uptimeMessages.lastPeriod(one)}</option
+            >{/each}
+        </select>
+      {/if}
+      <StateFilters
+        total={all.length}
+        states={VERDICTS}
+        countOf={(state: Verdict) => all.filter(({ verdict }) => verdict === state).length}
+        names={messages.VOTE_NAMES}
+        tones={VOTE_TONES}
+        chosen={[wanted]}
+        toggle={(state: Verdict | undefined) => {
+          route.change({ state: state === wanted ? undefined : state });
+        }}
+        {isLive}
+      />
       <p class="unseen" role="status">{messages.ALL.listed(rows.length, listed.length)}</p>
     </div>
   {/if}
@@ -297,24 +274,3 @@
       >{/if}
   </div>
 </div>
-
-<style>
-  @media (width <= 40rem) {
-    .segmented {
-      flex-wrap: wrap;
-    }
-
-    .segmented button {
-      padding-inline: 0.4rem;
-    }
-  }
-
-  .finder {
-    flex: 1 1 18rem;
-  }
-
-  input {
-    flex: 1 1 0;
-    max-width: 18rem;
-  }
-</style>

@@ -11,7 +11,6 @@
   import { clock } from '../lib/clock.svelte';
   import { hostTitle } from '../lib/fleet/display-names.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
-  import * as format from '../lib/format';
   import type { ItemState, KindCounts } from '../lib/generated';
   import { loadItems } from '../lib/lists/fleet-items.svelte';
   import { fleetKinds, titleOf } from '../lib/lists/kinds';
@@ -31,8 +30,9 @@
   import { focusNewView } from '../lib/view-focus';
   import EmptyState from '../ui/EmptyState.svelte';
   import Menu from '../ui/Menu.svelte';
-  import Shape from '../ui/Shape.svelte';
+  import SearchField from '../ui/SearchField.svelte';
   import type { Sort } from '../ui/sort';
+  import StateFilters from '../ui/StateFilters.svelte';
   import Tabs from '../ui/Tabs.svelte';
 
   const { FLEET, PANEL } = messages;
@@ -53,7 +53,7 @@
 
   let limit = $state(ROWS_AT_A_TIME);
   let showsAllColumns = $state(false);
-  let field: HTMLInputElement | undefined = $state();
+  let field: { focus: () => void } | undefined = $state();
 
   const { kind, find: text, group } = $derived(route.query);
   const wanted = $derived(isItemState(route.query.state) ? route.query.state : undefined);
@@ -110,9 +110,6 @@
   const omitted = $derived(sum('omitted', query.kind));
   const total = $derived(
     [...ITEM_STATES, 'none' as const].reduce((all, one) => all + sum(one, kindsFor(undefined)), 0),
-  );
-  const hasProblems = $derived(
-    ITEM_STATES.some((one) => one !== 'ok' && sum(one, kindsFor(one)) > 0),
   );
   const isFiltered = $derived((wanted ?? text) !== undefined);
 
@@ -175,20 +172,6 @@
   }
 </script>
 
-{#snippet filter(state: ItemState | undefined, count: number)}
-  <button
-    type="button"
-    aria-pressed={state === wanted}
-    onclick={() => {
-      route.change({ state: state === wanted ? undefined : state });
-    }}
-  >
-    {#if state}<Shape tone={STATE_TONES[state]} isColoured={isLive} />{/if}
-    {state ? messages.STATE_NAMES[state] : FLEET.all}
-    <b>{format.count(count)}</b>
-  </button>
-{/snippet}
-
 <div class="stack">
   <div class="cluster">
     <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>{title}</h2>
@@ -231,30 +214,26 @@
 
   {#if Boolean(response?.total) || isFiltered}
     <div class="cluster" role="search">
-      <div
-        class="segmented"
-        role="group"
-        aria-label={FLEET.states}
-        hidden={!wanted && !hasProblems}
-      >
-        {@render filter(undefined, total)}
-        {#each ITEM_STATES as state (state)}
-          {@const count = sum(state, kindsFor(state))}
-          {#if count > 0 || state === wanted}{@render filter(state, count)}{/if}
-        {/each}
-      </div>
-      <input
-        type="search"
-        aria-label={PANEL.search(title)}
-        placeholder={PANEL.search(title)}
+      <SearchField
+        label={PANEL.search(title)}
         title={PANEL.searchHint}
-        autocomplete="off"
-        spellcheck="false"
         value={text ?? ''}
         bind:this={field}
         oninput={({ currentTarget }) => {
           route.change({ find: currentTarget.value }, 'replace');
         }}
+      />
+      <StateFilters
+        {total}
+        states={ITEM_STATES}
+        countOf={(state: ItemState) => sum(state, kindsFor(state))}
+        names={messages.STATE_NAMES}
+        tones={STATE_TONES}
+        chosen={[wanted]}
+        toggle={(state: ItemState | undefined) => {
+          route.change({ state: state === wanted ? undefined : state });
+        }}
+        {isLive}
       />
     </div>
   {/if}
@@ -317,14 +296,3 @@
     <EmptyState {...messages.NO_ITEMS} />
   {/if}
 </div>
-
-<style>
-  input {
-    flex: 1 1 12rem;
-    max-width: 18rem;
-  }
-
-  .segmented {
-    flex-wrap: wrap;
-  }
-</style>

@@ -40,7 +40,6 @@
 {#if isShown}
   <section
     class="card"
-    class:open={alerts.urgentCount > 0}
     aria-label={messages.LIST_LABEL}
     {@attach inBanner.byPointer}
     {@attach inBanner.byKeyboard}
@@ -70,20 +69,16 @@
 <style>
   section {
     display: flex;
-    gap: var(--padding);
+    gap: calc(1.5 * var(--padding));
     align-items: center;
     height: 3.1rem;
     padding: 0 var(--gap);
     white-space: nowrap;
   }
 
-  .open {
-    background: var(--high-soft);
-    border-color: color-mix(in srgb, var(--high) 35%, transparent);
-  }
-
   .alert {
     display: grid;
+    flex: 0 1 22rem;
     grid-template-columns: auto minmax(0, 1fr);
     column-gap: var(--gap-small);
     align-items: center;
@@ -104,12 +99,6 @@
   :is(span, small, p) {
     overflow: hidden;
     text-overflow: ellipsis;
-  }
-
-  /* The title alone decides an alert's width. The details are truncated to fit. */
-  small {
-    width: 0;
-    min-width: 100%;
   }
 
   @media (width <= 60rem) {

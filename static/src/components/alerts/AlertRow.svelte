@@ -108,7 +108,6 @@
       role={cell}
       class="ending soft"
       data-heading={COLUMNS.ending}
-      class:recovered={reason === 'recovered'}
     >
       {messages.end(reason, alert)}
     </div>
@@ -159,10 +158,11 @@
   .ending {
     flex: 0 0 15rem;
     justify-content: end;
+    text-align: right;
   }
 
-  .recovered {
-    color: var(--good);
+  .ending {
+    padding-right: var(--gap-small);
   }
 
   .cells {
@@ -185,8 +185,11 @@
 
   .what a {
     font-weight: 600;
+  }
+
+  a:not(:hover) {
     color: inherit;
-    text-decoration-color: var(--line-strong);
+    text-decoration: none;
   }
 
   /* On a narrow screen the title comes first, and the badge, host and time share the next line. */
@@ -210,7 +213,6 @@
     }
 
     .ending {
-      padding-right: var(--gap-small);
       font-size: var(--text-small);
     }
 

@@ -5,7 +5,7 @@
 <script lang="ts">
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
   import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
-  import { lastKnown, targetsOf } from '../../lib/checks/checks';
+  import { isWaiting, lastKnown, targetsOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
   import { checksVersion, LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/live-loader.svelte';
   import { hubChecks } from '../../lib/checks/saving';
@@ -117,6 +117,7 @@
             vote={check.verdict}
             locations={check.places}
             isPaused={check.job?.is_paused}
+            isWaiting={isWaiting(check)}
           /></span
         >
         {#if check.in_maintenance}<Badge tone="warning">{messages.IN_MAINTENANCE}</Badge>{/if}
@@ -141,7 +142,7 @@
       </CheckActions>
     </div>
     <p class="cluster soft">
-      {#if check?.since_ms !== undefined && !check.job?.is_paused}
+      {#if check?.since_ms !== undefined && !check.job?.is_paused && !isWaiting(check)}
         <b
           >{messages.VOTE_NAMES[check.verdict]}
           {messages.since(check.since_ms, clock.serverNowMs)}</b
@@ -162,7 +163,7 @@
   <HostAlerts alerts={[...checkAlerts.active, ...certificateAlerts.active]} />
   <!-- An active alert already names the cause, so it is not repeated. -->
   {#if cause && checkAlerts.active.length === 0}<p
-      class="callout"
+      class={check && isWaiting(check) ? 'card' : 'callout'}
       class:bad={check?.verdict === 'down'}
     >
       <b>{cause}</b>

@@ -3,7 +3,14 @@
   period.
 -->
 <script lang="ts">
-  import { certificateOf, passing, responseMs, targetsOf, titleOf } from '../../lib/checks/checks';
+  import {
+    certificateOf,
+    isWaiting,
+    passing,
+    responseMs,
+    targetsOf,
+    titleOf,
+  } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import type { Check, Period } from '../../lib/generated';
   import * as messages from '../../lib/messages/checks';
@@ -47,7 +54,7 @@
       id: 'response',
       heading: HEADINGS.response,
       kind: 'number',
-      text: (check: Check) => messages.responseTime(responseMs(check)),
+      text: (check: Check) => messages.responseTime(responseMs(check)) || '–',
     },
     { id: 'uptime', heading: period ? uptimeMessages.column(period) : '', kind: 'number' },
     { id: 'certificate', heading: HEADINGS.certificate, kind: 'number' },
@@ -67,7 +74,12 @@
   {#snippet cell(check: Check, column: string)}
     {@const { name, verdict, group, job, places: locations, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge vote={verdict} {locations} isPaused={job?.is_paused} />
+      <VoteBadge
+        vote={verdict}
+        {locations}
+        isPaused={job?.is_paused}
+        isWaiting={isWaiting(check)}
+      />
     {:else if column === 'name'}
       {@const cause = messages.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
@@ -79,7 +91,7 @@
         <p><small>{targetsOf(check)[0]}</small></p>
       {/if}
       {#if cause}
-        <p class:form-problem={verdict === 'down'}>
+        <p class={verdict === 'down' ? 'form-problem' : 'soft'}>
           {cause}
           {#if verdict !== 'up' && since_ms !== undefined}
             <small>{messages.since(since_ms, clock.serverNowMs)}</small>

@@ -146,6 +146,13 @@
       }
     }
 
+    /* A card has room for four values in a line, and the age of a healthy state matters least. */
+    @media screen and (width <= 40rem) {
+      :global([data-state='ok'] [data-column='since']) {
+        display: none;
+      }
+    }
+
     :global(thead .number button) {
       white-space: normal;
     }

@@ -91,7 +91,7 @@
 <style>
   .bars {
     position: relative;
-    height: 1.8rem;
+    height: 1.5rem;
     cursor: crosshair;
     touch-action: pan-y;
   }

@@ -85,11 +85,15 @@ export function certificateOf(locations: readonly CheckLocation[]): Certificate 
   return days.length === 0 ? undefined : { days: Math.min(...days), needsRenewal };
 }
 
+/** Whether a check is a new job whose first run is not due yet. Nothing is wrong with it. */
+export const isWaiting = ({ job, verdict }: Check): boolean =>
+  verdict === 'unknown' && job?.next_ms !== undefined && job.pinged_ms === undefined;
+
 const HEALTHY_RANK = 5;
 
 function rank(check: Check): number {
   if (check.verdict === 'down') return check.in_maintenance ? 1 : 0;
-  if (check.job?.is_paused) return HEALTHY_RANK;
+  if (check.job?.is_paused || isWaiting(check)) return HEALTHY_RANK;
   if (check.verdict !== 'up') return 2;
   if (locationsWithProblems(check).length > 0) return 3;
   return certificateOf(check.places)?.needsRenewal ? 4 : HEALTHY_RANK;
@@ -99,7 +103,7 @@ export const needsAttention = (check: Check): boolean => rank(check) < HEALTHY_R
 
 /**
  * Sorts checks: down, unknown, up with a problem at some location, and up with a certificate to
- * renew. Healthy checks and paused jobs follow by group, with ungrouped ones last.
+ * renew. Healthy checks, and paused and new jobs, follow by group, with ungrouped ones last.
  */
 export function worstFirst(checks: readonly Check[]): Check[] {
   const groups = sortByName([...new Set(checks.flatMap(({ group }) => group ?? []))], String);

@@ -15,6 +15,9 @@ export const VOTE_NAMES: Readonly<Record<Vote, string>> = {
 
 export const SLOW = 'Slow';
 
+/** The state of a job before its first run. */
+export const WAITING = 'Waiting';
+
 export const IN_MAINTENANCE = 'In maintenance';
 
 export const HEADINGS = {
@@ -94,14 +97,11 @@ export const since = (sinceMs: number, nowMs: number) => `for ${format.age(nowMs
 
 export const ALL = {
   heading: 'Checks',
-  states: 'Show checks by state',
-  anyState: 'All',
   search: 'Search checks',
   period: 'History shown',
   caption: 'All checks, problems first',
   attention: 'Needs attention',
   ungrouped: 'Other',
-  download: 'Download',
   list: 'these checks',
   moreActions: 'More actions',
   import: 'Import…',

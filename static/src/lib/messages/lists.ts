@@ -126,7 +126,6 @@ export const FLEET = {
   containers: 'Containers',
   tabs: 'Types',
   all: 'All',
-  states: 'Filter by state',
   listed: (shown: number, total: number, hostCount: number) =>
     `${PANEL.count(shown, total)} on ${hosts(hostCount)}`,
   groupBy: (fact: string) => `Group by ${factName(fact)}`,
