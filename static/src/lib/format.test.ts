@@ -20,12 +20,12 @@ describe('count', () => {
 });
 
 describe('percentage', () => {
-  it('has a decimal, and three significant digits below 10', () => {
+  it('has one decimal', () => {
     expect([0, 0.004, 7, 7.264, 17.26, 100, NaN].map(format.percentage)).toEqual([
       '0.0%',
-      '0.004%',
+      '<0.1%',
       '7.0%',
-      '7.26%',
+      '7.3%',
       '17.3%',
       '100.0%',
       '–',
@@ -38,22 +38,22 @@ describe('usedOfTotal', () => {
     [6.2 * GIB, 15.6 * GIB, '6.2 / 15.6 GiB'],
     [0.5 * GIB, 512 * GIB, '0.5 / 512 GiB'],
     [300 * 1024 ** 2, 512 * 1024 ** 2, '300 / 512 MiB'],
-    [99.96 * GIB, 1_000 * GIB, '100 / 1000 GiB'],
-    [12 * 1024 ** 2, 2_048 * GIB, '12.0 MiB / 2.0 TiB'],
-    [1, 1_000, '1.0 / 1000 B'],
+    [99.96 * GIB, 1_000 * GIB, '100 / 1,000 GiB'],
+    [12 * 1024 ** 2, 2_048 * GIB, '<0.1 / 2.0 TiB'],
+    [1, 1_000, '1.0 / 1,000 B'],
   ])('%d of %d', (used, total, text) => {
     expect(plain(format.usedOfTotal(used, total))).toBe(text);
   });
 });
 
 describe('load', () => {
-  it('keeps about three digits', () => {
+  it('has two decimals', () => {
     expect([0, 0.416, 9.99, 12.34, 128.4].map(format.load)).toEqual([
       '0.00',
-      '0.416',
+      '0.42',
       '9.99',
-      '12.3',
-      '128',
+      '12.34',
+      '128.40',
     ]);
   });
 });
@@ -91,7 +91,7 @@ describe('bytes and rates', () => {
   it('are in a unit that keeps them short', () => {
     expect([0, 1_023, 1_536, 16 * GIB].map((value) => plain(format.bytes(value)))).toEqual([
       '0 B',
-      '1023 B',
+      '1,023 B',
       '1.5 KiB',
       '16.0 GiB',
     ]);
@@ -100,7 +100,7 @@ describe('bytes and rates', () => {
       '999 B/s',
       '1.0 kB/s',
       '12.4 MB/s',
-      '3000 TB/s',
+      '3,000 TB/s',
     ]);
   });
 });
@@ -141,22 +141,28 @@ describe('amount', () => {
   });
 });
 
-it('no small value reads as zero or loses a digit', () => {
+it('no small value reads as zero', () => {
   const texts = [
     format.wholePercentage(0.04),
     format.load(0.001234),
     format.perSecond(0.0167),
     format.rate(0.25),
-    format.bytes(1_290),
-    format.temperature(-0.25),
+    format.amount(1_290, 'B'),
     format.amount(1.5e-9, 's'),
     format.duration(1_250),
   ];
   expect(texts.map(plain).join(' | ')).toBe(
-    '0.04% | 0.00123 | 0.0167/s | 0.25 B/s | 1.26 KiB | -0.25 °C | 1.5e-9 s | 1.25 s',
+    '<1% | <0.01 | <0.1/s | <1 B/s | 1.26 KiB | 1.5e-9 s | 1.25 s',
   );
 });
 
-it('a value of a 32-bit column gets no digits that it never had', () => {
-  expect(format.percentage(Math.fround(7.3))).toBe('7.3%');
+it.each([
+  ['%', [0.34, 0.627, 0.0233], '0.34% 0.63% 0.02%'],
+  ['%', [17.26, 7, 0.0233, NaN], '17.3% 7.0% <0.1% –'],
+  ['B/s', [540_000, 3_770_000], '540.0 kB/s 3.8 MB/s'],
+  ['ms', [1_250.4, 42.2], '1,250 ms 42 ms'],
+  ['s', [0.0042, -0.001], '0.0042 s −0.0010 s'],
+  ['', [3, 0], '3 0'],
+])('values in "%s" that stand together have one precision: %j', (symbol, values, texts) => {
+  expect(plain(values.map(format.alike(values, symbol)).join(' '))).toBe(texts);
 });

@@ -1,9 +1,19 @@
-/** Formats numbers, sizes and times for display. Sentences belong in `messages`. */
+/**
+ * Formats numbers, sizes and times for display. Sentences belong in `messages`.
+ *
+ * Measurements have a fixed precision, so that neighbouring values line up: use the function of
+ * their quantity, such as `percentage`, or `alike` for a group of values in any unit. `amount` is
+ * for a value that stands alone and must keep its digits, such as a threshold.
+ */
 
 /** The non-breaking space between a number and its unit. */
 const SPACE = '\u00a0';
 
-const BYTE_UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;
+/** The units that get a prefix. Rates use powers of ten, as is usual for networks. */
+const SCALES = new Map([
+  ['B', { base: 1024, units: ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] }],
+  ['B/s', { base: 1000, units: ['B/s', 'kB/s', 'MB/s', 'GB/s', 'TB/s'] }],
+]);
 
 /** `1,234` */
 export function count(value: number): string {
@@ -25,28 +35,70 @@ export function number(value: number, decimals: number): string {
   return Number(padded) === rounded ? padded : String(rounded);
 }
 
-/** Appends the unit, unless the value is missing. */
-const withUnit = (digits: string, unit: string) => (digits === NONE ? NONE : digits + unit);
+/** Formats a number with exactly `decimals` decimals. Only zero reads as zero: 0.04 is `<0.1`. */
+function fixed(value: number, decimals: number): string {
+  const smallest = 10 ** -decimals;
+  if (value > 0 && value < smallest / 2) return `<${smallest.toFixed(decimals)}`;
+  return value.toFixed(decimals).replace(/^\d+/, (whole) => count(Number(whole)));
+}
 
-/** `17.3%`, `7.0%`, `0.004%`: with a decimal, so that a column of them lines up. */
+/** One decimal below 100, none above. */
+const short = (value: number) => fixed(value, value < 99.95 ? 1 : 0);
+
+/** Returns the divisor and the unit that keep a size or rate short. Other units stay as they are. */
+function scaleOf(value: number, symbol: string): [divisor: number, unit: string] {
+  const { base, units } = SCALES.get(symbol) ?? { base: 1, units: [symbol] };
+  let power = 0;
+  while (value / base ** power >= base - 0.5 && power < units.length - 1) power += 1;
+  return [base ** power, units[power] ?? symbol];
+}
+
+/** Writes a value with its sign and its scaled unit. `digits` decides the precision. */
+function withUnit(value: number, symbol: string, digits: (scaled: number) => string): string {
+  if (!Number.isFinite(value)) return NONE;
+  if (value < 0) return `−${withUnit(-value, symbol, digits)}`;
+  const [divisor, unit] = scaleOf(value, symbol);
+  // Fractions of a byte are noise.
+  const text = SCALES.has(unit) ? fixed(value, 0) : digits(value / divisor);
+  return ['', '%', '/s'].includes(unit) ? text + unit : text + SPACE + unit;
+}
+
+/**
+ * Returns a function that writes all `values` of one legend or row with the same decimals. The
+ * largest value decides: 0.34% and 0.02% have two decimals, and 17.3% and 0.3% have one.
+ */
+export function alike(values: readonly number[], symbol = ''): (value: number) => string {
+  const decimals = SCALES.has(symbol) ? 1 : decimalsFor(values.filter(Number.isFinite), symbol);
+  return (value) => withUnit(value, symbol, (scaled) => fixed(scaled, decimals));
+}
+
+function decimalsFor(values: readonly number[], symbol: string): number {
+  const largest = Math.max(0, ...values.map(Math.abs));
+  if (symbol === '%') return largest > 0 && largest < 1 ? 2 : 1;
+  if (values.every(Number.isInteger)) return 0;
+  // Three significant digits, or two below 1.
+  const magnitude = Math.floor(Math.log10(largest));
+  return Math.min(12, Math.max(0, (largest < 1 ? 1 : 2) - magnitude));
+}
+
+/** `17.3%`, `7.0%`, `<0.1%` */
 export function percentage(value: number): string {
-  return withUnit(number(value, 1), '%');
+  return withUnit(value, '%', (one) => fixed(one, 1));
 }
 
-/** `39%`, `0.4%` */
+/** `39%`, `<1%` */
 export function wholePercentage(value: number): string {
-  return withUnit(number(value, 0), '%');
+  return withUnit(value, '%', (one) => fixed(one, 0));
 }
 
-/** `6.2 / 15.6 GiB`. Both use the total's unit, unless the used size would be below 0.1 in it. */
+/** `6.2 / 15.6 GiB`, both in the total's unit. */
 export function usedOfTotal(usedBytes: number, totalBytes: number): string {
-  const used = usedBytes / 1024 ** bytePower(totalBytes);
-  return `${used > 0 && used < 0.1 ? bytes(usedBytes) : threeDigits(used)} / ${bytes(totalBytes)}`;
+  return `${short(usedBytes / scaleOf(totalBytes, 'B')[0])} / ${bytes(totalBytes)}`;
 }
 
-/** Load average: `0.42`, `12.3`, `128`. */
+/** Load average: `0.42`, `12.30`. */
 export function load(value: number): string {
-  return value < 10 ? number(value, 2) : threeDigits(value);
+  return withUnit(value, '', (one) => fixed(one, 2));
 }
 
 /** `0.4 s`, `3 s`, `2 min`, `5 h`, `3 d`; a time in the future has the age 0. */
@@ -75,44 +127,25 @@ export function seconds(value: number): string {
 }
 
 /** `512 B`, `6.2 GiB` */
-export function bytes(value: number): string {
-  const power = bytePower(value);
-  const scaled = value / 1024 ** power;
-  return `${power === 0 ? number(scaled, 0) : threeDigits(scaled)}${SPACE}${unit(power)}`;
-}
+export const bytes = (value: number): string => withUnit(value, 'B', short);
 
 /** How often something happens: `0.4/s`, `85.5/s`, `1,234/s`. */
-export function perSecond(value: number): string {
-  return `${value >= 99.95 ? count(Math.round(value)) : number(value, 1)}/s`;
-}
+export const perSecond = (value: number): string => withUnit(value, '/s', short);
 
-const RATE_UNITS = ['B/s', 'kB/s', 'MB/s', 'GB/s', 'TB/s'] as const;
-
-/** Bytes per second in powers of ten, as networks are measured: `840 B/s`, `12.4 MB/s`. */
-export function rate(bytesPerSecond: number): string {
-  let scaled = bytesPerSecond;
-  let power = 0;
-  while (scaled >= 999.5 && power < RATE_UNITS.length - 1) {
-    scaled /= 1_000;
-    power += 1;
-  }
-  const digits = power === 0 ? number(scaled, 0) : threeDigits(scaled);
-  return `${digits}${SPACE}${RATE_UNITS[power] ?? 'B/s'}`;
-}
+/** `840 B/s`, `12.4 MB/s` */
+export const rate = (bytesPerSecond: number): string => withUnit(bytesPerSecond, 'B/s', short);
 
 /** `54 °C` */
-export function temperature(celsius: number): string {
-  return withUnit(number(celsius, 0), `${SPACE}°C`);
-}
+export const temperature = (celsius: number): string =>
+  withUnit(celsius, '°C', (one) => fixed(one, 0));
 
 /** A value with any unit, or none: `1,234 jobs`, `0.25 s`, `93%`. Bytes and rates are scaled. */
 export function amount(value: number, symbol = ''): string {
-  if (value < 0) return `−${amount(-value, symbol)}`;
-  if (symbol === 'B') return bytes(value);
-  if (symbol === 'B/s') return rate(value);
-  if (symbol === '/s') return perSecond(value);
-  const digits = value >= 10 ? DECIMAL.format(value) : number(value, 0);
-  return symbol === '' || symbol === '%' ? digits + symbol : digits + SPACE + symbol;
+  const isMeasured = SCALES.has(symbol) || symbol === '/s';
+  return withUnit(value, symbol, (one) => {
+    if (one < 10) return number(one, isMeasured ? 1 : 0);
+    return isMeasured ? short(one) : DECIMAL.format(one);
+  });
 }
 
 /**
@@ -151,22 +184,4 @@ export function utcTime(timeMs: number): string {
 export function iso(timeMs: number): string | undefined {
   const date = new Date(timeMs);
   return Number.isNaN(date.getTime()) ? undefined : date.toISOString();
-}
-
-function bytePower(bytes: number): number {
-  let power = 0;
-  while (bytes >= 1024 && power < BYTE_UNITS.length - 1) {
-    bytes /= 1024;
-    power += 1;
-  }
-  return power;
-}
-
-function unit(power: number): string {
-  return BYTE_UNITS[power] ?? 'B';
-}
-
-/** One decimal below 100, none above. */
-function threeDigits(value: number): string {
-  return number(value, value < 99.95 ? 1 : 0);
 }
