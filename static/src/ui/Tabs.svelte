@@ -1,4 +1,4 @@
-<!-- These tabs link to the parts of a view. They wrap, so that none is hidden on a phone. -->
+<!-- These tabs link to the parts of a view. They stay in one row, which scrolls sideways. -->
 <script lang="ts" module>
   import type { Tone } from './tone';
 
@@ -15,37 +15,99 @@
 
 <script lang="ts">
   import Badge from './Badge.svelte';
+  import Icon from './Icon.svelte';
   import Shape from './Shape.svelte';
 
   const { label, tabs }: { label: string; tabs: readonly Tab[] } = $props();
+
+  let nav: HTMLElement;
+  let width = $state(0);
+  /** Whether tabs are hidden on either side. That edge then fades out, and gets an arrow. */
+  let hidden = $state({ before: false, after: false });
+
+  const current = $derived(tabs.findIndex(({ isCurrent }) => isCurrent));
+
+  function onscroll() {
+    const { scrollLeft, scrollWidth, clientWidth } = nav;
+    hidden = { before: scrollLeft > 1, after: scrollLeft + clientWidth < scrollWidth - 1 };
+  }
+
+  // Centre the current tab. `scrollIntoView` would also scroll the page.
+  $effect(() => {
+    const tab = nav.querySelectorAll('a')[current];
+    if (tab && width > 0) nav.scrollLeft = tab.offsetLeft - (width - tab.offsetWidth) / 2;
+  });
+
+  $effect(() => {
+    if (tabs.length > 0 && width > 0) onscroll();
+  });
 </script>
 
-<nav aria-label={label}>
-  {#each tabs as { text, href, isCurrent, count, mark }, position (position)}
-    <a {href} aria-current={isCurrent ? 'page' : undefined}>
-      {text}
-      {#if count}<small>{count}</small>{/if}
-      {#if mark}
-        {#if mark.count}
-          <Badge tone={mark.tone} isCount>{mark.count}</Badge>
-        {:else}
-          <Shape tone={mark.tone} isColoured />
+<div>
+  <nav aria-label={label} bind:this={nav} bind:clientWidth={width} {onscroll}>
+    {#each tabs as { text, href, isCurrent, count, mark }, position (position)}
+      <a {href} aria-current={isCurrent ? 'page' : undefined}>
+        {text}
+        {#if count}<small>{count}</small>{/if}
+        {#if mark}
+          {#if mark.count}
+            <Badge tone={mark.tone} isCount>{mark.count}</Badge>
+          {:else}
+            <Shape tone={mark.tone} isColoured />
+          {/if}
+          <span class="unseen">{mark.meaning}</span>
         {/if}
-        <span class="unseen">{mark.meaning}</span>
-      {/if}
-    </a>
-  {/each}
-</nav>
+      </a>
+    {/each}
+  </nav>
+  {#if hidden.before}<i class="left"><Icon name="left" /></i>{/if}
+  {#if hidden.after}<i class="right"><Icon name="right" /></i>{/if}
+</div>
 
 <style>
-  nav {
-    display: flex;
-    flex-wrap: wrap;
-    border-bottom: 1px solid var(--line-strong);
+  div {
+    position: relative;
+    min-width: 0;
 
-    @media (width <= 40rem) {
-      font-size: var(--text-small);
+    @media print {
+      display: none;
     }
+  }
+
+  nav {
+    position: relative;
+    display: flex;
+    overflow-x: auto;
+    white-space: nowrap;
+    box-shadow: inset 0 -1px var(--line-strong);
+    scroll-padding-inline: 3rem;
+    scrollbar-width: none;
+
+    /* A mouse cannot swipe. */
+    @media (pointer: fine) and (width > 40rem) {
+      scrollbar-width: thin;
+    }
+  }
+
+  i {
+    position: absolute;
+    inset-block: 0 1px;
+    display: flex;
+    align-items: center;
+    width: 2.5rem;
+    color: var(--ink-soft);
+    pointer-events: none;
+  }
+
+  .left {
+    left: 0;
+    background: linear-gradient(to right, var(--ground) 35%, transparent);
+  }
+
+  .right {
+    right: 0;
+    justify-content: end;
+    background: linear-gradient(to left, var(--ground) 35%, transparent);
   }
 
   a {
@@ -53,8 +115,7 @@
     display: flex;
     gap: 0.35rem;
     align-items: center;
-    margin-bottom: -1px;
-    padding: 0.45rem clamp(0.5rem, 1vw, 0.8rem);
+    padding: 0.45rem clamp(0.6rem, 1vw, 0.8rem);
     font-weight: 550;
     color: var(--ink-soft);
     text-decoration: none;
