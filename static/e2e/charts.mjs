@@ -58,6 +58,7 @@ async function strengthsIn(page, id, token, points) {
       const [fromMs, toMs] = ['aria-valuemin', 'aria-valuemax'].map((name) =>
         Number(plot.getAttribute(name)),
       );
+      const axisTop = Number(plot.querySelector('[data-top]').dataset.top);
       const colour = colourOf(token);
       // Chromium warns about a canvas that is read often, so read a copy.
       const context = readable(canvas.width, canvas.height);
@@ -67,8 +68,7 @@ async function strengthsIn(page, id, token, points) {
         const x = Math.round((area.left - whole.left + across * area.width) * scale);
         const top = (area.top - whole.top) * scale;
         const height = Math.round(area.height * scale);
-        // The axis ends a little above 100 %.
-        const y = Math.round(top + (1 - percentage / 102) * height);
+        const y = Math.round(top + (1 - percentage / axisTop) * height);
         // Read three pixels across, to cover the width of a line's stroke.
         const [from, rows] = percentage === undefined ? [Math.round(top), height] : [y - 1, 3];
         const { data } = context.getImageData(x - 1, from, 3, rows);

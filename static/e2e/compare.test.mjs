@@ -73,7 +73,7 @@ describe('comparing hosts', () => {
       assert.equal(new Set(colours.filter((colour) => colour !== 'none')).size, 8);
     }
     await add('this-machine');
-    await says('A chart has room for 8 hosts. Remove one first.');
+    await says('You can compare up to 8 hosts. Remove one first.');
     await stage.isAccessible('compare', { inBothThemes: true });
     await page.setViewportSize({ width: 360, height: 740 });
     await until(async () => (await overflow(page)) <= 0);

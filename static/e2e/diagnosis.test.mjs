@@ -158,7 +158,9 @@ describe('the view of an alert', () => {
     await sample(5);
     await hasState(/Not failing now · 4 times since/);
     await until(async () => (await page.locator('.episodes a').count()) === 3);
-    await shows(/^(Alerts that began or returned then|No other alert began then\.)$/);
+    await shows(
+      /^(Alerts that started or recurred in this range|No other alert started in this range\.)$/,
+    );
     assert.equal(await page.locator('.others a', { hasText: 'db-1' }).count(), 0);
     await stage.picture('alert-recurring', { fullPage: true });
     await control('link', 'All alerts').click();

@@ -80,7 +80,8 @@ describe('history on the page of a host', () => {
       const [average, ...within] = await strengths([50, 25, 35, 65, 75]);
       return average > 0.9 && within.every(isBand);
     });
-    assert.deepEqual(await strengths([8, 14, 86, 92]), [0, 0, 0, 0], 'the band ends');
+    assert.deepEqual(await strengths([86, 92]), [0, 0], 'the band ends');
+    assert.ok(Math.max(...(await strengths([8, 14]))) < 0.15, 'only the fill is below the band');
     await stage.picture('history-band');
     const cells = await chart().locator('tbody td').allTextContents();
     assert.deepEqual(
@@ -130,7 +131,7 @@ describe('history on the page of a host', () => {
     await hasCell('cpu', '97.0%');
     await open('spiky', `from=${fromMs}&to=${toMs}&tab=all`);
     await menuHas(chart(), 'Every sample is shown');
-    await hasCell('load', '0.004');
+    await hasCell('load', '<0.01');
     await stage.picture('history-seconds');
     const plot = chart().locator('[data-plot]');
     await plot.press('Home');

@@ -140,7 +140,7 @@ describe('the page of a host', () => {
   it('shows what the hub’s own host is and does', async () => {
     await open(SERVER_HOST, '?tab=all');
     await hasHeading(SERVER_HOST);
-    await stage.page.getByRole('status').filter({ hasText: 'Live' }).waitFor();
+    await stage.page.locator('[data-freshness="fresh"]').waitFor();
     for (const heading of [
       'CPU per core',
       'CPU time',
@@ -195,18 +195,18 @@ describe('the page of a host', () => {
       gauges.map((text) => text.replaceAll(/\s+/g, ' ').trim()),
       [
         'CPU 12% 4 cores',
-        'Memory 12% 1.92 / 16.0 GiB',
-        'Swap 5% 102 MiB / 2.0 GiB',
+        'Memory 12% 1.9 / 16.0 GiB',
+        'Swap 5% 0.1 / 2.0 GiB',
         'Disk / 20% 20.0 / 100 GiB',
-        'Load 0.50 5/15 min: 0.40 0.30',
-        'Network in 90.0 kB/s out 30.0 kB/s',
-        'Uptime 40 d',
+        'Load 0.50 15 min: 0.30',
+        'Network in 90.0 kB/s 30.0 kB/s out',
       ],
     );
+    await page.getByText('Up 40 d').waitFor();
     const processes = page.getByRole('table', { name: 'Top processes' });
     await processes.getByRole('rowheader', { name: 'postgres' }).waitFor();
     await until(async () => {
-      const parts = [page.locator('[data-gauge="uptime"]'), chart('cpu'), chart('memory')];
+      const parts = [page.locator('[data-gauge="network"]'), chart('cpu'), chart('memory')];
       const [gauge, left, right] = await Promise.all(parts.map((part) => part.boundingBox()));
       const isWide = left.width + right.width > 1_150;
       return gauge.y < left.y && left.y === right.y && right.y + right.height <= 800 && isWide;
@@ -222,7 +222,7 @@ describe('the page of a host', () => {
     const charts = () =>
       page.locator('[data-chart]').evaluateAll((all) => all.map((one) => one.dataset.chart).join());
     await open(FULL, '?range=1h');
-    await until(async () => (await charts()) === 'cpu,memory,load,network,disk-traffic,disks-0');
+    await until(async () => (await charts()) === 'cpu,memory,load,network,disks-0,disk-traffic');
     await tab('Metrics').click();
     await tab('Disks').press('Enter');
     await until(() => hash().endsWith('?range=1h&tab=disks'));
@@ -231,7 +231,7 @@ describe('the page of a host', () => {
     await hasHeading('Disk activity');
     assert.equal(await tab('Disks').getAttribute('aria-current'), 'page');
     await until(
-      async () => (await charts()) === 'disk-traffic,disk-operations,busy-0,disks-0,inodes-0',
+      async () => (await charts()) === 'disks-0,disk-traffic,disk-operations,busy-0,inodes-0',
     );
     await page.goBack();
     await isDrawn('cpu-modes');
@@ -331,12 +331,26 @@ describe('the page of a host', () => {
     await hasHistory(stage.page, 'network');
     const values = (id) => chart(id).locator('tbody tr').first().locator('td').allTextContents();
     const together = async () => (await values('network')).map((text) => text.trim()).join();
-    await until(async () => (await together()) === Array(4).fill('180\u00a0kB/s').join());
-    await stage.page.getByText('Each of the 2 interfaces').click();
+    await until(async () => (await together()) === Array(4).fill('180.0\u00a0kB/s').join());
+    await stage.page.getByText('Traffic by interface (2)').click();
     await hasAverage('network-eth1');
     const [, least, , most] = await values('network-eth1');
     assert.match(least, /\d/);
     assert.match(most, /\d/);
+  });
+
+  it('has one row of tabs and its first chart on a phone’s first screen', async () => {
+    const { page } = stage;
+    await page.setViewportSize({ width: 390, height: 800 });
+    await open(FULL);
+    await isDrawn('cpu');
+    const tabs = page.getByRole('navigation', { name: 'Sections of this host' }).getByRole('link');
+    assert.equal((await tabs.first().boundingBox()).y, (await tabs.last().boundingBox()).y);
+    await until(async () => {
+      const { y, height } = await plot('cpu').boundingBox();
+      // The navigation covers the lower edge.
+      return y + height <= 740;
+    });
   });
 
   it('fits every screen', async () => {
@@ -410,12 +424,12 @@ describe('the page of a host', () => {
   it('says when a host sends its CPU only, or nothing any more', async () => {
     const { page } = stage;
     await open(TERSE);
-    await page.getByText('This host sends only its CPU').waitFor();
+    await page.getByText('This host reports only CPU usage').waitFor();
     assert.equal(await page.locator('figure').count(), 1);
     await stage.picture('host-terse');
     await open(SILENT);
     await page.locator('[data-freshness="late"]').waitFor();
-    await page.getByText('one is due every').waitFor();
+    await page.getByText('Last seen').waitFor();
     await page.getByRole('heading', { name: 'Last known metrics' }).waitFor();
     await stage.picture('host-silent');
   });

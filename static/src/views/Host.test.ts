@@ -13,6 +13,7 @@ import {
   click,
   field,
   fill,
+  go,
   hash,
   link,
   names,
@@ -78,6 +79,15 @@ describe('the range of the charts', () => {
     expect((NOW_MS - query('to')) / HOUR_MS).toBeCloseTo(2, 1);
   });
 
+  it('is kept from host to host, unless a link names another', async () => {
+    await open('#/hosts/web-1');
+    await chooseRange('7 d');
+    await go('#/hosts/web-2');
+    expect(text(rangeButton())).toContain('Last 7 days');
+    await go('#/hosts/web-1?range=1h');
+    expect(text(rangeButton())).toContain('Last hour');
+  });
+
   it('has its dates in From and To', async () => {
     await open(`#/hosts/web-1?from=${DAY_MS}&to=${2 * DAY_MS}`);
     await click(rangeButton());
@@ -91,7 +101,7 @@ describe('a past moment', () => {
   it('can be typed in words, and says what to write otherwise', async () => {
     await open('#/hosts/web-1?range=1h');
     const enter = async (time: string) => {
-      await fill(field('What ran at'), time);
+      await fill(field('Show processes at'), time);
       await press('{Enter}');
     };
     await click(rangeButton());
@@ -129,6 +139,16 @@ describe('the history of a host', () => {
     expect([max, waiting]).toEqual([3, 0]);
     expect(cancelled).toBeGreaterThan(0);
     expect(text(chart('disks-0'))).toContain('37.0%');
+  });
+
+  it('is announced while it loads, and has no statistics until then', async () => {
+    const { api } = await open('#/hosts/web-1?range=1h');
+    const average = () => text(one('[data-chart=cpu] td[data-column=average]'));
+    expect([chart('cpu').getAttribute('aria-busy'), average()]).toEqual(['false', '24.5%']);
+    api.on(HISTORY, () => new Promise<never>(() => undefined));
+    await chooseRange('7 d');
+    expect([chart('cpu').getAttribute('aria-busy'), average()]).toEqual(['true', '–']);
+    expect(text(chart('cpu'))).toContain('Loading…');
   });
 
   it('may be off, fail or be behind, and the charts stay live', async () => {
@@ -197,14 +217,14 @@ describe('the page of a host', () => {
         api.on('GET hosts/nobody/*', unknown);
       },
     });
-    expect(names('heading')).toContain('No host is called nobody');
+    expect(names('heading')).toContain('There is no host named nobody');
     await click(link('Show all hosts'));
     expect(all('[data-host]')).toHaveLength(6);
   });
 
   it('says so when no observer has reported its thresholds', async () => {
     await open('#/hosts/web-1?tab=rules');
-    expect(text()).toContain('The thresholds of this host are not known yet.');
+    expect(text()).toContain('This host’s thresholds are not known yet.');
   });
 
   it('has facts about the host under System, without a tab', async () => {

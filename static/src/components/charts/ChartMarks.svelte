@@ -26,7 +26,7 @@
   const MARGIN = 0.5;
   const MIN_MARGIN_MS = 60_000;
 
-  const left = $derived(axisWidthPx(chart.unit));
+  const left = $derived(axisWidthPx(chart));
   const marks = $derived(marksOf(alerts, span, nowMs, width - left - RIGHT_PX));
   let chosen = $state(0);
   const tabbed = $derived(Math.min(chosen, marks.length - 1));
@@ -114,7 +114,7 @@
   .bar {
     position: absolute;
     inset: 0 0 auto;
-    height: 6px;
+    height: 4px;
     background: var(--colour);
     border-radius: 3px;
   }

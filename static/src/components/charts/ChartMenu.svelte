@@ -1,6 +1,6 @@
 <!--
-  The menu of a chart edits its thresholds, compares hosts, downloads its data as CSV, and explains
-  how the chart is drawn.
+  The menu of a chart edits its thresholds, shows its statistics, compares hosts, downloads its data
+  as CSV, and explains how the chart is drawn.
 -->
 <script lang="ts">
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
@@ -27,16 +27,26 @@
     file: (() => CsvFile) | undefined;
     /** Sentences about how the chart is drawn. */
     notes: readonly string[];
+    showsStatistics: boolean;
   }
-  const { chart, host, range, thresholds, levelThresholds, cores, change, file, notes }: Props =
-    $props();
+  let {
+    chart,
+    host,
+    range,
+    thresholds,
+    levelThresholds,
+    cores,
+    change,
+    file,
+    notes,
+    showsStatistics = $bindable(),
+  }: Props = $props();
 
   const series = $derived(resourcesOf(chart));
   const resource = $derived(series.length === 1 && !chart.stack ? series[0] : undefined);
 
   /**
-   * Returns the value at which the series reach the level HIGH and turn red, if that is below the
-   * alert threshold.
+   * Returns the value at which the series reach the level HIGH, if that is below the threshold.
    */
   function highLevelBelow({ value, isBelow, lines }: ThresholdLine): number | undefined {
     const lineSeries = lines.flatMap((line) => chart.lines[line]?.parts ?? []);
@@ -71,6 +81,9 @@
       >
     {/if}
   {/each}
+  <button type="button" onclick={() => (showsStatistics = !showsStatistics)}
+    >{messages.SUMMARY[showsStatistics ? 'hide' : 'show']}</button
+  >
   {#if resource !== undefined}
     <a href={link('compare', { ...rangeQuery(range), hosts: host, resource })}
       >{messages.METRIC.compare}</a
@@ -79,10 +92,11 @@
   {#if file}<CsvButton what={chart.heading} text={CSV.label(chart.heading)} {file} />{/if}
   <hr />
   <div class="stack">
-    {#each new Set(thresholds.map(highLevelBelow)) as red (red)}
-      {#if red !== undefined}
+    {#each new Set(thresholds.map(highLevelBelow)) as high (high)}
+      {#if high !== undefined}
         <small data-red
-          ><a href={link('settings', { tab: 'limits' })}>{messages.THRESHOLDS.red(red)}</a></small
+          ><a href={link('settings', { tab: 'limits' })}>{messages.THRESHOLDS.highLevel(high)}</a
+          ></small
         >
       {/if}
     {/each}

@@ -1,6 +1,6 @@
 <!--
-  This card shows one chart of a host's metrics over time, with alert marks, thresholds and a table
-  of values. It loads the chart's history, and joins it with the live samples.
+  This card shows one chart of a host's metrics over time, with alert marks, thresholds and a
+  legend. It loads the chart's history, and joins it with the live samples.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
@@ -15,10 +15,10 @@
   import { columnsFor } from '../../lib/charts/plot.svelte';
   import type { Picture } from '../../lib/charts/plot-options';
   import { isIn, rangeKey } from '../../lib/charts/range';
-  import { isAcross, thresholdLines } from '../../lib/charts/thresholds';
+  import { isAcross, linesByConcern, thresholdLines } from '../../lib/charts/thresholds';
   import type { Timeline } from '../../lib/charts/timeline.svelte';
   import * as times from '../../lib/charts/times';
-  import { formatValue } from '../../lib/charts/units';
+  import { legendFormat } from '../../lib/charts/units';
   import { hoursIn, usualPath, type Usual } from '../../lib/charts/usual';
   import type { CsvFile } from '../../lib/csv';
   import * as format from '../../lib/format';
@@ -26,14 +26,15 @@
   import { linesOfStack } from '../../lib/lists/stacks';
   import { Loader } from '../../lib/loader.svelte';
   import * as messages from '../../lib/messages/host-page';
+  import { printing } from '../../lib/printing.svelte';
   import { apiUrl, request } from '../../lib/request';
   import { openThresholdForm } from '../../lib/thresholds/open';
   import { metricsOfSeries } from '../../lib/thresholds/target';
   import { visitor } from '../../lib/visitor.svelte';
-  import ChartLegend from './ChartLegend.svelte';
   import ChartMarks from './ChartMarks.svelte';
   import ChartMenu from './ChartMenu.svelte';
   import ChartTable from './ChartTable.svelte';
+  import ChartThresholds from './ChartThresholds.svelte';
   import Plot from './Plot.svelte';
 
   interface Props {
@@ -77,8 +78,9 @@
   const loader = untrack(() => new HistoryLoader(timeline, outline.id));
   let width = $state(0);
   let isBroken = $state(false);
+  let showsStatistics = $state(false);
 
-  const response = $derived(loader.response);
+  const { response, isPending } = $derived(loader);
   const range = $derived(navigation.range);
   const span = $derived(navigation.span);
   const points = $derived(width === 0 ? 0 : navigation.pointsFor(columnsFor(width)));
@@ -130,10 +132,14 @@
   const marked = $derived(
     alertsOfChart(alerts, chart.stack ? [chart.stack.partOf] : resources, span),
   );
+  const order = $derived(linesByConcern(outline, data, alerts));
   const thresholds = $derived(
-    thresholdLines(outline, { rules, levelThresholds, cores, duplicates: timeline.duplicates }),
+    thresholdLines(
+      outline,
+      { rules, levelThresholds, cores, duplicates: timeline.duplicates },
+      order,
+    ),
   );
-  const across = $derived(thresholds.filter((threshold) => isAcross(threshold, summaries)));
   const pinnedMs = $derived.by(() => {
     const atMs = navigation.pinnedMs;
     return atMs !== undefined && isIn(span, atMs) ? atMs : undefined;
@@ -142,10 +148,7 @@
     chart,
     data,
     span,
-    thresholdValues: across.map(({ value }) => value),
-    thresholdMarks: thresholds.flatMap(({ value, names, lines }) =>
-      names.length === 0 ? [] : lines.map((line) => ({ value, line })),
-    ),
+    thresholds: thresholds.filter((threshold) => isAcross(threshold, summaries)),
     palette,
     alerts: marked,
     usual,
@@ -155,20 +158,17 @@
   const cursorMs = $derived(timeline.cursorMs ?? pinnedMs);
   const cursorColumn = $derived(cursorMs === undefined ? -1 : nearest(data.timesMs, cursorMs));
   const cursorColumnMs = $derived(data.timesMs[cursorColumn]);
+  const write = $derived(legendFormat(chart, summaries));
   const atCursor = $derived(
     cursorMs === undefined
       ? undefined
-      : chart.lines.map((_, i) => {
-          const value = data.lines[i]?.average[cursorColumn] ?? null;
-          return value === null
-            ? messages.SUMMARY.none
-            : formatValue(chart.unit, value, chart.symbol);
-        }),
+      : data.lines.map(({ average }) => write(average[cursorColumn])),
   );
 
-  const metrics = $derived([
-    ...new Set((pattern === undefined ? resources : [pattern]).flatMap(metricsOfSeries)),
-  ]);
+  const editable = $derived(
+    pattern === undefined ? order.flatMap((line) => chart.lines[line]?.parts ?? []) : [pattern],
+  );
+  const metrics = $derived([...new Set(editable.flatMap(metricsOfSeries))]);
   const change = $derived(
     rules.length > 0 && metrics.length > 0 && visitor.may('operator') ? editThreshold : undefined,
   );
@@ -206,6 +206,7 @@
       const toMs = Math.max(fromMs + 1, Math.min(span.toMs, hostNowMs()));
       return { host, resources, stack: pattern, fromMs, toMs, points };
     },
+    () => rangeKey(range),
   );
 
   $effect(() => (loader.isLoading ? navigation.beginLoading() : undefined));
@@ -234,12 +235,14 @@
   }
 </script>
 
-<figure class="card stack" data-chart={chart.id} data-step={response?.stepMs}>
+<figure class="card stack" data-chart={chart.id} data-step={response?.stepMs} aria-busy={isPending}>
   <figcaption>
     <h3>{chart.heading}</h3>
     <small>
       {#if cursorColumnMs !== undefined}
         {format.recentTime(cursorColumnMs, Date.now())} ({times.utcClock(cursorColumnMs)})
+      {:else if usualNote}
+        <span class="usual" title={usualNote}>{messages.USUAL}</span>
       {/if}
     </small>
     <ChartMenu
@@ -252,6 +255,7 @@
       {change}
       file={response && (() => file(response))}
       {notes}
+      bind:showsStatistics
     />
   </figcaption>
 
@@ -270,29 +274,46 @@
     <ChartMarks {chart} alerts={marked} {span} nowMs={hostNowMs()} {width} {navigation} />
     {#if isBroken}
       <p class="over soft">{messages.DRAWING_FAILED}</p>
-    {:else if isEmpty}
+    {:else if isPending || isEmpty}
       <p class="over soft">{loader.isLoading ? messages.LOADING : messages.NOTHING_IN_RANGE}</p>
     {/if}
   </div>
 
-  <ChartLegend {chart} {thresholds} usual={usualNote} {change} />
-  {#if chart.lines.length > 0}<ChartTable {chart} {summaries} {areGone} {atCursor} {alerts} />{/if}
+  <div class="cluster legend">
+    {#if chart.lines.length > 0}
+      <ChartTable
+        {chart}
+        {summaries}
+        {areGone}
+        {atCursor}
+        {alerts}
+        {isPending}
+        isExpanded={showsStatistics || printing.isActive}
+      />
+    {/if}
+    <ChartThresholds {chart} {thresholds} {change} />
+  </div>
 </figure>
 
 <style>
   figure {
-    --plot-height: clamp(10rem, 22vh, 17rem);
+    --plot-height: clamp(11rem, 26vh, 20rem);
 
     gap: 0.25rem;
-    padding-top: var(--gap-small);
+    padding-block: var(--gap-small);
     scroll-margin-block: var(--gap) var(--covered, var(--gap));
     break-inside: avoid;
+  }
+
+  h3 {
+    font-size: var(--text);
   }
 
   figcaption {
     display: flex;
     gap: var(--gap-small);
     align-items: center;
+    margin-right: -0.4rem;
   }
 
   /* The time never wraps, because a second line would move the chart under the pointer. */
@@ -304,13 +325,30 @@
     white-space: nowrap;
   }
 
+  .usual::before {
+    display: inline-block;
+    width: 0.8em;
+    height: 0.8em;
+    margin-right: 0.35rem;
+    content: '';
+    background: var(--track);
+    border-radius: 2px;
+  }
+
+  /* The plot has its own margins for labels, so it reaches into the card's padding. */
   .frame {
     position: relative;
+    margin-inline: -0.6rem calc(-1 * var(--padding));
+  }
+
+  .legend {
+    gap: 0 var(--gap);
+    min-height: 1.5rem;
   }
 
   .over {
     position: absolute;
-    inset: 0 0 2.5rem 3rem;
+    inset: 0 0 1.5rem 1.5rem;
     display: grid;
     place-content: center;
     pointer-events: none;

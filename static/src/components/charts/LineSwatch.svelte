@@ -1,33 +1,29 @@
 <!-- This swatch shows the colour and dash pattern of a chart's line, for use in a legend. -->
 <script lang="ts">
-  import { DASHES } from '../../lib/charts/palette';
+  import { dashesOf, lineColour } from '../../lib/charts/palette';
 
   interface Props {
     index: number;
     /** `isArea` marks an area of a stacked chart, and `isOthers` the area that sums up the rest. */
     isArea?: boolean;
     isOthers?: boolean;
-    /** The number of colours, after which they repeat. */
-    colours?: number;
   }
-  const { index, isArea = false, isOthers = false, colours = DASHES.length }: Props = $props();
-
-  const dash = $derived(index % DASHES.length);
+  const { index, isArea = false, isOthers = false }: Props = $props();
 </script>
 
 <svg
-  viewBox="0 0 22 10"
+  viewBox="0 0 15 10"
   aria-hidden="true"
-  style:stroke="var(--{isOthers ? 'ink-soft' : `line-${(index % colours) + 1}`})"
-  stroke-width={isArea ? 10 : 2.5}
+  style:stroke={isOthers ? 'var(--ink-soft)' : lineColour(index)}
+  stroke-width={isArea ? 10 : 3}
   stroke-opacity={isArea ? 0.7 : 1}
 >
-  <path d="M0 5h22" stroke-dasharray={isArea ? undefined : DASHES[dash]?.join(' ')} />
+  <path d="M0 5h15" stroke-dasharray={isArea ? undefined : dashesOf(index).join(' ')} />
 </svg>
 
 <style>
   svg {
     flex: none;
-    width: 1.375rem;
+    width: 0.8rem;
   }
 </style>

@@ -157,6 +157,10 @@
     user-select: none;
   }
 
+  :global([aria-busy='true']) .plot {
+    opacity: 0.35;
+  }
+
   .plot :global(.u-select) {
     background: color-mix(in srgb, var(--accent) 20%, transparent);
   }

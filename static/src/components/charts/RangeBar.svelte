@@ -14,7 +14,7 @@
 
   interface Props {
     navigation: Navigation;
-    /** Adds the field "What ran at". Typing a digit anywhere in the view opens that field. */
+    /** Adds the field "Show processes at". Typing a digit anywhere in the view opens that field. */
     hasMoments?: boolean;
   }
   const { navigation, hasMoments = false }: Props = $props();

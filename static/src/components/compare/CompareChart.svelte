@@ -7,14 +7,12 @@
   import { readPalette } from '../../lib/charts/palette';
   import type { Picture } from '../../lib/charts/plot-options';
   import { rangeQuery } from '../../lib/charts/range';
-  import { formatValue } from '../../lib/charts/units';
+  import { legendFormat } from '../../lib/charts/units';
   import { clock } from '../../lib/clock.svelte';
-  import { readColours } from '../../lib/colours';
   import { onGrid } from '../../lib/compare/grid';
   import type { HostLine, SharedChartState } from '../../lib/compare/line.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import { MAX_PICKED } from '../../lib/fleet/picked';
   import * as format from '../../lib/format';
   import * as compareMessages from '../../lib/messages/compare';
   import * as messages from '../../lib/messages/host-page';
@@ -46,12 +44,7 @@
 
   const symbol = $derived(shared.unit);
   const unit = $derived(drawnAs(metric.id, symbol));
-  const palette = $derived({
-    ...readPalette(theme.forCanvas),
-    lines: readColours(theme.forCanvas, (colour) =>
-      Array.from({ length: MAX_PICKED }, (_, i) => colour(`line-${i + 1}`)),
-    ),
-  });
+  const palette = $derived(readPalette(theme.forCanvas));
   const data = $derived(
     onGrid(
       lines.map((line) => line.data),
@@ -59,38 +52,32 @@
       Math.max(1, columns),
     ),
   );
-  /**
-   * Whether all percentages are low. The axis then fits the values, because on an axis up to 100 %
-   * the lines would overlap.
-   */
-  const areAllLow = $derived(
-    unit === 'percentage' &&
-      data.lines.every(({ average }) => average.every((value) => (value ?? 0) < 50)),
-  );
   const picture: Picture = $derived({
     chart: {
       id: 'compare',
       heading: metric.name,
-      unit: areAllLow ? 'plain' : unit,
-      symbol: areAllLow ? '%' : symbol,
+      unit,
+      symbol,
+      // On an axis up to 100 %, the lines of low percentages would overlap.
+      fitsAxis: true,
       lines: lines.map(({ host }) => ({ name: hostTitle(host), parts: [] })),
     },
     data,
     span,
     palette,
-    thresholdValues: [],
+    thresholds: [],
     alerts: [],
     usual: [],
   });
 
-  const write = (value: number | null | undefined) =>
-    typeof value === 'number' ? formatValue(unit, value, symbol) : '–';
+  const isPending = $derived(lines.some(({ loader }) => loader.isPending));
+  const summaries = $derived(new Map(lines.map((line) => [line, summarised(line.data, 0, span)])));
+  const write = $derived(legendFormat({ unit, symbol }, [...summaries.values()]));
 
   const column = $derived(cursorMs === undefined ? -1 : nearest(data.timesMs, cursorMs));
   const columnMs = $derived(data.timesMs[column]);
   const atCursor = $derived(column < 0 ? [] : data.lines.map((one) => write(one.average[column])));
 
-  const summaries = $derived(new Map(lines.map((line) => [line, summarised(line.data, 0, span)])));
   const tableColumns: Column<HostLine>[] = $derived([
     { id: 'host', heading: compareMessages.HOST, kind: 'name' },
     { id: 'latest', heading: messages.SUMMARY[column < 0 ? 'latest' : 'cursor'], kind: 'number' },
@@ -98,7 +85,8 @@
       id,
       heading: messages.SUMMARY[id],
       kind: 'number' as const,
-      text: (line: HostLine) => write(summaries.get(line)?.[id]),
+      text: (line: HostLine) =>
+        write(line.loader.isPending ? undefined : summaries.get(line)?.[id]),
     })),
   ]);
 
@@ -106,7 +94,7 @@
     const index = fleet.indexOf(line.host);
     if (index !== undefined) return fleet.store.freshness(index, clock.serverNowMs);
     // The host exists only in history, so its latest value is not current.
-    if (alerts.offlineHosts.has(line.host)) return 'offline';
+    if (alerts.isOffline(line.host)) return 'offline';
     return fleet.known && summaries.get(line) ? 'late' : 'fresh';
   }
 
@@ -130,10 +118,10 @@
         line.start();
       }}
     >
-      <LineSwatch {index} colours={MAX_PICKED} />
+      <LineSwatch {index} />
       <a href={link({ host: line.host }, rangeQuery(navigation.range))} dir="auto">{title}</a>
       {#if freshness !== 'fresh'}
-        <HostBadge state={freshness === 'late' ? 'unknown' : 'offline'} />
+        <HostBadge status={freshness === 'late' ? 'unknown' : 'offline'} />
       {/if}
       {#if remove}
         <button
@@ -152,12 +140,14 @@
   {/if}
 {/snippet}
 
-<figure class="card" class:large={!isSmall} data-chart="compare">
+<figure class="card" class:large={!isSmall} data-chart="compare" aria-busy={isPending}>
   <figcaption class="cluster">
     <h3>{metric.name}</h3>
-    <span class="soft end"
-      >{isBroken ? messages.DRAWING_FAILED : columnMs && format.localTime(columnMs)}</span
-    >
+    <small class="end">
+      {#if isBroken}{messages.DRAWING_FAILED}
+      {:else if isPending}{messages.LOADING}
+      {:else if columnMs}{format.localTime(columnMs)}{/if}
+    </small>
     {@render children?.()}
     {#if lines.some(({ loader }) => loader.response) && lines.every(({ loader, isUnknown }) => loader.response ?? isUnknown)}
       <CsvButton
@@ -194,7 +184,7 @@
 
 <style>
   figure {
-    --plot-height: 11rem;
+    --plot-height: 13rem;
   }
 
   .large {

@@ -3,11 +3,10 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { Detail } from '../../lib/fleet/detail';
   import { coresOf, gaugesOf } from '../../lib/host-page/gauges';
-  import { LEVEL_NAMES } from '../../lib/messages/common';
   import * as messages from '../../lib/messages/host-page';
   import Shape from '../../ui/Shape.svelte';
-  import { GRADE_TONES } from '../../ui/tone';
   import Meter from '../Meter.svelte';
+  import UsageLevel from '../UsageLevel.svelte';
 
   const { detail, isFresh }: { detail: Detail; isFresh: boolean } = $props();
 
@@ -26,26 +25,27 @@
   <section class="card" class:soft={!isFresh}>
     <h3 class:unseen={isFresh}>{isFresh ? messages.NOW : messages.LAST_KNOWN_VALUES}</h3>
     <dl>
-      {#each gauges as { id, name, value, note, filled, level, reason } (id)}
-        {@const raised = level === 'MEDIUM' || level === 'HIGH' ? level : undefined}
-        <div data-gauge={id} data-level={level}>
+      {#each gauges as { id, name, value, note, filled, level, alert, reason } (id)}
+        <div data-gauge={id} data-level={alert ?? level}>
           <dt title={name}>{name}</dt>
-          <dd>
+          <dd class="value">
             <strong>{value}</strong>
-            {#if raised}
-              <Shape tone={GRADE_TONES[raised]} isColoured={isFresh} />
-              <span class="unseen">{LEVEL_NAMES[raised]}</span>
+            {#if alert}
+              <Shape tone={alert === 'HIGH' ? 'bad' : 'warning'} isColoured={isFresh} />
+              <span class="unseen">{messages.GAUGES.alert}</span>
+            {:else if level}
+              <small title={reason}><UsageLevel {level} /></small>
             {/if}
           </dd>
           <dd class="bar">
             {#if filled !== undefined}
-              <Meter percentage={filled} level={isFresh ? (level ?? 'LOW') : 'UNKNOWN'} />
+              <Meter
+                percentage={filled}
+                {...isFresh && { level: level ?? 'LOW', alertLevel: alert }}
+              />
             {/if}
           </dd>
-          <dd class="note">
-            <small>{note}</small>
-            {#if raised}<small class="reason">{reason ?? messages.GAUGES.alert}</small>{/if}
-          </dd>
+          <dd><small>{note}</small></dd>
         </div>
       {/each}
     </dl>
@@ -53,9 +53,14 @@
 {/if}
 
 <style>
+  h3 {
+    margin-bottom: var(--gap-small);
+    font-size: var(--text);
+  }
+
   dl {
     display: grid;
-    grid-template-columns: repeat(auto-fit, minmax(8rem, 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(6.5rem, 1fr));
     gap: var(--gap) 1.5rem;
     break-inside: avoid;
   }
@@ -79,48 +84,27 @@
     letter-spacing: -0.02em;
   }
 
-  .bar {
-    height: 4px;
-    margin-top: 0.2rem;
+  .value {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 0.4rem;
+    align-items: baseline;
   }
 
-  .reason {
-    display: block;
-    font-weight: 550;
+  .bar {
+    height: 4px;
+    margin-block: 0.2rem;
   }
 
   @media (width <= 40rem) {
     dl {
-      grid-template-columns: repeat(2, minmax(0, 1fr));
-      gap: var(--gap) 1.25rem;
+      grid-template-columns: repeat(3, minmax(0, 1fr));
+      gap: var(--gap);
       line-height: 1.2;
     }
 
-    /* Name and value share a line. */
-    div {
-      display: grid;
-      grid-template-columns: minmax(0, 1fr) auto;
-      gap: 0.1rem 0.3rem;
-      align-content: start;
-      align-items: baseline;
-    }
-
     strong {
-      font-size: var(--text);
-    }
-
-    .bar,
-    .note {
-      grid-column: 1 / -1;
-    }
-
-    /* A network rate is too long to share a line with its name. */
-    [data-gauge='network'] dt {
-      grid-column: 1 / -1;
-    }
-
-    .bar:empty {
-      display: none;
+      font-size: var(--text-large);
     }
   }
 </style>

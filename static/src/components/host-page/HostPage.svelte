@@ -2,7 +2,7 @@
   The page of one host shows its problems, gauges and charts, and has tabs for everything else.
 -->
 <script lang="ts">
-  import { untrack, type Snippet } from 'svelte';
+  import { onMount, untrack, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { Episodes } from '../../lib/alerts/episodes.svelte';
   import { chartsOf, interfaceChartsOf, otherChartsOf, type Chart } from '../../lib/charts/charts';
@@ -85,7 +85,7 @@
   const index = $derived(fleet.membership === 0 ? undefined : fleet.store.indexOf(host));
   const freshness = $derived.by(() => {
     if (!connection.isOpen) return undefined;
-    if (alerts.offlineHosts.has(host)) return 'offline';
+    if (alerts.isOffline(host)) return 'offline';
     if (index === undefined || !fleet.canDetectLateness) return undefined;
     return fleet.store.freshness(index, clock.serverNowMs);
   });
@@ -190,6 +190,10 @@
     untrack(() => {
       if (query) route.change(query, 'replace');
     });
+  });
+
+  onMount(() => {
+    navigation.resume();
   });
 
   $effect(() => {

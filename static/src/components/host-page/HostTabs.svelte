@@ -26,7 +26,8 @@
   const { current, kind, topics, tabLists, facts }: Props = $props();
 
   function markOf(lists: readonly HostList[] = []) {
-    const state = worstOf(lists);
+    // The items of an offline host are all unknown, which the page's header already explains.
+    const state = worstOf(lists.filter(({ unknown }) => unknown !== 'silent'));
     const count = lists.flatMap(({ list }) =>
       list.items.filter((one) => one.state === state),
     ).length;
@@ -67,7 +68,17 @@
 
 <style>
   nav {
-    flex-wrap: wrap;
     justify-self: start;
+    max-width: 100%;
+    overflow-x: auto;
+
+    @media (width <= 40rem) {
+      justify-self: stretch;
+
+      a {
+        flex: auto;
+        padding-inline: 0.4rem;
+      }
+    }
   }
 </style>

@@ -5,13 +5,12 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { withAlerts } from '../../lib/alerts/colour';
-  import { celsius } from '../../lib/charts/units';
+  import { alertLevelOf } from '../../lib/alerts/colour';
   import { clock } from '../../lib/clock.svelte';
   import type { CsvFile } from '../../lib/csv';
   import type { Detail } from '../../lib/fleet/detail';
   import * as format from '../../lib/format';
-  import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
+  import { fullnessOf, percentageOf } from '../../lib/host-page/analysis';
   import type { HostTab } from '../../lib/host-page/tabs';
   import * as messages from '../../lib/messages/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
@@ -32,7 +31,6 @@
 
   const analysis = $derived(detail.analysis);
   const cores = $derived(analysis.cores_percentage ?? []);
-  const modes = $derived(analysis.cpu_modes_percentage);
   const disks = $derived(analysis.disks ?? []);
   const devices = $derived(analysis.block_devices ?? []);
   const networks = $derived(analysis.networks ?? []);
@@ -45,8 +43,7 @@
     ].flatMap(({ usage, ...rest }) => (usage === undefined ? [] : [{ ...rest, usage }])),
   );
 
-  const shownLevel = (resource: string) =>
-    withAlerts(levelOf(analysis, resource), alerts.of(analysis.host), resource);
+  const alertLevel = (resource: string) => alertLevelOf(alerts.of(analysis.host), resource);
 
   /** Describes a CSV download of this host's metrics whose names match `pattern`. */
   const file = (heading: string, pattern: RegExp): CsvFile => ({
@@ -96,25 +93,10 @@
           <li>
             <span class="soft">{messages.PANELS.core(i)}</span>
             <b>{format.wholePercentage(percentage)}</b>
-            <Meter {percentage} />
+            <Meter {percentage} level="LOW" />
           </li>
         {/each}
       </ul>
-    </Panel>
-  {/if}
-
-  {#if isOn('cpu') && modes}
-    <Panel heading={messages.PANELS.cpuTime}>
-      <dl>
-        <dt>{messages.CHART_NAMES.user}</dt>
-        <dd>{format.percentage(modes.user)}</dd>
-        <dt>{messages.CHART_NAMES.system}</dt>
-        <dd>{format.percentage(modes.system)}</dd>
-        <dt>{messages.CHART_NAMES.iowait}</dt>
-        <dd>{format.percentage(modes.iowait)}</dd>
-        <dt>{messages.CHART_NAMES.steal}</dt>
-        <dd>{format.percentage(modes.steal)}</dd>
-      </dl>
     </Panel>
   {/if}
 
@@ -127,7 +109,7 @@
             <span>{name}</span>
             <span class="soft">{format.usedOfTotal(usage.used_bytes, usage.total_bytes)}</span>
             <b>{format.percentage(percentageOf(usage))}</b>
-            <Meter percentage={percentageOf(usage)} level={shownLevel(resource)} />
+            <Meter percentage={percentageOf(usage)} level="LOW" alertLevel={alertLevel(resource)} />
             {#if parts !== ''}<small>{parts}</small>{/if}
           </li>
         {/each}
@@ -139,12 +121,15 @@
     <Panel heading={messages.PANELS.disks}>
       <ul class="usages">
         {#each disks as disk}
-          {@const level = shownLevel(`disk:${disk.mount_point}`)}
           <li>
             <span class="cut" title={disk.mount_point}>{disk.mount_point}</span>
             <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>
             <b>{format.percentage(fullnessOf(disk))}</b>
-            <Meter percentage={fullnessOf(disk)} {level} />
+            <Meter
+              percentage={fullnessOf(disk)}
+              level="LOW"
+              alertLevel={alertLevel(`disk:${disk.mount_point}`)}
+            />
             {#if disk.inodes}<small>{messages.inodes(disk.inodes)}</small>{/if}
           </li>
         {/each}
@@ -160,7 +145,7 @@
             <span class="cut" title={device.name}>{device.name}</span>
             <span class="soft">{messages.PANELS.busy}</span>
             <b>{format.percentage(device.busy_percentage)}</b>
-            <Meter percentage={device.busy_percentage} />
+            <Meter percentage={device.busy_percentage} level="LOW" />
             <small>{messages.diskTraffic(device)}</small>
           </li>
         {/each}
@@ -186,7 +171,7 @@
       messages.PANELS.temperatures,
       /^temperature:/,
       [messages.PANELS.sensor, messages.PANELS.celsius],
-      temperatures.map((sensor) => [sensor.label, celsius(sensor.celsius)]),
+      temperatures.map((sensor) => [sensor.label, format.temperature(sensor.celsius)]),
     )}
   {/if}
 
@@ -197,9 +182,8 @@
 <style>
   section {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(100%, 21rem), 1fr));
+    grid-template-columns: repeat(auto-fill, minmax(min(100%, 26rem), 1fr));
     gap: var(--gap);
-    align-items: start;
 
     &:not(:has(:global(*))) {
       display: none;

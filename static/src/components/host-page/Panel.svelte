@@ -59,10 +59,11 @@
 
   .cluster {
     float: right;
-    margin-top: -0.15rem;
+    margin: -0.25rem -0.4rem 0 0;
   }
 
   h3 {
     margin-bottom: var(--gap-small);
+    font-size: var(--text);
   }
 </style>

@@ -49,6 +49,11 @@ describe('history', () => {
     expect(lines[0]?.maximum).toEqual([6, null, 8]);
   });
 
+  it('has no gaps where samples are a little further apart than its columns', () => {
+    const response = responseOf({ cpu: ofAverages(1, 2, null, 3, 4, null, 5, 6, null, 7) });
+    expect(joined(CPU, response, [], 1_000).lines[0]?.average).toEqual([1, 2, 3, 4, 5, 6, 7]);
+  });
+
   it('ends now: a last column that has just begun is drawn further left', () => {
     const response = responseOf({ cpu: ofAverages(5, 6) }, { toMs: 14_000 });
     expect(joined(CPU, response, [], 1_000).timesMs).toEqual([5_000, 12_000]);

@@ -91,7 +91,9 @@ function addHistory(
     const distance = distances[i] ?? 1;
     // Skip the empty columns between two samples of a host whose interval is longer than a column.
     const isUsualDistance =
-      (distance - 0.5) * response.stepMs < maxGapMs || isRegular(distances, i);
+      (distance - 0.5) * response.stepMs < maxGapMs ||
+      isRegular(distances, i) ||
+      isAliased(distances, i, response.stepMs);
     for (let column = isUsualDistance ? end : end - distance + 1; column <= end; column += 1) {
       timesMs.push(columnTimeMs(response, column));
       all.forEach((parts, line) => {
@@ -112,6 +114,19 @@ function isRegular(distances: readonly number[], position: number): boolean {
     const three = first < 1 ? [] : distances.slice(first, first + 3);
     return three.length === 3 && Math.max(...three) <= GAP_DISTANCES * Math.min(...three);
   });
+}
+
+/** No host samples so rarely that it would regularly miss a wider column than this. */
+const MAX_ALIASED_STEP_MS = 300_000;
+
+/**
+ * Whether a single empty column is one of several nearby. That happens when samples are a little
+ * further apart than columns, such as every 5 s in columns of 3 s.
+ */
+function isAliased(distances: readonly number[], position: number, stepMs: number): boolean {
+  if (distances[position] !== 2 || stepMs <= 1_000 || stepMs > MAX_ALIASED_STEP_MS) return false;
+  const nearby = distances.slice(Math.max(0, position - 8), position + 9);
+  return nearby.filter((distance) => distance === 2).length >= 3;
 }
 
 /** Whether the columns hold raw samples and are at most one second wide. */
@@ -245,11 +260,12 @@ function withGaps(
     everyMs === undefined
       ? SCRIPT_GAP_DISTANCES * Math.max(medianMs, stepMs)
       : LIST_GAP_PERIODS * everyMs + GAP_DISTANCES * stepMs;
+  const distances = distancesMs.map((distanceMs) => Math.round(distanceMs / stepMs));
   const timesMs: number[] = [];
   const lines = data.lines.map(emptyLine);
   points.forEach(({ timeMs, column, average }, i) => {
     const distanceMs = distancesMs[i - 1] ?? 0;
-    if (distanceMs > maxGapMs) {
+    if (distanceMs > maxGapMs && !isAliased(distances, i - 1, stepMs)) {
       timesMs.push(timeMs - distanceMs / 2);
       for (const line of lines) push(line, null, null, null, 0);
     }

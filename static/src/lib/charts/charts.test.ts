@@ -11,7 +11,7 @@ describe('the charts of a host', () => {
     expect(headings('cpu')).toEqual(['CPU']);
     expect(
       headings('cpu', 'memory', 'disk:/', 'load_1m', 'network:eth0:received', 'temperature:Core 0'),
-    ).toEqual(['CPU', 'Memory', 'Load, 1 min', 'Network', 'Disk usage', 'Temperatures']);
+    ).toEqual(['CPU', 'Memory', 'Load average', 'Network', 'Disk usage', 'Temperatures']);
     expect(headings('memory', 'swap')).toEqual(['Memory and swap']);
   });
 
@@ -31,7 +31,7 @@ describe('the charts of a host', () => {
       'CPU',
       'CPU time',
       'Memory',
-      'Memory use',
+      'Memory breakdown',
       'Disk I/O',
       'Disk operations',
       'Disk utilization',

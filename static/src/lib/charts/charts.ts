@@ -52,6 +52,8 @@ export interface Chart {
   readonly unit: Unit;
   /** The unit of a plain chart, if it is short enough to follow each value. */
   readonly symbol?: string;
+  /** Whether the axis of low percentages ends below 100. A capacity, such as memory, never does. */
+  readonly fitsAxis?: boolean;
   readonly lines: readonly Line[];
   /** Set for a stacked chart. Its `lines` stay empty until the values in the range are known. */
   readonly stack?: Stack;
@@ -107,7 +109,7 @@ export function chartsOf(
     available.has(resource) ? [{ name, parts: [resource] }] : [];
   const chart = (id: string, topic: ChartTopic, heading: string, ...lines: Line[]): Chart => {
     const unit = id === 'load' ? 'load' : drawnAs(lines[0]?.parts[0] ?? '');
-    return { id, topic, heading, unit, lines };
+    return { id, topic, heading, unit, fitsAxis: /^(cpu|busy)/.test(id), lines };
   };
   /** A line for each series with this prefix, in as many charts as they need. */
   const chartsPerSeries = (
@@ -155,6 +157,7 @@ export function chartsOf(
     ),
     chart('load', 'cpu', names.load, ...only('load_1m', names.load)),
     chart('network', 'network', names.network, ...(interfaces.length === 0 ? [] : traffic)),
+    ...chartsPerSeries('disk:', 'disks', 'disks', names.disks),
     chart(
       'disk-traffic',
       'disks',
@@ -170,7 +173,6 @@ export function chartsOf(
       ...only('disk_writes', names.written),
     ),
     ...chartsPerSeries('busy:', 'busy', 'disks', names.busy),
-    ...chartsPerSeries('disk:', 'disks', 'disks', names.disks),
     ...chartsPerSeries('inodes:', 'inodes', 'disks', names.inodes),
     ...chartsPerSeries('temperature:', 'temperatures', 'other', names.temperatures),
   ];

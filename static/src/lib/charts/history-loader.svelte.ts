@@ -12,6 +12,8 @@ export class HistoryLoader {
   readonly #timeline: Timeline;
   readonly #chartId: string;
   #loader: Loader<HistoryResponse> | undefined = $state.raw();
+  #subject: () => string = () => '';
+  #loadedSubject: string | undefined = $state();
 
   constructor(timeline: Timeline, chartId: string) {
     this.#timeline = timeline;
@@ -30,11 +32,17 @@ export class HistoryLoader {
     return this.#loader?.isLoading === true || isTemporary(this.#loader?.problem);
   }
 
+  /** Whether the chart has nothing to show yet for its subject. A mere reload does not count. */
+  get isPending(): boolean {
+    return this.isLoading && this.#loadedSubject !== this.#subject();
+  }
+
   /**
    * Sends `query` whenever `key` changes. A range that merely advances with the clock keeps its
-   * key. Creates effects: call it during setup.
+   * key. `subject` is the part of the key that the user chooses, such as the range. Creates effects:
+   * call it during setup.
    */
-  start(key: () => string | undefined, query: () => HistoryQuery): void {
+  start(key: () => string | undefined, query: () => HistoryQuery, subject = () => ''): void {
     const { semaphore, historyErrors } = this.#timeline;
     const loader = new Loader(key, {
       read: (_, signal) =>
@@ -45,6 +53,10 @@ export class HistoryLoader {
       isTemporary,
     });
     this.#loader = loader;
+    this.#subject = subject;
+    $effect(() => {
+      if (loader.response) this.#loadedSubject = subject();
+    });
     $effect(() => {
       const { problem } = loader;
       if (!(problem instanceof HistoryError)) return undefined;

@@ -17,6 +17,9 @@ const STEPS_PER_RANGE = 1_200;
  */
 const MIN_EMPTY_MS = 90_000;
 
+/** The range that the user last chose on a host's page. */
+let lastChosen: TimeRange = ranges.DEFAULT_RANGE;
+
 export class Navigation {
   readonly #hostNowMs: () => number;
   readonly #home: () => TimeRange | undefined;
@@ -152,8 +155,16 @@ export class Navigation {
 
   /** Shows another range, and makes it the one that "Reset zoom" returns to. */
   choose(range: TimeRange): void {
+    if (route.view === 'host') lastChosen = range;
     this.#beforeZoom = undefined;
     this.#show(range);
+  }
+
+  /** Shows the range that was chosen for the previous host, unless the URL asks for a time. */
+  resume(): void {
+    const { range, from, at } = route.query;
+    const isDefault = lastChosen === ranges.DEFAULT_RANGE || lastChosen === ranges.GROWING_RANGE;
+    if (!isDefault && (range ?? from ?? at) === undefined) this.#show(lastChosen, 'replace');
   }
 
   /** Makes the range `factor` times as long, around a time, the pinned moment or its middle. */

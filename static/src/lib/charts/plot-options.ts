@@ -6,12 +6,14 @@ import type uPlot from 'uplot';
 import { levelOfAlert } from '../alerts/colour';
 import { isolated } from '../fleet/series';
 import type { AlertEntry } from '../generated';
-import type { Chart, Unit } from './charts';
+import { printing } from '../printing.svelte';
+import type { Chart } from './charts';
 import { edgesOfStack, peaksOfStack, type ChartData } from './chart-data';
-import { DASHES, faded, type ChartPalette } from './palette';
+import { dashesOf, faded, type ChartPalette } from './palette';
 import { HOUR_MS, type Span } from './range';
+import type { ThresholdLine } from './thresholds';
 import { axisLabels } from './times';
-import { formatAxisValue } from './units';
+import { formatAxisValue, symbolOf } from './units';
 import type { UsualHour } from './usual';
 
 /** Everything that a chart draws. Each change replaces the whole object. */
@@ -19,13 +21,8 @@ export interface Picture {
   readonly chart: Omit<Chart, 'topic'>;
   readonly data: ChartData;
   readonly span: Span;
-  /** The values at which rules raise alerts, drawn across the chart. */
-  readonly thresholdValues: readonly number[];
-  /**
-   * Thresholds that apply to only some of the chart's lines. Each is marked at the right edge, in
-   * the colour of its line.
-   */
-  readonly thresholdMarks?: readonly { readonly value: number; readonly line: number }[];
+  /** The thresholds that are drawn across the chart. */
+  readonly thresholds: readonly ThresholdLine[];
   readonly palette: ChartPalette;
   /** The alerts whose duration is shaded. Active ones reach to the end of the chart. */
   readonly alerts: readonly AlertEntry[];
@@ -51,18 +48,11 @@ const SERIES_PER_LINE = 3;
 const DOT_PX = 4;
 
 /** The padding to the right of the lines, in CSS pixels. */
-export const RIGHT_PX = 26;
+export const RIGHT_PX = 20;
 
-export function axisWidthPx(unit: Unit): number {
-  switch (unit) {
-    case 'rate':
-    case 'plain':
-      return 78;
-    case 'operations':
-      return 62;
-    default:
-      return 46;
-  }
+export function axisWidthPx(chart: Picture['chart']): number {
+  if (chart.unit === 'load' || ['%', '°C'].includes(symbolOf(chart))) return 44;
+  return chart.unit === 'operations' ? 56 : 68;
 }
 
 /** A drag shorter than this is a click. */
@@ -78,16 +68,22 @@ const BYTE_STEPS = Array.from({ length: 54 }, (_, power) => 2 ** power);
 /** The top of a percentage axis. It is above 100, so that a line at 100 % is not clipped. */
 const TOP_PERCENTAGE = 102;
 
+/** The tops of a percentage axis that fits low values. Few steps keep the axis still. */
+const LOW_TOPS = [10, 20, 40, 60];
+
 /**
  * An axis is stretched by at most this factor to show a threshold; more would flatten the lines.
  */
 const MAX_STRETCH = 3;
 
 /** The areas of a stack do not overlap, so they can be more opaque than bands. */
-const STACK_OPACITY = 0.55;
+const STACK_OPACITY = 0.35;
 
 /** The opacity of the outline along the maxima. Without it, a one-column peak is hard to see. */
-const PEAK_OPACITY = 0.45;
+const PEAK_OPACITY = 0.35;
+
+/** With more lines than this, fills and bands are fainter, because they overlap. */
+const FEW_LINES = 2;
 
 /**
  * Converts a picture to uPlot's data. A line's band spans its minimum to its maximum. In a stacked
@@ -113,10 +109,8 @@ export function plotOptions(
   gestures: Gestures,
 ): uPlot.Options {
   const { chart } = picture();
-  // Use fainter bands when there are many lines, because they overlap.
-  const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > 2 ? 0.13 : 0.22;
+  const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > FEW_LINES ? 0.1 : 0.16;
   const ink = () => picture().palette.ink;
-  const grid = { stroke: () => picture().palette.grid, width: 1 };
   return {
     ...size,
     ms: 1,
@@ -128,18 +122,21 @@ export function plotOptions(
         range: () => [picture().span.fromMs, picture().span.toMs],
       },
       y: {
-        range: (_, lowest, highest) =>
-          valueRange(chart.unit, lowest, highest, picture().usual, picture().thresholdValues),
+        range: (plot, lowest, highest) => {
+          const thresholds = picture().thresholds.map(({ value }) => value);
+          const range = valueRange(picture().chart, lowest, highest, thresholds);
+          plot.root.dataset.top = String(range[1]);
+          return range;
+        },
       },
     },
     axes: [
       {
         stroke: ink,
-        grid,
+        grid: { show: false },
         ticks: { show: false },
         font: picture().palette.font,
-        size: (_, labels: readonly string[] | null) =>
-          labels?.some((label) => label.includes('\n')) === true ? 40 : 24,
+        size: 22,
         gap: 6,
         // Labels with seconds are wider. They appear when the chart is zoomed in so far that 30 s
         // of the axis has room for a label.
@@ -151,15 +148,14 @@ export function plotOptions(
       },
       {
         stroke: ink,
-        grid,
+        grid: { stroke: () => faded(picture().palette.grid, 0.7), width: 1 },
         ticks: { show: false },
         font: picture().palette.font,
-        size: axisWidthPx(chart.unit),
+        size: axisWidthPx(chart),
         gap: 6,
-        space: 30,
+        space: 32,
         ...(chart.symbol === 'B' && { incrs: BYTE_STEPS }),
-        values: (_, splits) =>
-          splits.map((value) => formatAxisValue(chart.unit, value, picture().chart.symbol)),
+        values: (_, splits) => splits.map((value) => formatAxisValue(chart, value)),
       },
     ],
     series: [{}, ...chart.lines.flatMap((_, i) => lineSeries(picture, i))],
@@ -191,7 +187,6 @@ export function plotOptions(
           drawUsual(plot, picture());
           drawAlerts(plot, picture());
           drawThresholds(plot, picture());
-          drawThresholdMarks(plot, picture());
           drawPin(plot, picture());
         },
       ],
@@ -223,9 +218,10 @@ function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
     isStacked ? edge : { ...edge, width: 1, stroke: () => faded(colour(), PEAK_OPACITY) },
     edge,
     {
-      width: isStacked ? 1.25 : 1.5,
+      width: isStacked ? 1 : 1.5,
       stroke: colour,
-      dash: isStacked ? [] : [...(DASHES[index % DASHES.length] ?? [])],
+      dash: isStacked ? [] : dashesOf(index),
+      ...(!isStacked && { fill: (plot) => softFill(plot, colour(), picture().chart.lines.length) }),
       points: {
         show: true,
         size: DOT_PX,
@@ -239,6 +235,17 @@ function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
       },
     },
   ];
+}
+
+/** The fill below a line fades towards the axis. Printers render a flat colour better. */
+function softFill({ ctx, bbox }: uPlot, colour: string, lines: number): CanvasGradient | string {
+  const opacity = lines > FEW_LINES ? 0.3 / lines : 0.3;
+  // uPlot also asks for the fill before it has a size.
+  if (printing.isActive || !(bbox.height > 0)) return faded(colour, opacity / 3);
+  const gradient = ctx.createLinearGradient(0, bbox.top, 0, bbox.top + bbox.height);
+  gradient.addColorStop(0, faded(colour, opacity));
+  gradient.addColorStop(1, faded(colour, opacity / 5));
+  return gradient;
 }
 
 function colourOf({ chart, palette }: Picture, line: number): string {
@@ -255,34 +262,33 @@ function lineOf(seriesIndex: number): number {
 }
 
 /**
- * The range of the vertical axis. It includes the usual range and nearby thresholds, and also zero
- * unless the chart shows temperatures.
+ * The range of the vertical axis. It includes nearby thresholds, and also zero unless the chart
+ * shows temperatures.
  */
 export function valueRange(
-  unit: Unit,
+  { unit, fitsAxis }: Pick<Chart, 'unit' | 'fitsAxis'>,
   lowest: number | null,
   highest: number | null,
-  usual: readonly UsualHour[] = [],
   thresholds: readonly number[] = [],
 ): [number, number] {
-  const [bottom, top] = rangeOfLines(unit, lowest, highest, usual);
+  if (unit === 'percentage') {
+    const fitted = LOW_TOPS.find((top) => fitsAxis && (highest ?? Infinity) * 1.1 <= top);
+    return [0, fitted ?? TOP_PERCENTAGE];
+  }
+  const [bottom, top] = rangeOfLines(unit, lowest, highest);
   const near = thresholds.filter(
     (threshold) => Math.abs(threshold - bottom) <= MAX_STRETCH * (top - bottom),
   );
-  if (unit === 'percentage') return [bottom, top];
   return [Math.min(bottom, ...near), Math.max(top, ...near.map((threshold) => threshold * 1.05))];
 }
 
 function rangeOfLines(
-  unit: Unit,
+  unit: Exclude<Chart['unit'], 'percentage'>,
   lowest: number | null,
   highest: number | null,
-  usual: readonly UsualHour[],
 ): [number, number] {
-  const top = Math.max(0, highest ?? 0, ...usual.map(({ high }) => high)) * 1.1;
+  const top = Math.max(0, highest ?? 0) * 1.15;
   switch (unit) {
-    case 'percentage':
-      return [0, TOP_PERCENTAGE];
     case 'load':
       return [0, Math.max(1, top)];
     case 'rate':
@@ -290,7 +296,7 @@ function rangeOfLines(
     case 'operations':
       return [0, Math.max(10, top)];
     case 'plain': {
-      const bottom = Math.min(0, lowest ?? 0, ...usual.map(({ low }) => low)) * 1.1;
+      const bottom = Math.min(0, lowest ?? 0) * 1.15;
       return [bottom, top === bottom ? 1 : top];
     }
     case 'celsius': {
@@ -301,12 +307,15 @@ function rangeOfLines(
   }
 }
 
-/** Shades the usual range of each hour, behind everything else. */
+/** Shades the usual range of each hour, behind everything else and as far as the axis reaches. */
 function drawUsual(plot: uPlot, { usual, palette, span }: Picture): void {
-  const { ctx } = plot;
+  const { ctx, bbox } = plot;
   const at = (value: number, scale: 'x' | 'y') => Math.round(plot.valToPos(value, scale, true));
   ctx.save();
-  ctx.fillStyle = faded(palette.ink, 0.13);
+  ctx.beginPath();
+  ctx.rect(bbox.left, bbox.top, bbox.width, bbox.height);
+  ctx.clip();
+  ctx.fillStyle = faded(palette.ink, 0.08);
   for (const { timestamp_ms, low, high } of usual) {
     const left = at(Math.max(span.fromMs, timestamp_ms), 'x');
     const right = at(Math.min(span.toMs, timestamp_ms + HOUR_MS), 'x');
@@ -339,14 +348,16 @@ function drawAlerts(plot: uPlot, { alerts, palette, span }: Picture): void {
   ctx.restore();
 }
 
-function drawThresholds(plot: uPlot, { thresholdValues, palette }: Picture): void {
+/** A threshold of one line among several has that line's colour, and any other is grey. */
+function drawThresholds(plot: uPlot, picture: Picture): void {
   const { ctx, bbox } = plot;
   const ratio = window.devicePixelRatio;
   ctx.save();
   ctx.lineWidth = ratio;
   ctx.setLineDash([4 * ratio, 4 * ratio]);
-  ctx.strokeStyle = faded(palette.high, 0.75);
-  for (const value of thresholdValues) {
+  for (const { value, names, lines } of picture.thresholds) {
+    const colour = names.length === 1 ? colourOf(picture, lines[0] ?? 0) : picture.palette.ink;
+    ctx.strokeStyle = faded(colour, 0.6);
     const y = Math.round(plot.valToPos(value, 'y', true));
     if (y < bbox.top || y > bbox.top + bbox.height) continue;
     ctx.beginPath();
@@ -354,30 +365,6 @@ function drawThresholds(plot: uPlot, { thresholdValues, palette }: Picture): voi
     ctx.lineTo(bbox.left + bbox.width, y + 0.5);
     ctx.stroke();
   }
-  ctx.restore();
-}
-
-/**
- * Draws an arrow at the right edge for each threshold mark. Marks with the same value are drawn
- * side by side, as far as the padding allows.
- */
-function drawThresholdMarks(plot: uPlot, picture: Picture): void {
-  const { ctx, bbox } = plot;
-  const size = 6 * window.devicePixelRatio;
-  const marks = picture.thresholdMarks ?? [];
-  ctx.save();
-  marks.forEach(({ value, line }, i) => {
-    const y = plot.valToPos(value, 'y', true);
-    if (y < bbox.top || y > bbox.top + bbox.height) return;
-    const position = marks.slice(0, i).filter((other) => other.value === value).length;
-    const x = bbox.left + bbox.width + size * (position + 0.3);
-    ctx.fillStyle = colourOf(picture, line);
-    ctx.beginPath();
-    ctx.moveTo(x, y);
-    ctx.lineTo(x + size, y - size * 0.7);
-    ctx.lineTo(x + size, y + size * 0.7);
-    ctx.fill();
-  });
   ctx.restore();
 }
 

@@ -1,9 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { RuleThreshold } from '../generated';
 import { CHART_NAMES, thresholdLine } from '../messages/host-page';
-import { chartsOf, plainChart } from './charts';
+import { chartsOf, plainChart, type Chart } from './charts';
 import { valueRange } from './plot-options';
-import { chartOfResource, isAcross, thresholdLines, type ActiveRules } from './thresholds';
+import {
+  chartOfResource,
+  isAcross,
+  linesByConcern,
+  thresholdLines,
+  type ActiveRules,
+} from './thresholds';
 
 const chartsFrom = (...series: string[]) => chartsOf(series, CHART_NAMES);
 
@@ -26,41 +32,52 @@ describe('the thresholds in a chart', () => {
   const EACH_DISK = { resource: 'disk', from: 90 };
 
   it('are one line when all its lines share a rule', () => {
-    expect(legends(DISKS, [EACH_DISK])).toEqual(['Alert from 90%']);
+    expect(legends(DISKS, [EACH_DISK])).toEqual(['Alert at 90%']);
+  });
+
+  it('are edited for the fullest of the disks that share them', () => {
+    const [chart] = chartsFrom(...DISKS) as [Chart];
+    const lines = [30, 10, 88].map((one) => ({
+      minimum: [],
+      average: [one, null],
+      maximum: [],
+      samples: [],
+    }));
+    const order = linesByConcern(chart, { timesMs: [], lines }, []);
+    const rules = [{ name: '', text: '', limit: EACH_DISK }];
+    const activeRules = { rules, levelThresholds: [], cores: 4, duplicates: [] };
+    expect(thresholdLines(chart, activeRules, order)).toMatchObject([{ metric: 'disk:/var' }]);
   });
 
   it('follow the rule of a single disk, also when that is off', () => {
     const own = [{ resource: 'disk:/boot' }, { resource: 'disk:/var', from: 95 }];
-    expect(legends(DISKS, [EACH_DISK, ...own])).toEqual([
-      '/: alert from 90%',
-      '/var: alert from 95%',
-    ]);
+    expect(legends(DISKS, [EACH_DISK, ...own])).toEqual(['/: alert at 90%', '/var: alert at 95%']);
   });
 
   it('are at the threshold of a level that a rule names, and not there without a rule', () => {
     const levelThresholds = [{ resource: 'cpu', medium: 25, high: 75 }];
     const rule = { resource: 'cpu', from_level: 'HIGH' } as const;
-    expect(legends(['cpu'], [rule], { levelThresholds })).toEqual(['Alert from 75%']);
+    expect(legends(['cpu'], [rule], { levelThresholds })).toEqual(['Alert at 75%']);
     expect(legends(['cpu'], [rule])).toEqual([]);
     expect(legends(['cpu'], [], { levelThresholds })).toEqual([]);
   });
 
   it('follow the rule of a column, unless the item has its own', () => {
     const each = { resource: 'service:*:memory', from: 90 };
-    expect(legends([], [each])).toEqual(['Alert from 90']);
+    expect(legends([], [each])).toEqual(['Alert at 90']);
     expect(legends([], [each, { resource: 'service:db:memory' }])).toEqual([]);
   });
 
   it('count load per core', () => {
     const rules = [{ resource: 'load', from: 1.5 }];
-    expect(legends(['load_1m'], rules)).toEqual(['Alert from 6.00 (1.5 per core)']);
+    expect(legends(['load_1m'], rules)).toEqual(['Alert at 6 (1.5 per core)']);
     expect(legends(['load_1m'], rules, { cores: undefined })).toEqual([]);
   });
 
   it('are drawn for one interface, not for a sum', () => {
     const rules = [{ resource: 'network', from: 1e6 }];
     const of = (name: string) => [`network:${name}:received`, `network:${name}:transmitted`];
-    expect(legends(of('eth0'), rules)).toEqual(['Alert from 1.0\u00a0MB/s']);
+    expect(legends(of('eth0'), rules)).toEqual(['Alert at 1.0\u00a0MB/s']);
     expect(legends(of('eth0'), rules, { duplicates: ['eth0'] })).toEqual([]);
     expect(legends([...of('eth0'), ...of('eth1')], rules)).toEqual([]);
   });
@@ -71,15 +88,22 @@ describe('the thresholds in a chart', () => {
 
   it('may be an upper and a lower one, of any metric', () => {
     const rules = [{ resource: 'service:db:memory', from: 9, below: 2 }];
-    expect(legends([], rules)).toEqual(['Alert from 9', 'Alert below 2']);
+    expect(legends([], rules)).toEqual(['Alert at 9', 'Alert below 2']);
     const received = [{ resource: 'network:eth0:received', from: 5 }];
-    expect(legends(['network:eth0:received'], received)).toEqual(['In: alert from 5\u00a0B/s']);
+    expect(legends(['network:eth0:received'], received)).toEqual(['In: alert at 5\u00a0B/s']);
   });
 
   it('stretch the axis only when they are near', () => {
-    expect(valueRange('load', 0, 2, [], [4])[1]).toBeGreaterThan(4);
-    expect(valueRange('load', 0, 2, [], [128])[1]).toBeLessThan(3);
+    expect(valueRange({ unit: 'load' }, 0, 2, [4])[1]).toBeGreaterThan(4);
+    expect(valueRange({ unit: 'load' }, 0, 2, [128])[1]).toBeLessThan(3);
   });
+});
+
+it('the axis fits a low CPU usage, but always shows the whole of memory and disks', () => {
+  const tops = chartsFrom('cpu', 'memory', 'disk:/').map(
+    (chart) => valueRange(chart, 5, 15, [90])[1],
+  );
+  expect(tops).toEqual([20, 102, 102]);
 });
 
 it.each([

@@ -6,11 +6,12 @@
  * the chart's data curves, in `Chart.lines`.
  */
 
+import { alertLevelOf } from '../alerts/colour';
 import { resourcesFor, shows } from '../alerts/series';
-import type { ResourceThresholds, RuleText } from '../generated';
+import type { AlertEntry, ResourceThresholds, RuleText } from '../generated';
 import { columnPattern, readMetric } from '../metrics';
 import { resourcesOf, type Chart } from './charts';
-import type { Summary } from './chart-data';
+import type { ChartData, Summary } from './chart-data';
 
 /** The rules of a host, and what is needed to turn them into values. */
 export interface ActiveRules {
@@ -51,11 +52,17 @@ export function chartOfResource(charts: readonly Chart[], resource: string): Cha
 
 /**
  * The distinct thresholds of a chart's lines. A line that shows the sum of several series has no
- * threshold, because rules evaluate each series separately.
+ * threshold, because rules evaluate each series separately. `order` has the indices of the lines; a
+ * threshold that several lines share is edited for the first of them.
  */
-export function thresholdLines(chart: Chart, activeRules: ActiveRules): ThresholdLine[] {
+export function thresholdLines(
+  chart: Chart,
+  activeRules: ActiveRules,
+  order: readonly number[] = [...chart.lines.keys()],
+): ThresholdLine[] {
   const thresholds: (ThresholdLine & { names: string[]; lines: number[] })[] = [];
-  for (const [line, { name, parts }] of chart.lines.entries()) {
+  for (const line of order) {
+    const { name = '', parts = [] } = chart.lines[line] ?? {};
     for (const threshold of parts.length === 1 ? thresholdsOf(parts[0] ?? '', activeRules) : []) {
       const same = thresholds.find(
         (one) => one.value === threshold.value && one.isBelow === threshold.isBelow,
@@ -67,9 +74,24 @@ export function thresholdLines(chart: Chart, activeRules: ActiveRules): Threshol
       }
     }
   }
-  return thresholds.map((one) =>
-    one.names.length < chart.lines.length ? one : { ...one, names: [] },
-  );
+  return thresholds
+    .map((one) => (one.names.length < chart.lines.length ? one : { ...one, names: [] }))
+    .sort((one, other) => Math.min(...one.lines) - Math.min(...other.lines));
+}
+
+/**
+ * The indices of a chart's lines, beginning with the one that the user most likely looks at. Like
+ * the disk gauge, this prefers a line with an alert, and then the highest latest value.
+ */
+export function linesByConcern(
+  chart: Chart,
+  data: ChartData,
+  alerts: readonly AlertEntry[],
+): number[] {
+  const hasAlert = (line: number) =>
+    alertLevelOf(alerts, chart.lines[line]?.parts[0] ?? '') ? 1 : 0;
+  const latest = (line: number) => data.lines[line]?.average.findLast((one) => one !== null) ?? 0;
+  return [...chart.lines.keys()].sort((a, b) => hasAlert(b) - hasAlert(a) || latest(b) - latest(a));
 }
 
 /**

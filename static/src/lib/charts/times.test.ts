@@ -16,7 +16,7 @@ describe('times', () => {
   it('have the day on an axis where it changes', () => {
     const at = (day: number, hour: number) => new Date(2026, 10, day, hour).getTime();
     const labels = axisLabels([at(20, 18), at(20, 21), at(21, 0)], 3 * 3_600_000);
-    expect(labels.map((label) => label.split('\n').length)).toEqual([2, 1, 2]);
+    expect(labels.map((label) => label.includes(':'))).toEqual([true, true, false]);
     expect(labels[2]).toMatch(/21/);
     expect(axisLabels([at(20, 0)], 86_400_000)[0]).not.toMatch(/:/);
     expect(axisLabels([at(20, 0)], 30 * 86_400_000)[0]).toMatch(/2026/);

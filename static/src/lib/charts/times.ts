@@ -16,17 +16,13 @@ export function utcClock(instantMs: number): string {
   return utcTime(instantMs).slice(-12);
 }
 
-/** The labels of a time axis with a tick every `stepMs`. The day is added where it changes. */
+/** The labels of a time axis with a tick every `stepMs`. Midnight is labelled with its day. */
 export function axisLabels(instantsMs: readonly number[], stepMs: number): string[] {
-  let day = '';
   return instantsMs.map((instantMs) => {
     if (stepMs >= 28 * DAY_MS) return monthAndYear.format(instantMs);
-    const today = dayAndMonth.format(instantMs);
-    if (stepMs >= DAY_MS) return today;
-    const time = (stepMs < 60_000 ? clockWithSeconds : clock).format(instantMs);
-    const label = today === day ? time : `${time}\n${today}`;
-    day = today;
-    return label;
+    const isMidnight = new Date(instantMs).setHours(0, 0, 0, 0) === instantMs;
+    if (stepMs >= DAY_MS || isMidnight) return dayAndMonth.format(instantMs);
+    return (stepMs < 60_000 ? clockWithSeconds : clock).format(instantMs);
   });
 }
 

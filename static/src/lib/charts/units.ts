@@ -1,43 +1,32 @@
 /** Formats the values in charts with their units. */
 
 import * as format from '../format';
-import type { Unit } from './charts';
+import type { Summary } from './chart-data';
+import type { Chart } from './charts';
 
-/** `54.0 °C` */
-export function celsius(degrees: number): string {
-  return `${format.number(degrees, 1)}\u00a0°C`;
-}
+const SYMBOLS = { percentage: '%', load: '', rate: 'B/s', operations: '/s', celsius: '°C' };
 
-const FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>> = {
-  percentage: format.percentage,
-  load: format.load,
-  rate: format.rate,
-  operations: format.perSecond,
-  celsius,
-  plain: (value, symbol) =>
-    symbol === 'ms' ? format.milliseconds(value) : format.amount(value, symbol),
-};
+type WithUnit = Pick<Chart, 'unit' | 'symbol'>;
 
-export function formatValue(unit: Unit, value: number, symbol?: string): string {
-  return FORMATS[unit](value, symbol);
+export const symbolOf = ({ unit, symbol = '' }: WithUnit): string =>
+  unit === 'plain' ? symbol : SYMBOLS[unit];
+
+/** Returns a function that writes every value of a chart's legend with the same precision. */
+export function legendFormat(
+  chart: WithUnit,
+  summaries: readonly (Summary | null | undefined)[],
+): (value: number | null | undefined) => string {
+  const values = summaries.flatMap((one) => (one ? [one.minimum, one.average, one.maximum] : []));
+  const write = chart.unit === 'load' ? format.load : format.alike(values, symbolOf(chart));
+  return (value) => write(value ?? NaN);
 }
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 4 });
 
-/** Drops a trailing `.0`: `2.0 MB/s` becomes `2 MB/s`, and `2.05 MB/s` stays. */
-const round = (text: string) => text.replace(/\.0(?!\d)/, '');
-
-/** The formats for a chart's axis, which has little space and round values. */
-const SHORT_FORMATS: Readonly<Record<Unit, (value: number, symbol?: string) => string>> = {
-  percentage: (value) => `${value}%`,
-  load: (value) => String(value),
-  rate: (value) => round(format.rate(value)),
-  operations: (value) => round(format.perSecond(value)),
-  celsius: (value) => `${value}°`,
-  plain: (value, symbol) =>
-    symbol || Math.abs(value) < 1 ? round(format.amount(value, symbol)) : COMPACT.format(value),
-};
-
-export function formatAxisValue(unit: Unit, value: number, symbol?: string): string {
-  return SHORT_FORMATS[unit](value, symbol);
+/** Formats a round value for a chart's axis, which has little space: `2 MB/s`, `40°`, `12K`. */
+export function formatAxisValue(chart: WithUnit, value: number): string {
+  const symbol = symbolOf(chart);
+  if (chart.unit === 'celsius') return `${value}°`;
+  if (symbol === '' && Math.abs(value) >= 1) return COMPACT.format(value);
+  return format.amount(value, symbol).replace(/\.0(?!\d)/, '');
 }

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { CHART_NAMES } from '../messages/host-page';
 import { chartsOf, plainChart } from './charts';
-import { valueRange } from './plot-options';
 import { HOUR_MS } from './range';
 import { hoursIn, usualPath } from './usual';
 
@@ -20,19 +19,13 @@ describe('the usual range', () => {
     );
   });
 
-  it('is not requested for more than 32 days', () => {
-    const span = { fromMs: 0, toMs: 32 * 24 * HOUR_MS + 1 };
+  it.each([HOUR_MS / 4, 32 * 24 * HOUR_MS + 1])('is not requested for %d ms', (toMs) => {
+    const span = { fromMs: 0, toMs };
     expect(CHARTS.flatMap((chart) => usualPath('db-1', chart, span) ?? [])).toEqual([]);
   });
 
   it('is shown for the hours of the span', () => {
     const hours = [0, 1, 2, 3].map((i) => ({ timestamp_ms: i * HOUR_MS, low: i, high: 9 }));
     expect(hoursIn(hours, SPAN).map(({ low }) => low)).toEqual([1, 2]);
-  });
-
-  it('fits into the chart, also below zero', () => {
-    const [bottom, top] = valueRange('plain', 1, 2, [{ timestamp_ms: 0, low: -10, high: 20 }]);
-    expect([bottom, top]).toEqual([-11, 22]);
-    expect(valueRange('plain', 0, 0)).toEqual([0, 1]);
   });
 });

@@ -17,6 +17,9 @@ export interface Usual {
 /** The server rejects longer spans, in which single hours would be too narrow to see. */
 const MAX_SPAN_MS = 32 * 24 * HOUR_MS;
 
+/** In a shorter span, the band of one hour would be just a grey background. */
+const MIN_SPAN_MS = HOUR_MS / 3;
+
 const WITH_BAND: readonly string[] = ['cpu', 'memory', 'load_1m'];
 
 /**
@@ -25,7 +28,7 @@ const WITH_BAND: readonly string[] = ['cpu', 'memory', 'load_1m'];
  */
 export function usualPath(host: string, chart: Chart, span: Span): string | null {
   const resource = chart.lines[0]?.parts[0] ?? '';
-  if (chart.id === MEMORY_PARTS) return null;
+  if (chart.id === MEMORY_PARTS || span.toMs - span.fromMs < MIN_SPAN_MS) return null;
   if (chart.unit !== 'plain' && !WITH_BAND.includes(resource)) return null;
   const from = Math.max(0, Math.floor(span.fromMs / HOUR_MS) * HOUR_MS);
   const to = Math.ceil(span.toMs / HOUR_MS) * HOUR_MS;

@@ -146,6 +146,7 @@ export class HostLine {
         const points = navigation.pointsFor(columns);
         return { host: this.host, resources: this.#requested, fromMs, toMs, points };
       },
+      () => `${this.#shared.metric.id} ${rangeKey(this.#shared.navigation.range)}`,
     );
   }
 }

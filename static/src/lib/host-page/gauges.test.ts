@@ -21,7 +21,7 @@ describe('the gauges of a host', () => {
     ];
     const resources = [{ name: 'disk:/var', percentage: 95, level: 'HIGH' as const }];
     expect(gaugesWith({ disks, resources })).toMatchObject([
-      { name: 'Disk /var', value: '95%', note: 'of its inodes', level: 'HIGH' },
+      { name: 'Disk /var', value: '95%', note: 'of inodes used', level: 'HIGH', alert: undefined },
     ]);
   });
 
@@ -29,7 +29,7 @@ describe('the gauges of a host', () => {
     const analysis = { cpu_percentage: 34, cpu_result: 'MEDIUM', resources: [] };
     const levelThresholds = [{ resource: 'cpu', medium: 25, high: 75 }];
     const [gauge] = gaugesOf(analysis as unknown as Analysis, 1, false, [], levelThresholds);
-    expect(gauge?.reason).toBe('Medium from 25%');
+    expect(gauge?.reason).toBe('Medium usage starts at 25%');
   });
 
   it('fill the arc of the load by cores, and have none without them', () => {
@@ -40,7 +40,7 @@ describe('the gauges of a host', () => {
   it('do not divide a load that may be that of the container’s host', () => {
     const analysis = { load_average: [40, 1, 1], cores_percentage: [1] } as Analysis;
     const [gauge] = gaugesOf(analysis, 1, true);
-    expect(gauge).toMatchObject({ id: 'load', note: 'may be the outer host’s' });
+    expect(gauge).toMatchObject({ id: 'load', note: 'may include other guests' });
     expect(gauge?.filled).toBeUndefined();
     expect(loadCoresOf({ analysis } as Detail)).toBe(1);
     expect(loadCoresOf({ analysis, shared_load: true } as Detail)).toBeUndefined();
@@ -55,7 +55,7 @@ describe('the gauges of a host', () => {
     const networks = [eth0, { ...eth0, interface: 'br0', duplicate: true }];
     expect(gaugesWith({ networks })[0]).toMatchObject({
       value: '5\u00a0B/s',
-      note: 'out 2\u00a0B/s',
+      note: '2\u00a0B/s out',
     });
   });
 });

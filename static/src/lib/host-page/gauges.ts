@@ -1,11 +1,11 @@
 /** Computes the gauges at the top of a host's page. The functions have no side effects. */
 
-import { alertLevelOf, withAlerts } from '../alerts/colour';
+import { alertLevelOf, type AlertLevel } from '../alerts/colour';
 import type { Analysis, Detail } from '../fleet/detail';
 import * as format from '../format';
 import type { AlertEntry, Disk, Level, ResourceThresholds, Usage } from '../generated';
 import { LEVEL_NAMES } from '../messages/common';
-import { GAUGES, uptime } from '../messages/host-page';
+import { GAUGES } from '../messages/host-page';
 import { fullnessOf, levelOf, percentageOf } from './analysis';
 
 export interface Gauge {
@@ -15,8 +15,11 @@ export interface Gauge {
   readonly note: string;
   /** How far its bar is filled, 0–100; a value without a maximum has no bar. */
   readonly filled?: number;
-  readonly level?: Level | 'UNKNOWN' | undefined;
-  /** Explains a Medium or High level that comes from usage. Absent if an alert causes the level. */
+  /** The level of usage, if it is above Low. */
+  readonly level?: Level;
+  /** The level of an active alert about the metric. Only this makes a gauge amber or red. */
+  readonly alert: AlertLevel | undefined;
+  /** Says from which usage the level starts. */
   readonly reason?: string | undefined;
 }
 
@@ -32,7 +35,7 @@ export function loadCoresOf(detail: Detail): number | undefined {
   return detail.shared_load ? undefined : coresOf(detail);
 }
 
-/** A gauge for each metric that the host sends, coloured by its level or its active alert. */
+/** A gauge for each metric that the host sends. */
 export function gaugesOf(
   analysis: Analysis,
   cores: number | undefined,
@@ -40,19 +43,16 @@ export function gaugesOf(
   alerts: readonly AlertEntry[] = [],
   levelThresholds: readonly ResourceThresholds[] = [],
 ): Gauge[] {
-  const { cpu_percentage: cpu, load_average: load, uptime_seconds: seconds } = analysis;
+  const { cpu_percentage: cpu, load_average: load } = analysis;
   const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => {
-    const analysedLevel = levelOf(analysis, resource);
-    const level = withAlerts(analysedLevel, alerts, resource);
-    const gauge = { id, name, filled, note, level, value: format.wholePercentage(filled) };
-    if (level !== analysedLevel || (analysedLevel !== 'MEDIUM' && analysedLevel !== 'HIGH'))
-      return gauge;
+    const alert = alertLevelOf(alerts, resource);
+    const gauge = { id, name, filled, note, alert, value: format.wholePercentage(filled) };
+    const level = levelOf(analysis, resource);
+    if (level !== 'MEDIUM' && level !== 'HIGH') return gauge;
     const levels = levelThresholds.find((one) => one.resource === resource);
-    const [label, from] = [
-      LEVEL_NAMES[analysedLevel],
-      analysedLevel === 'HIGH' ? levels?.high : levels?.medium,
-    ];
-    return { ...gauge, reason: from === undefined ? label : GAUGES.levelFrom(label, from) };
+    const from = level === 'HIGH' ? levels?.high : levels?.medium;
+    const reason = from === undefined ? undefined : GAUGES.levelFrom(LEVEL_NAMES[level], from);
+    return { ...gauge, level, reason };
   };
   const size = (usage: Usage) => format.usedOfTotal(usage.used_bytes, usage.total_bytes);
   const gauges: Gauge[] = [];
@@ -75,8 +75,8 @@ export function gaugesOf(
       id: 'load',
       name: GAUGES.load,
       value: format.load(load[0]),
-      note: isLoadShared ? GAUGES.sharedLoad : GAUGES.earlierLoad(load[1], load[2]),
-      level: alertLevelOf(alerts, 'load_1m'),
+      note: isLoadShared ? GAUGES.sharedLoad : GAUGES.earlierLoad(load[2]),
+      alert: alertLevelOf(alerts, 'load_1m'),
       // The bar is full when the load equals the number of cores.
       ...(!isLoadShared && cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
     });
@@ -90,11 +90,8 @@ export function gaugesOf(
       name: GAUGES.network,
       value: total('received'),
       note: GAUGES.transmitted(total('transmitted')),
-      level: alertLevelOf(alerts, 'network:'),
+      alert: alertLevelOf(alerts, 'network:'),
     });
-  }
-  if (seconds !== undefined) {
-    gauges.push({ id: 'uptime', name: GAUGES.uptime, value: uptime(seconds), note: '' });
   }
   return gauges;
 }

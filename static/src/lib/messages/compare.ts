@@ -9,7 +9,7 @@ export const COMMON_METRIC_NAMES = {
   cpu_steal: 'Steal',
   memory: 'Memory',
   swap: 'Swap',
-  load_1m: 'Load, 1 min',
+  load_1m: 'Load average',
   received: 'Network in',
   transmitted: 'Network out',
   disk_read_bytes: 'Disk reads',
@@ -23,19 +23,19 @@ export const liveOnly = (name: string) =>
   `History does not store ${name}. The chart shows the samples that arrive while this view is open.`;
 
 export const otherUnit = (unit = '') =>
-  `Not drawn: this host sends it ${unit === '' ? 'without a unit' : `in ${unit}`}`;
+  `Not shown: this host reports it ${unit === '' ? 'without a unit' : `in ${unit}`}`;
 
 export const ADD = {
   label: 'Add a host or a label',
   example: 'web-1, web-2 or role=db',
   button: 'Add',
-  full: (max: number) => `A chart has room for ${max} hosts. Remove one first.`,
+  full: (max: number) => `You can compare up to ${max} hosts. Remove one first.`,
   unknown: (text: string) => `No host has the name or label “${text}”.`,
 } as const;
 
 export const NOTHING = {
   heading: 'Choose hosts to compare',
-  text: 'Type their names above, or a label that they share. You can also tick hosts in the host table.',
+  text: 'Type their names above, or a label that they share. You can also select hosts in the host table.',
 };
 
 export const HOST = 'Host';
@@ -45,7 +45,7 @@ export const remove = (host: string) => `Remove ${host}`;
 
 /** Says which of the `total` requested hosts are in the chart; empty when that is obvious. */
 export function chosen(shown: number, total: number, label: string | undefined): string {
-  const which = label === undefined ? 'in the address' : `with the label ${label}`;
+  const which = label === undefined ? 'in the URL' : `with the label ${label}`;
   if (total > shown) return `The first ${shown} of ${format.count(total)} hosts ${which}.`;
   if (label === undefined) return '';
   return total === 0 ? `There is no host ${which}.` : `All hosts ${which}.`;

@@ -21,11 +21,11 @@ export const ALERT = {
   successor: 'This problem has returned: open its active alert',
   investigate: (host: string) => `To investigate, run this on ${hostTitle(host)}:`,
   logLines: 'Last log lines',
-  noLogLines: 'No log lines were sent. A host sends them only if that is enabled on it.',
+  noLogLines: 'No log lines were sent. Sending them must be enabled on the host.',
   logLinesTopic: 'log lines',
   backToStart: 'Back to the start of the alert',
   allCharts: 'All charts at that time',
-  runs: 'Last runs of the job',
+  runs: 'Recent runs',
   episodes: 'Earlier occurrences',
   chart: 'Open the charts at that time',
   notified: 'Notified',
@@ -45,12 +45,12 @@ export const CHANGED = {
     `From ${from} to ${to}. A change at the same time is not necessarily the cause.`,
   off: 'History is off, so there are no earlier values to compare.',
   tooLong: (days: number) => `Select at most ${days} days to see what changed.`,
-  noMetrics: 'No metric moved, or there are no earlier values to compare.',
+  noMetrics: 'No metric changed, or there are no earlier values to compare.',
   move: (before: number, peak: number, unit: string) =>
     `${format.amount(before, unit)} → ${format.amount(peak, unit)}`,
   moveHint: 'The median before the range, and the average in the range that is farthest from it',
-  alerts: 'Alerts that began or returned then',
-  noAlerts: 'No other alert began then.',
+  alerts: 'Alerts that started or recurred in this range',
+  noAlerts: 'No other alert started in this range.',
 } as const;
 
 export const dismissItem = (name: string, host: string) => ({

@@ -19,7 +19,7 @@ it('a new history has no growth, no limit, no migration and no problem', () => {
     Size: '1.0\u00a0GiB',
     Growth: 'not known yet',
     'Size limit': 'none',
-    'Every sample': 'kept for 3\u00a0d',
+    'Raw samples': 'kept for 3\u00a0d',
   });
   expect(historyProblems(REPORT)).toEqual([]);
 });
@@ -29,7 +29,7 @@ it('a history that shrinks to its limit shows where a tier begins', () => {
   expect(facts({ growth_bytes_per_day: -(2 ** 20), max_bytes: 2 ** 31, tiers })).toMatchObject({
     Growth: '−1.0\u00a0MiB a day',
     'Size limit': '2.0\u00a0GiB',
-    'Minute values': `kept for 14\u00a0d, but only since ${localTime(DAY_MS)}`,
+    '1-minute averages': `kept for 14\u00a0d, but only since ${localTime(DAY_MS)}`,
   });
 });
 
@@ -48,9 +48,9 @@ it('each problem has its cause and its remedy', () => {
     ],
   });
   expect(limit).toContain('Raise --history-max-size');
-  expect(hosts).toMatch(/1,200 samples of a: .* Raise --max-hosts/);
-  expect(time).toMatch(/1 sample of b: .* Correct the clock/);
-  expect(values).toMatch(/figure:x and 2 more of c: .* Send fewer/);
+  expect(hosts).toMatch(/1,200 samples from a: .* Raise --max-hosts/);
+  expect(time).toMatch(/1 sample from b: .* Check the clocks/);
+  expect(values).toMatch(/figure:x and 2 more from c: .* Send fewer/);
 });
 
 it('the page of a host names its one skipped value', () => {

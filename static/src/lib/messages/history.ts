@@ -19,10 +19,10 @@ export const HISTORY = {
 export type Fact = readonly [name: string, value: string];
 
 const TIERS: Readonly<Partial<Record<string, string>>> = {
-  raw: 'Every sample',
-  '10s': '10-second values',
-  '1m': 'Minute values',
-  '1h': 'Hourly values',
+  raw: 'Raw samples',
+  '10s': '10-second averages',
+  '1m': '1-minute averages',
+  '1h': 'Hourly averages',
 };
 
 export function historyFacts(report: HistoryReport): Fact[] {
@@ -49,12 +49,12 @@ function reach({ kept_ms, since_ms }: TierExtent): string {
 }
 
 const ABOVE_LIMIT =
-  'History is larger than its limit, and the rest is too new to delete. Raise --history-max-size, or store fewer hosts or metrics.';
+  'History exceeds its size limit, and the remaining data is too recent to delete. Raise --history-max-size, or store fewer hosts or metrics.';
 
 const CAUSES: Readonly<Record<LeftOut['reason'], string>> = {
   too_many_hosts: 'too many hosts are sending. Raise --max-hosts.',
   impossible_time:
-    'the time is more than a day ahead, or older than the retention. Correct the clock of the host or of the server.',
+    'the timestamp is more than a day in the future, or older than the retention period. Check the clocks of the host and the server.',
   too_many_values:
     'a sample or a list has too many values, or a name is too long. Send fewer items or columns, or shorter names.',
 };
@@ -70,7 +70,7 @@ export function historyProblems({ is_above_limit, left_out }: HistoryExtent): st
 function leftOut({ host, reason, resource, count }: LeftOut): string {
   const samples = `${format.count(count)} ${count === 1 ? 'sample' : 'samples'}`;
   const what = resource === undefined ? samples : valueNames(resource, count);
-  return `History left out ${what} of ${host}: ${CAUSES[reason]}`;
+  return `History skipped ${what} from ${host}: ${CAUSES[reason]}`;
 }
 
 /** The notice about skipped values on the page of the host that sent them. */

@@ -17,7 +17,7 @@ describe('the summary of the rules', () => {
     const rules = thresholds.map((threshold) => ({ name: '', text: '', limit: threshold }));
     const report = { rules, notifications: [], timestamp_ms: 0 };
     expect(plain(messages.rulesSummary(report))).toBe(
-      'alerts for CPU from 90%, memory from high, load from 2 per core. Nobody is notified.',
+      'alerts for CPU at 90%, memory at high usage, load at 2 per core. Nobody is notified.',
     );
   });
 
@@ -54,7 +54,7 @@ describe('what memory and disks are used for', () => {
     expect(plain(messages.memoryParts({ ...memory, cached_bytes: 9 * GIB, free_bytes: GIB }))).toBe(
       'cached 9.0 GiB · free 1.0 GiB',
     );
-    expect(messages.inodes({ total: 6_553_600, used: 412_340 })).toBe('6.29% of 6,553,600 inodes');
+    expect(messages.inodes({ total: 6_553_600, used: 412_340 })).toBe('6% of 6,553,600 inodes');
     const device = {
       name: 'sda',
       reads_per_second: 12,
@@ -64,7 +64,7 @@ describe('what memory and disks are used for', () => {
       busy_percentage: 3.4,
     };
     expect(plain(messages.diskTraffic(device))).toBe(
-      'reads 197 kB/s, 12.0/s · writes 1.4 MB/s, 85.5/s',
+      'read 197 kB/s (12.0/s) · write 1.4 MB/s (85.5/s)',
     );
   });
 });
@@ -84,7 +84,7 @@ describe('a duration', () => {
 describe('missing history', () => {
   it('is explained, with what still works', () => {
     expect(messages.describeHistoryError('failed', 'the disk is full.', true)).toBe(
-      'History could not be loaded: the disk is full. New samples are still drawn.',
+      'History could not be loaded: the disk is full. Live data is still shown.',
     );
     expect(messages.describeHistoryError('failed', 'the disk is full', false)).toBe(
       'History could not be loaded: the disk is full.',

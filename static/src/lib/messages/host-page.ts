@@ -4,8 +4,7 @@ import type { Chart, ChartNames } from '../charts/charts';
 import type { HistoryErrorKind } from '../charts/history';
 import type { Length } from '../charts/range';
 import type { ThresholdLine } from '../charts/thresholds';
-import { formatAxisValue, formatValue } from '../charts/units';
-import type { Freshness } from '../fleet/store';
+import { formatAxisValue, symbolOf } from '../charts/units';
 import * as format from '../format';
 import type {
   BlockDevice,
@@ -20,27 +19,10 @@ import { withoutStop } from './common';
 
 export const LABEL = 'Label';
 export const HOST_NAME = 'Host name';
-export const BACK = { hosts: 'Back to the hosts', alerts: 'Back to the alerts' } as const;
+export const BACK = { hosts: 'Back to hosts', alerts: 'Back to alerts' } as const;
 
-/**
- * The labels for how current a host's data is. `unknown` applies while the dashboard is
- * disconnected, because an old sample then does not mean that the host is late.
- */
-export const HOST_FRESHNESS: Readonly<Record<Freshness | 'unknown', string>> = {
-  fresh: 'Live',
-  late: 'Late',
-  offline: 'Offline',
-  unknown: 'Last known',
-};
-
-export const NO_DATA = 'No data';
-export const LAST_SAMPLE = 'Last sample:';
-
-/** The note after the time of the last sample. */
-export function overdue(ageMs: number, intervalMs: number | undefined): string {
-  const every = intervalMs === undefined ? '' : `; one is due every ${format.duration(intervalMs)}`;
-  return `(${ago(ageMs)}${every})`;
-}
+/** Follows the level: `Low usage`. */
+export const USAGE = 'usage';
 
 /** This page's entries in the actions menu. */
 export const MENU = {
@@ -54,16 +36,16 @@ export const optionsOf = (what: string) => `Options for ${what}`;
 
 export const LOADING_HOST = (host: string) => ({ heading: `Loading ${host}…`, text: '' });
 
-export const NO_SERVER = 'The host appears here as soon as the server responds.';
+export const NO_SERVER = 'The host will appear here as soon as the server responds.';
 
 export const UNKNOWN_HOST = (host: string) => ({
-  heading: `No host is called ${host}`,
-  text: 'The server has no samples of it, neither live nor in its history. Check the name, and that its tracker is running.',
+  heading: `There is no host named ${host}`,
+  text: 'The server has no live data or history for it. Check the name, and make sure that its tracker is running.',
   action: 'Show all hosts',
 });
 
 export const NO_SAMPLE_SINCE_START =
-  'This host sent nothing since the server started. The charts show its history; current metrics appear when it sends again.';
+  'This host has not reported since the server started. The charts show its history.';
 
 export const RANGES = 'Quick ranges';
 
@@ -82,7 +64,7 @@ export const LENGTH_NAMES: Readonly<Record<Length, { short: string; long: string
 };
 
 export const ZOOM = {
-  group: 'Zoom and move',
+  group: 'Zoom and pan',
   in: 'Zoom in',
   out: 'Zoom out',
   earlier: 'Earlier',
@@ -91,7 +73,7 @@ export const ZOOM = {
   resetLong: 'Back to the range before zooming (Escape)',
 };
 
-export const GROWING = 'Recent samples';
+export const GROWING = 'Since first sample';
 
 export const FREE_RANGE = {
   from: 'From',
@@ -131,27 +113,25 @@ export const GAUGES = {
   memory: 'Memory',
   swap: 'Swap',
   disk: (mountPoint: string) => `Disk ${mountPoint}`,
-  inodesNote: 'of its inodes',
+  inodesNote: 'of inodes used',
   load: 'Load',
-  earlierLoad: (five: number, fifteen: number) =>
-    `5/15 min: ${format.load(five)} ${format.load(fifteen)}`,
-  sharedLoad: 'may be the outer host’s',
+  earlierLoad: (fifteen: number) => `15 min: ${format.load(fifteen)}`,
+  sharedLoad: 'may include other guests',
   network: 'Network in',
-  transmitted: (rate: string) => `out ${rate}`,
-  uptime: 'Uptime',
-  /** Why a gauge is amber or red: `Medium from 25%`. */
-  levelFrom: (level: string, from: number) => `${level} from ${format.amount(from, '%')}`,
+  transmitted: (rate: string) => `${rate} out`,
+  levelFrom: (level: string, from: number) =>
+    `${level} usage starts at ${format.amount(from, '%')}`,
   alert: 'Has an alert',
 };
 
-/** A host's uptime, rounded down to two units: `12 d 3 h`, `3 h 20 min`. */
-export function uptime(seconds: number): string {
+/** A host's uptime, rounded down to two units: `Up 12 d 3 h`, `Up 3 h 20 min`. */
+export function upFor(seconds: number): string {
   const unit = seconds >= 86_400 ? 3_600 : seconds >= 60 ? 60 : 1;
-  return describeDuration(Math.floor(seconds / unit) * unit * 1_000);
+  return `Up ${describeDuration(Math.floor(seconds / unit) * unit * 1_000)}`;
 }
 
 export const CHART_HELP =
-  'Click to see what ran then, drag to zoom, double-click to zoom back. Keys: ← → move the cursor, Enter pins it, + − zoom, Shift ← → pan, Escape resets.';
+  'Click to see what was running, drag to zoom, double-click to reset. Keys: ← → move the cursor, Enter pins it, + − zoom, Shift ← → pan, Escape resets.';
 export const TOUCH_HELP =
   'Tap a chart or slide along it to see the values and processes at that time.';
 
@@ -169,11 +149,11 @@ export const CHART_NAMES: ChartNames = {
   memoryAndSwap: 'Memory and swap',
   memory: 'Memory',
   swap: 'Swap',
-  memoryParts: 'Memory use',
+  memoryParts: 'Memory breakdown',
   used: 'Used',
   cached: 'Cached',
   free: 'Free',
-  load: 'Load, 1 min',
+  load: 'Load average',
   network: 'Network',
   networkOf: (interfaceName) => `Network ${interfaceName}`,
   received: 'In',
@@ -181,7 +161,7 @@ export const CHART_NAMES: ChartNames = {
   diskTraffic: 'Disk I/O',
   diskOperations: 'Disk operations',
   read: 'Read',
-  written: 'Written',
+  written: 'Write',
   busy: inParts('Disk utilization'),
   disks: inParts('Disk usage'),
   inodes: inParts('Inodes'),
@@ -193,23 +173,24 @@ export const METRIC = {
   compare: 'Compare hosts',
 } as const;
 
-export const EACH_INTERFACE = (count: number) => `Each of the ${format.count(count)} interfaces`;
+export const EACH_INTERFACE = (count: number) => `Traffic by interface (${format.count(count)})`;
 
 export const SUMMARY = {
-  caption: (heading: string) => `${heading}: values of the range shown`,
+  caption: (heading: string) => `${heading}: statistics for this time range`,
   line: 'Series',
   latest: 'Latest',
   cursor: 'At cursor',
   minimum: 'Min',
   average: 'Avg',
   maximum: 'Max',
-  none: 'none',
+  show: 'Show statistics',
+  hide: 'Hide statistics',
   sumNote:
-    'Min and Max are values that the sum of all interfaces certainly reached. Metrics > Network has the exact values of each interface.',
+    'For several interfaces, Min and Max are conservative estimates. Metrics > Network has exact values for each interface.',
 };
 
 /** What screen readers announce for the chart's cursor while it is not set. */
-export const NO_POINT = 'no point chosen';
+export const NO_POINT = 'no point selected';
 export const chartCursor = (heading: string) => `${heading}, chart cursor`;
 
 export const NOTHING_IN_RANGE = 'No data in this range.';
@@ -217,26 +198,26 @@ export const LOADING = 'Loading…';
 export const DRAWING_FAILED = 'The charts could not be loaded. Reload the page.';
 export const TRY_AGAIN = 'Try again';
 
-/** Explains a threshold in a chart: `Alert from 90%`, `Swap: alert from 80%`. */
+/** Explains a threshold in a chart: `Alert at 90%`, `Swap: alert at 80%`. */
 export function thresholdLine(
-  { unit, symbol }: Chart,
+  chart: Chart,
   { value, isBelow, names }: ThresholdLine,
   cores: number | undefined,
 ): string {
   const subject = names.length === 0 ? 'Alert' : `${names.join(', ')}: alert`;
-  const amount = (one: number) =>
-    unit === 'percentage' ? format.amount(one, '%') : formatValue(unit, one, symbol);
-  const perCore = unit === 'load' && cores ? ` (${format.amount(value / cores)} per core)` : '';
-  return `${subject} ${isBelow ? 'below' : 'from'} ${amount(value)}${perCore}`;
+  const perCore =
+    chart.unit === 'load' && cores ? ` (${format.amount(value / cores)} per core)` : '';
+  return `${subject} ${isBelow ? 'below' : 'at'} ${format.amount(value, symbolOf(chart))}${perCore}`;
 }
 
 export const THRESHOLDS = {
   /** `Threshold 90%`, `Swap threshold 80%` */
-  label: ({ unit, symbol }: Chart, { value, names }: ThresholdLine) =>
-    `${names.length === 1 ? `${names.join()} threshold` : 'Threshold'} ${formatAxisValue(unit, value, symbol)}`,
+  label: (chart: Chart, { value, names }: ThresholdLine) =>
+    `${names.length === 1 ? `${names.join()} threshold` : 'Threshold'} ${formatAxisValue(chart, value)}`,
   change: 'Edit threshold…',
   set: 'Add threshold…',
-  red: (high: number) => `Shown as High from ${format.amount(high, '%')}, without an alert.`,
+  highLevel: (high: number) =>
+    `Usage counts as High from ${format.amount(high, '%')}, which raises no alert.`,
 } as const;
 
 export const USUAL = 'Usual range';
@@ -244,7 +225,7 @@ export const USUAL = 'Usual range';
 /** Explains the band of a chart; with several lines, `line` is the one it belongs to. */
 export function usualBand(line?: string): string {
   const of = line === undefined ? '' : ` of ${line.toLowerCase()}`;
-  return `The grey band is the usual range${of}, from the hourly averages of the last 4 weeks.`;
+  return `The grey band is the usual range${of}, based on hourly averages over the last 4 weeks.`;
 }
 
 /** How much time each point of a chart covers. */
@@ -252,9 +233,9 @@ export function resolution(stepMs: number, isRaw: boolean, isStack: boolean): st
   if (isRaw) return 'Every sample is shown.';
   const width = describeDuration(stepMs);
   const peaks = isStack
-    ? 'A line above the areas is the peak of one series alone.'
-    : 'The band reaches from minimum to maximum.';
-  return `Each point is the average of ${width}. ${peaks}`;
+    ? 'A line above the areas shows the peak of a single series.'
+    : 'The band shows the minimum and maximum.';
+  return `Each point is the average over ${width}. ${peaks}`;
 }
 
 /** An exact duration: `10 s`, `5 min`, `1 h 30 min`. */
@@ -279,23 +260,23 @@ export function describeHistoryError(
   reason: string,
   isLive: boolean,
 ): string {
-  const live = isLive ? ' New samples are still drawn.' : '';
+  const live = isLive ? ' Live data is still shown.' : '';
   switch (kind) {
     case 'off':
       return 'History is off on this server. The charts show only samples that arrive while the dashboard is open.';
     case 'unknown':
-      return `There is no history of this host yet.${live}`;
+      return `This host has no history yet.${live}`;
     case 'busy':
-      return `The server is busy with other requests for history. Retrying…${live}`;
+      return `The server is busy with other history requests. Retrying…${live}`;
     case 'unreachable':
-      return `History cannot be reached. Retrying…${live}`;
+      return `History is unreachable. Retrying…${live}`;
     case 'failed':
       return `History could not be loaded: ${withoutStop(reason)}.${live}`;
   }
 }
 
 export function historyLagging(reason: string): string {
-  return `History is behind (${withoutStop(reason)}). The charts may have gaps, which fill in later. New samples are drawn.`;
+  return `History is behind (${withoutStop(reason)}). The charts may have gaps until it catches up. Live data is still shown.`;
 }
 
 export function ago(ageMs: number): string {
@@ -321,7 +302,7 @@ export const PANELS = {
   core: (index: number) => `Core ${index}`,
   processes: 'Top processes',
   lastProcesses: 'Last known processes',
-  pastProcesses: 'Click a chart to see what ran at that time.',
+  pastProcesses: 'Click a chart to see what was running at that time.',
   process: 'Process',
   pid: 'PID',
   cpu: 'CPU',
@@ -336,10 +317,9 @@ export const PANELS = {
   temperatures: 'Temperatures',
   sensor: 'Sensor',
   celsius: 'Now',
-  cpuTime: 'CPU time',
   blockDevices: 'Disk activity',
   busy: 'busy',
-  tableOf: (heading: string) => `the table of ${heading.toLowerCase()}`,
+  tableOf: (heading: string) => `the ${heading.toLowerCase()} table`,
   customMetrics: 'Custom metrics',
   customMetric: 'Metric',
   value: 'Value',
@@ -347,8 +327,8 @@ export const PANELS = {
   system: 'System',
   tracking: 'Tracker',
   onlyCpu:
-    'This host sends only its CPU. resources-tracker also sends memory, disks, network and more.',
-  onlyLevel: 'This host sends only the level of its CPU. The percentage is unknown.',
+    'This host reports only CPU usage. Install resources-tracker to see memory, disks, network and more.',
+  onlyLevel: 'This host reports only its CPU level, without a percentage.',
 };
 
 export const RULES = {
@@ -356,7 +336,7 @@ export const RULES = {
   notifications: 'Who is notified',
   nobody: 'Nobody, because no notification channel is set up. Alerts appear only on the dashboard.',
   unreported:
-    'The thresholds of this host are not known yet. They appear here once alerting is on and has received a sample of it.',
+    'This host’s thresholds are not known yet. They will appear once alerting is on and the host has sent a sample.',
   failed: (message: string | undefined) =>
     `The thresholds could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}. Retrying…`,
   reported: 'Last reported:',
@@ -375,11 +355,14 @@ const SUMMARISED: Readonly<Partial<Record<string, readonly [name: string, unit: 
 
 function summarisedThreshold({ resource, from, from_level }: RuleThreshold): string[] {
   const [name, unit] = SUMMARISED[resource] ?? [];
-  const value = from === undefined ? from_level?.toLowerCase() : format.amount(from, unit);
-  return name === undefined || value === undefined ? [] : [`${name} from ${value}`];
+  const value =
+    from === undefined
+      ? from_level && `${from_level.toLowerCase()} usage`
+      : format.amount(from, unit);
+  return name === undefined || value === undefined ? [] : [`${name} at ${value}`];
 }
 
-/** `alerts for CPU from 90%, memory from 90%. Nobody is notified.` */
+/** `alerts for CPU at 90%, memory at 90%. Nobody is notified.` */
 export function rulesSummary({ rules, notifications, paused, timestamp_ms }: HostRules): string {
   if (timestamp_ms === undefined) return 'none reported yet.';
   if (paused) return 'none, as this host is paused.';
@@ -408,13 +391,13 @@ export function inodes({ used, total }: Inodes): string {
   return `${format.wholePercentage(percentage)} of ${format.count(total)} inodes`;
 }
 
-/** `reads 197 kB/s, 12.0/s · writes 1.4 MB/s, 85.5/s` */
+/** `read 197 kB/s (12.0/s) · write 1.4 MB/s (85.5/s)` */
 export function diskTraffic(device: BlockDevice): string {
   const both = (bytes: number, count: number) =>
-    `${format.rate(bytes)}, ${format.perSecond(count)}`;
+    `${format.rate(bytes)} (${format.perSecond(count)})`;
   const reads = both(device.read_bytes_per_second, device.reads_per_second);
   const writes = both(device.written_bytes_per_second, device.writes_per_second);
-  return `reads ${reads} · writes ${writes}`;
+  return `read ${reads} · write ${writes}`;
 }
 
 export const PAST = {
@@ -422,14 +405,14 @@ export const PAST = {
   cpu: (percentage: number) => `CPU was at ${format.wholePercentage(percentage)}`,
   processes: 'the processes at that time',
   unpin: 'Back to now',
-  none: 'No processes are stored for this time. By default history keeps them for 14 days.',
+  none: 'No processes are stored for this time. By default, they are kept for 14 days.',
   off: 'History is off, so no processes are stored for this time.',
   failed: (message: string | undefined) =>
     `The processes could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`,
 };
 
 export const TIME_FIELD = {
-  label: 'What ran at',
+  label: 'Show processes at',
   example: '03:00 or 2h ago',
   go: 'Go',
   future: (text: string) => `${text} is in the future. Enter an earlier time.`,

@@ -11,4 +11,4 @@ export function unreadableTime(text: string, which: 'last' | 'next' = 'last'): s
 
 export const PLACEHOLDERS = { last: 'e.g. 2h ago', next: 'e.g. tomorrow 03:00' } as const;
 
-export const pickInCalendar = (field: string) => `Calendar of ${field}`;
+export const pickInCalendar = (field: string) => `Calendar for ${field}`;
