@@ -160,7 +160,7 @@ describe('checks and the status page in the settings', () => {
     await control('combobox', 'Condition').selectOption('is longer than');
     await field('Value').fill('many');
     await button('Save').click();
-    await shows('write a whole number');
+    await shows('enter a whole number');
     assert.equal(await field('JSON field').getAttribute('aria-invalid'), 'true');
     await field('Value').fill('1');
     await stage.isAccessible('check-options-phone');
@@ -240,6 +240,25 @@ describe('checks and the status page in the settings', () => {
     await field('Address').fill(target);
     await button('Save').click();
     await page.locator('[data-check="own-2"]').getByRole('link', { name: 'OWN' }).waitFor();
+  });
+
+  it('keeps Save in sight, and asks before Escape or going back discards input', async () => {
+    const page = await stage.useNewPage({ width: 390 });
+    await page.setViewportSize({ width: 390, height: 600 });
+    await hub.open('admin', '#/settings?tab=files');
+    await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
+    await button('Add check').click();
+    await page.getByRole('dialog').getByText('Options').click();
+    await field('Address').fill(target);
+    const { y, height } = await button('Save').boundingBox();
+    assert.ok(y + height <= 600);
+    for (const shown of ['Keep editing', 'Save', 'Keep editing', 'Save']) {
+      await page.keyboard.press('Escape');
+      await button(shown).waitFor();
+    }
+    await page.evaluate(() => history.back());
+    await button('Discard').click();
+    await control('heading', 'Settings files').waitFor();
   });
 
   job(stage, 'chooses what the status page shows', 4, async (hands) => {

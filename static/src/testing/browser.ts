@@ -59,6 +59,9 @@ function toggleOnClick({ target }: Event): void {
 
 /** Navigates to another hash, as clicking a link would. */
 export function navigate(address: string | URL): void {
+  const intent = { hashChange: true, navigationType: 'push', destination: { url: address } };
+  const event = Object.assign(new Event('navigate', { cancelable: true }), intent);
+  if (!navigation.dispatchEvent(event)) return;
   history.pushState(null, '', address);
   setTimeout(() => window.dispatchEvent(new HashChangeEvent('hashchange')));
 }
@@ -76,6 +79,7 @@ export function emulateBrowser(): () => void {
     ...(await original<object>()),
     plot: () => () => undefined,
   }));
+  vi.stubGlobal('navigation', Object.assign(new EventTarget(), { navigate }));
   vi.stubGlobal('Worker', InlineWorker);
   vi.stubGlobal('ResizeObserver', FixedSizeObserver);
   document.documentElement.style.fontSize = '16px';

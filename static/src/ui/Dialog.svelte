@@ -1,13 +1,14 @@
 <!--
   This is the modal dialog that all forms use. It closes when `submit` succeeds. Otherwise it shows
-  the error at the `Field` whose `path` the error names, or else above the buttons.
+  the error at the `Field` whose `path` the error names, or else above the buttons. It asks before
+  it closes with unsaved changes.
 -->
 <script lang="ts">
   import { onDestroy, untrack, type Snippet } from 'svelte';
   import { FORM } from '../lib/messages/settings';
   import { Form, provideForm } from '../lib/settings/form.svelte';
   import { pinRevisions } from '../lib/settings/part.svelte';
-  import FormProblem from './FormProblem.svelte';
+  import FormFooter from './FormFooter.svelte';
   import TemporaryNote from './TemporaryNote.svelte';
 
   interface Props {
@@ -44,7 +45,11 @@
 
   const id = $props.id();
   let dialog: HTMLDialogElement | undefined = $state();
+  let footer: { askBefore: (leave: () => void) => void };
   let isDone = false;
+  /** The controls' values just before the first input. Until then, they may still be loading. */
+  let initialValues: string | undefined;
+  let hasInput = false;
 
   provideForm(untrack(() => form));
   onDestroy(pinRevisions());
@@ -57,39 +62,75 @@
     });
   }
 
+  function values(): string {
+    const controls = dialog?.querySelectorAll<HTMLInputElement>('input, select, textarea') ?? [];
+    return JSON.stringify([...controls].map(({ value, checked }) => [value, checked]));
+  }
+
+  function rememberValues() {
+    if (!hasInput) initialValues = values();
+  }
+
+  const canSave = $derived(submit !== undefined && !isDangerous);
+  const hasChanges = () => canSave && !isDone && hasInput && values() !== initialValues;
+
+  // A dialog that stays open after saving has no submit button then, and may get one again.
+  $effect(() => {
+    if (!canSave) hasInput = false;
+  });
+
+  function close(event: Event) {
+    event.preventDefault();
+    footer.askBefore(() => dialog?.close());
+  }
+
   $effect(() => dialog?.showModal());
 </script>
 
+<!-- Escape is handled as a key, because browsers let a page cancel only the first `cancel`. -->
 <dialog
   class="form-dialog"
   aria-labelledby={id}
   onclose={() => {
     closed(isDone);
   }}
+  oncancel={(event) => {
+    // A file input also fires `cancel`, when its picker is dismissed.
+    if (event.target === dialog) close(event);
+  }}
+  onkeydown={(event) => {
+    if (event.key === 'Escape' && !event.isComposing && hasChanges()) close(event);
+  }}
+  onkeydowncapture={rememberValues}
+  onpointerdowncapture={rememberValues}
+  onbeforeinputcapture={rememberValues}
+  oninput={() => (hasInput = initialValues !== undefined)}
   bind:this={dialog}
 >
   <form class="form" onsubmit={submitted}>
     <h2 {id}>{heading}</h2>
     {@render children()}
-    {#if submit && !isDangerous}<TemporaryNote />{/if}
-    <FormProblem {form} />
-    <div class="cluster">
+    {#if canSave}<TemporaryNote />{/if}
+    <FormFooter {form} {hasChanges} bind:this={footer}>
       {#if submit}
         <button type="submit" class="primary" class:danger={isDangerous} aria-disabled={form.isBusy}
           >{submitLabel}</button
         >
       {/if}
       {@render actions?.()}
-      <button type="button" onclick={() => dialog?.close()}>{closeLabel}</button>
-    </div>
+      <button type="button" onclick={close}>{closeLabel}</button>
+    </FormFooter>
   </form>
 </dialog>
 
 <style>
   dialog {
+    --bottom-bar: 0px;
+    --form-padding: 1.25rem;
     width: min(34rem, 100% - 1.5rem);
     max-width: none;
-    padding: 1.25rem;
+    padding: var(--form-padding) var(--form-padding) 0;
+    overscroll-behavior: contain;
     font-size: var(--text);
     font-weight: 400;
     color: var(--ink);
@@ -99,6 +140,10 @@
     border: 1px solid var(--line-strong);
     border-radius: var(--radius);
     box-shadow: var(--shadow);
+  }
+
+  form {
+    background: inherit;
   }
 
   dialog::backdrop {

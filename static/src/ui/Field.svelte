@@ -36,7 +36,7 @@
 
   let input: HTMLInputElement | undefined = $state();
 
-  $effect(() => path && form?.add([...path]));
+  $effect(() => path && form?.add({ path: [...path], label }));
 
   // If a value loads while the focused input is empty or fully selected, select it. The next
   // keystroke then replaces it, so that typing 70 over a loaded 99 does not give 9970.

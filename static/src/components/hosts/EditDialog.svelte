@@ -45,9 +45,12 @@
   let first = stored();
   const fields = $state(stored());
 
-  function editOf(key: keyof typeof fields, read = (text: string): unknown => text): Edit[] {
+  function editOf(
+    key: keyof typeof fields,
+    read = (text: string): unknown => text || null,
+  ): Edit[] {
     const text = fields[key].trim();
-    return text === first[key] ? [] : [{ path: at(key), value: text ? read(text) : null }];
+    return text === first[key] ? [] : [{ path: at(key), value: read(text) }];
   }
 
   const undos: (() => Promise<unknown>)[] = [];

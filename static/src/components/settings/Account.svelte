@@ -12,7 +12,7 @@
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';
   import Field from '../../ui/Field.svelte';
-  import FormProblem from '../../ui/FormProblem.svelte';
+  import FormFooter from '../../ui/FormFooter.svelte';
   import SectionHead from './SectionHead.svelte';
   import TwoFactor from './TwoFactor.svelte';
 
@@ -63,12 +63,12 @@
       required
       bind:value={repeated}
     />
-    <FormProblem {form} />
-    <div class="cluster">
+    <!-- The current password does not count, because a browser may fill it in by itself. -->
+    <FormFooter {form} hasChanges={() => password + repeated !== ''}>
       <button type="submit" class="primary" aria-disabled={form.isBusy}
         >{OWN_PASSWORD.submit}</button
       >
-    </div>
+    </FormFooter>
   </form>
   <TwoFactor
     status={status.response}

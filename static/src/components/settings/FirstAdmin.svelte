@@ -13,6 +13,7 @@
   import Command from '../../ui/Command.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
   import Field from '../../ui/Field.svelte';
+  import FormFooter from '../../ui/FormFooter.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
 
   /** `isAlone` is true when this form is shown instead of the sign-in form. */
@@ -83,12 +84,11 @@
           bind:value={repeated}
         />
       </div>
-      <FormProblem {form} />
-      <div class="cluster">
+      <FormFooter {form} hasChanges={() => code + name + password !== ''}>
         <button type="submit" class="primary" aria-disabled={form.isBusy}
           >{FIRST_ADMIN.submit}</button
         >
-      </div>
+      </FormFooter>
     {:else}
       {@const remedy = availability === 'needs_https' ? visitor.httpsRemedy : undefined}
       {@const { text, command } = remedy ?? OBSTACLES[availability]}

@@ -13,19 +13,20 @@
   import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/messages/status-page';
   import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
-  import { valueAt } from '../../lib/settings/values';
+  import { rebased, valueAt } from '../../lib/settings/values';
   import {
     editsFor,
     entriesOf,
     keyOf,
     newRow,
     notesOf,
+    rebasedRows,
     rowOf,
     updatedNotes,
     type EntryRow,
   } from '../../lib/status-page/entries';
   import Field from '../../ui/Field.svelte';
-  import FormProblem from '../../ui/FormProblem.svelte';
+  import FormFooter from '../../ui/FormFooter.svelte';
   import LogoField from './LogoField.svelte';
 
   /** `children` is rendered above the list of selectable entries. */
@@ -50,19 +51,21 @@
     return typeof text === 'string' ? text : '';
   };
 
-  // Reset the form only when its own values change in the file, and not when a note is posted.
-  const stored = $derived(
-    JSON.stringify([entriesOf(dashboardFile), KEYS.map((key) => textIn(dashboardFile, key))]),
-  );
-  $effect.pre(() => {
-    // `stored` is never empty. It is read so that this reruns when it changes.
-    if (stored) untrack(reset);
-  });
+  /** The stored values on which `rows` and `texts` are based. */
+  let opened = { rows: [] as EntryRow[], texts: {} };
 
-  function reset() {
-    rows = entriesOf(dashboardFile).map(rowOf);
-    texts = Object.fromEntries(KEYS.map((key) => [key, textIn(dashboardFile, key)]));
-  }
+  // When the file changes, as it does after a conflict, keep what the user has changed.
+  $effect.pre(() => {
+    const newest = {
+      rows: entriesOf(dashboardFile).map(rowOf),
+      texts: Object.fromEntries(KEYS.map((key) => [key, textIn(dashboardFile, key)])),
+    };
+    untrack(() => {
+      rows = rebasedRows(opened.rows, rows, structuredClone(newest.rows));
+      texts = rebased(opened.texts, texts, { ...newest.texts }) as typeof texts;
+    });
+    opened = newest;
+  });
 
   const published = $derived(rows.filter((row) => row.published !== undefined));
   const ticked = $derived(new Map(rows.slice(published.length).map((row) => [keyOf(row), row])));
@@ -104,14 +107,17 @@
     key,
   ];
 
-  async function submit(event: SubmitEvent) {
-    event.preventDefault();
+  const edits = $derived.by(() => {
     const typed = KEYS.map((key) => ({ key, text: (texts[key] ?? '').trim() }));
     const changed = typed.filter(({ key, text }) => text !== textIn(dashboardFile, key).trim());
-    const edits = [
+    return [
       ...editsFor(dashboardFile, rows),
       ...changed.map(({ key, text }) => ({ path: [key], value: text || null })),
     ];
+  });
+
+  async function submit(event: SubmitEvent) {
+    event.preventDefault();
     await form.run(() => {
       if (edits.length === 0) throw validationError([], MESSAGES.unchanged);
       return part.change(edits);
@@ -193,20 +199,15 @@
     <p class="soft">{MESSAGES.noMatch}</p>
   {/if}
   {#if lostNotes > 0}<p class="callout">{MESSAGES.lostNotes(lostNotes)}</p>{/if}
-  <FormProblem {form} />
-  <div class="submit">
+  <FormFooter {form} hasChanges={() => edits.length > 0}>
     <button type="submit" class="primary" aria-disabled={form.isBusy}
       >{turnsOff ? MESSAGES.turnOff : MESSAGES.publish}</button
     >
-  </div>
+  </FormFooter>
 </form>
 
 <style>
-  /* The button is sticky, because the list may be long. */
-  .submit {
-    position: sticky;
-    bottom: var(--bottom-bar);
-    padding-block: var(--gap-small);
+  form {
     background: var(--ground);
   }
 

@@ -26,7 +26,7 @@ export const SETTINGS = {
     'This hub forgets its settings and history when it stops. To keep them, start it with --history FILE.',
   away: (service: string) =>
     `${service} is not running on this server, so changes cannot be saved here. Each form shows the text to add to its configuration file instead.`,
-  firstAdmin: 'Notifications, checks and hosts need an admin.',
+  firstAdmin: 'Only an admin can set up notifications, checks and hosts.',
   makeAdmin: 'Create the first admin',
 } as const;
 
@@ -34,6 +34,9 @@ export const FORM = {
   save: 'Save',
   cancel: 'Cancel',
   close: 'Close',
+  unsaved: 'Discard your changes?',
+  keep: 'Keep editing',
+  discard: 'Discard',
   more: 'More options',
   copy: 'Add this to the configuration file, replacing any entries with the same keys. Lines before the first [ belong at the top of the file:',
   stored: 'Saved. Leave this empty to keep it.',
@@ -54,8 +57,39 @@ export const SOURCES = {
   default: 'default',
 } as const;
 
+/**
+ * Rewords a server's message, which is written for a settings file, for a form. `own` is the key of
+ * the field that shows the message.
+ */
+export function forForm(
+  message: string,
+  fields: Iterable<readonly [key: string, label: string]>,
+  own = '',
+): string {
+  const labels = new Map(fields);
+  const named = (text: string, key: string) => (labels.has(key) ? `“${labels.get(key)}”` : text);
+  // A key stands in backticks, has an underscore, or is named as changed. Typed text is in quotes.
+  const keys = /"[^"]*"|`(\w+)`|\b(\w+_\w+|\w+(?= changed$))\b/g;
+  return message
+    .replace(/^(`\w+`: )+/, (prefix) => (own === '' ? prefix : ''))
+    .replace(`\`${own}\` `, 'this field ')
+    .replace(/; add (\w+) = "[^"]*"$/, (text, key: string) =>
+      labels.has(key) ? `; fill in ${named(key, key)}` : text,
+    )
+    .replace(keys, (text, quoted?: string, bare?: string) => named(text, quoted ?? bare ?? ''))
+    .replace(/^("[^"]*") is no (duration|time zone)/, '$1 is not a $2')
+    .replace(/(^|; )write /g, '$1enter ')
+    .replace(
+      /(changed this in the meantime); reload it and try again$/,
+      '$1. Save again to apply your changes on top of theirs',
+    );
+}
+
 /** Why a request failed, as a sentence. */
-export function failure({ status, serverMessage }: RequestError): string {
+export function failure({
+  status,
+  serverMessage,
+}: Pick<RequestError, 'status' | 'serverMessage'>): string {
   if (serverMessage === undefined) {
     return status === undefined
       ? 'The server cannot be reached. If you were saving a change, check whether it was applied before you try again.'

@@ -2,7 +2,7 @@
 
 import { getContext, setContext } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
-import { failure } from '../messages/settings';
+import { failure, forForm } from '../messages/settings';
 import { RequestError } from '../request';
 import { isWithin, type Path } from './values';
 
@@ -10,10 +10,15 @@ import { isWithin, type Path } from './values';
 export const validationError = (field: Path, message: string): RequestError =>
   new RequestError(message, 400, message, { field });
 
+interface FormField {
+  readonly path: Path;
+  readonly label: string;
+}
+
 export class Form {
   isBusy = $state(false);
   error: RequestError | undefined = $state.raw();
-  readonly #fields = new SvelteSet<Path>();
+  readonly #fields = new SvelteSet<FormField>();
 
   /** Returns whether `work` succeeded; otherwise its `RequestError` is shown. */
   async run(work: () => unknown): Promise<boolean> {
@@ -32,22 +37,28 @@ export class Form {
     }
   }
 
-  /** Registers a field that shows the errors at `path`. Returns a function that unregisters it. */
-  add(path: Path): () => void {
-    this.#fields.add(path);
+  /** Registers a field that shows the errors at its path. Returns a function that removes it. */
+  add(field: FormField): () => void {
+    this.#fields.add(field);
     return () => {
-      this.#fields.delete(path);
+      this.#fields.delete(field);
     };
   }
 
   problemAt(path: Path): string {
-    return this.error && isWithin(this.error.field, path) ? failure(this.error) : '';
+    return this.error && isWithin(this.error.field, path) ? this.#message(this.error, path) : '';
   }
 
   /** The message of an error that no field shows; otherwise empty. */
   get problem(): string {
-    const isShown = [...this.#fields].some((path) => this.problemAt(path) !== '');
-    return this.error && !isShown ? failure(this.error) : '';
+    const isShown = [...this.#fields].some(({ path }) => this.problemAt(path) !== '');
+    return this.error && !isShown ? this.#message(this.error, []) : '';
+  }
+
+  /** The error as it is shown at the field `at`, with labels in place of the settings' keys. */
+  #message({ status, serverMessage: text }: RequestError, at: Path): string {
+    const labels = [...this.#fields].map(({ path, label }) => [path.at(-1) ?? '', label] as const);
+    return failure({ status, serverMessage: text && forForm(text, labels, at.at(-1)) });
   }
 }
 

@@ -17,7 +17,7 @@ import type {
 import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
 import { announce } from './saved';
-import { valueAt, type Path, type SettingsTable } from './values';
+import { hasKeys, isSame, rebased, valueAt, type Path, type SettingsTable } from './values';
 
 /** Where a value comes from: the dashboard's file (`page`), the operator's file, or the default. */
 export type ValueSource = 'page' | 'file' | 'default';
@@ -31,8 +31,10 @@ export class Part {
   state: PartSettings | undefined = $state.raw();
   /** Why the settings could not be loaded. */
   problem = $state('');
-  /** The revision from which the open form took its values. */
+  /** The newest revision that the user of the open form knows about. */
   #seen: number | undefined;
+  /** The dashboard's file from which the open form took its values. */
+  #opened: unknown;
   #loads = 0;
 
   constructor(name: SettingsPart) {
@@ -62,7 +64,7 @@ export class Part {
       if (load !== this.#loads && this.state !== undefined) return;
       this.state = state;
       this.problem = '';
-      if (forms > 0) this.#seen ??= state.revision;
+      this.pinRevision();
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       this.problem = failure(error);
@@ -72,7 +74,7 @@ export class Part {
   /** Resolves when the edits are active and `state` includes them. Throws `RequestError`. */
   async change(edits: readonly Edit[]): Promise<Change> {
     const seen = this.#seen ?? this.state?.revision;
-    const change = await this.#changing<Change>('changes', { seen, edits });
+    const change = await this.#changing<Change>('changes', { seen, edits: this.#rebased(edits) });
     announce(() => this.undo(change.id), change.warnings);
     return change;
   }
@@ -92,12 +94,28 @@ export class Part {
 
   /** Tests the channel `name` with `edits` applied, without saving them. Throws `RequestError`. */
   trial(name: string, edits: readonly Edit[] = []): Promise<TrialResult> {
-    return send('POST', `settings/${this.name}/trial`, { name, edits });
+    return send('POST', `settings/${this.name}/trial`, { name, edits: this.#rebased(edits) });
   }
 
   /** Remembers the current revision when a form opens, and forgets it when no form is open. */
   pinRevision(): void {
-    this.#seen = forms > 0 ? (this.#seen ?? untrack(() => this.state?.revision)) : undefined;
+    const state = untrack(() => this.state);
+    this.#seen = forms > 0 ? (this.#seen ?? state?.revision) : undefined;
+    this.#opened = forms > 0 ? (this.#opened ?? state?.page) : undefined;
+  }
+
+  /**
+   * A form saves a whole table, such as a check. Keys that the user has not changed get their newest
+   * values, so that saving again after a conflict keeps what somebody else has changed. A table
+   * without keys is removed.
+   */
+  #rebased(edits: readonly Edit[]): Edit[] {
+    const [opened, newest] = [this.#opened ?? this.state?.page, this.state?.page];
+    return edits.map((edit) => {
+      if ('entry' in edit || !hasKeys(edit.value)) return edit;
+      const value = rebased(valueAt(opened, edit.path), edit.value, valueAt(newest, edit.path));
+      return { ...edit, value: isSame(value, {}) ? null : (value ?? null) };
+    });
   }
 
   async #changing<T>(path: string, body?: unknown): Promise<T> {
@@ -107,11 +125,12 @@ export class Part {
     };
     try {
       const change = await send<T>('POST', `settings/${this.name}/${path}`, body);
+      this.#opened = undefined;
       await catchUp();
       return change;
     } catch (error) {
       // Somebody else has changed the settings. Load the new revision: the user now sees the
-      // conflict, so a second attempt is allowed to overwrite the other change.
+      // conflict, so a second attempt is allowed.
       if (error instanceof RequestError && error.status === 409) await catchUp();
       throw error;
     }

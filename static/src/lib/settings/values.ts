@@ -36,3 +36,31 @@ export function tableAt(tree: unknown, path: Path): SettingsTable {
 /** Whether `field` is at `path` or below it. `*` in `path` stands for any key. */
 export const isWithin = (field: Path, path: Path): boolean =>
   field.length >= path.length && path.every((key, at) => key === '*' || key === field[at]);
+
+/** Whether `value` is a table with keys, as opposed to a secret's placeholder. */
+export const hasKeys = (value: unknown): value is SettingsTable =>
+  isTable(value) && value.hidden !== true;
+
+export const keysOf = (...tables: unknown[]): string[] => [
+  ...new Set(tables.flatMap((table) => Object.keys(tableAt(table, [])))),
+];
+
+/** Compares two values. A missing value equals `null`. */
+export const isSame = (one: unknown, other: unknown): boolean =>
+  JSON.stringify(one ?? null) === JSON.stringify(other ?? null);
+
+/**
+ * Applies the changes from `opened` to `edited` on top of `newest`, key by key. Where both have
+ * changed a key, `edited` wins.
+ */
+export function rebased(opened: unknown, edited: unknown, newest: unknown): unknown {
+  if (isSame(opened, newest)) return edited;
+  // A form shows a secret without masked parts as text, and sends that text back.
+  const isShownSecret = isHidden(opened) && opened.hint !== undefined && opened.hint === edited;
+  if (isSame(opened, edited) || isShownSecret) return newest;
+  if (!hasKeys(edited) || !hasKeys(newest)) return edited;
+  const at = (key: string) =>
+    rebased(valueAt(opened, [key]), valueAt(edited, [key]), valueAt(newest, [key]));
+  const entries = keysOf(edited, newest).map((key) => [key, at(key)] as const);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}

@@ -3,7 +3,7 @@
  */
 
 import type { Edit } from '../generated';
-import { isTable, valueAt } from '../settings/values';
+import { isTable, rebased, valueAt } from '../settings/values';
 
 export interface StatusEntry {
   readonly check?: string;
@@ -74,6 +74,25 @@ export function rowOf({ check, host, name, group }: StatusEntry): EntryRow {
 }
 
 export const keyOf = ({ kind, subject }: EntryRow): string => `${kind} ${subject}`;
+
+/** Applies the user's changes from the rows `opened` to `edited` on top of the `newest` rows. */
+export function rebasedRows(
+  opened: readonly EntryRow[],
+  edited: readonly EntryRow[],
+  newest: readonly EntryRow[],
+): EntryRow[] {
+  // A check or host may be published under several names.
+  const find = (rows: readonly EntryRow[], row: EntryRow) => {
+    const same = rows.filter((one) => keyOf(one) === keyOf(row));
+    return same.find(({ published }) => published === row.published) ?? same[0];
+  };
+  const stored = newest.map((row) => {
+    const old = find(opened, row);
+    const typed = old && edited[opened.indexOf(old)];
+    return typed ? (rebased(old, typed, row) as EntryRow) : row;
+  });
+  return [...stored, ...edited.slice(opened.length).filter((row) => !find(newest, row))];
+}
 
 /** Normalises a name. Names with the same letters and digits refer to the same entry. */
 const slug = (name: string) =>
