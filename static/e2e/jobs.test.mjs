@@ -151,7 +151,7 @@ describe('jobs', () => {
     await until(async () => /sync/.test(await (await fetch(`${hub.url}status/`)).text()));
     await control('link', 'Change log').click();
     await shows('Replaced the ping URL of the job sync.');
-    await shows('Removed the job sync (every 24h, post_only on).');
+    await shows('Removed the job sync (interval: 24h, POST-only mode: on).');
     await stage.picture('job-changes');
     await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
     await button('Actions for sync').waitFor();

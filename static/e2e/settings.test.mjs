@@ -46,14 +46,14 @@ describe('settings on the dashboard', () => {
     await hub.change('operator', 'rules', ['default', 'memory'], { raise: 75 });
     await hub.open('admin', '#/settings?tab=changes');
     const entry = (text) => page.getByRole('listitem').filter({ hasText: text });
-    assert.match(await entry('70 to 75').textContent(), /oscar/);
+    assert.match(await entry('70% to 75%').textContent(), /oscar/);
     await stage.isAccessible('changes');
 
     stage.expect(/status of 409/);
-    await entry('(raise 70)').getByRole('button', { name: 'Undo' }).click();
-    await entry('(raise 70)').getByText('changed this again').waitFor();
-    await entry('70 to 75').getByRole('button', { name: 'Undo' }).click();
-    assert.match(await entry('75 to 70').textContent(), /ada/);
+    await entry('all hosts to 70%').getByRole('button', { name: 'Undo' }).click();
+    await entry('all hosts to 70%').getByText('changed this again').waitFor();
+    await entry('70% to 75%').getByRole('button', { name: 'Undo' }).click();
+    assert.match(await entry('75% to 70%').textContent(), /ada/);
     assert.equal((await rules()).page.default.memory.raise, 70);
     assert.equal(readFileSync(join(hub.dir, 'rules.toml'), 'utf8'), OWN);
   });

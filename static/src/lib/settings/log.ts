@@ -2,6 +2,7 @@
 
 import type { Change, SettingsChanges } from '../generated';
 import { CHANGES } from '../messages/changes';
+import { withoutStop } from '../messages/common';
 import { describeEdits } from '../messages/edits';
 import { failure } from '../messages/settings';
 import { RequestError, send } from '../request';
@@ -91,7 +92,7 @@ export async function readLog(
         operation: `${name}/${id}/${at_ms}`,
         at_ms,
         by,
-        lines: [summary],
+        lines: [`${withoutStop(summary)}.`],
         sideEffects: [],
         canUndo: can_undo,
       }));
