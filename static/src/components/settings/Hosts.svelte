@@ -71,10 +71,10 @@
   <p class="form-problem" role="alert">{LIST.left(hubHosts.state.settings_problem)}</p>
 {/if}
 {#if summary}
-  <div class="cluster">
-    <p>{summary}</p>
-    <button type="button" class="end" onclick={openUpgrade}>{TRACKERS.upgrade}</button>
-  </div>
+  <p>
+    {summary}
+    <button type="button" class="link" onclick={openUpgrade}>{TRACKERS.upgrade}</button>
+  </p>
 {/if}
 {#if all.length > MAX_SHOWN || wanted !== ''}
   <Field label={LIST.find} type="search" bind:value={wanted} />
@@ -96,7 +96,9 @@
             >{/if}
           {#if alerts.paused.has(host)}<Badge tone="unknown">{PAUSED}</Badge>{/if}
           {#if !info}<Badge tone="unknown">{LIST.away}</Badge>{/if}
-          {#each labelLines(info?.labels ?? {}) as label (label)}<Badge>{label}</Badge>{/each}
+          <span class="cluster labels">
+            {#each labelLines(info?.labels ?? {}) as label (label)}<Badge>{label}</Badge>{/each}
+          </span>
         {/if}
       </div>
       <HostActions {host} {isCluster} isRow />
@@ -108,3 +110,11 @@
 {:else if found.length > MAX_SHOWN}
   <p class="soft">{LIST.more(found.length - MAX_SHOWN)}</p>
 {/if}
+
+<style>
+  @media (width <= 40rem) {
+    .labels:has(:global(*)) {
+      flex-basis: 100%;
+    }
+  }
+</style>

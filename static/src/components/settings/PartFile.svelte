@@ -44,6 +44,10 @@
 </section>
 
 <style>
+  h4 {
+    flex: 1;
+  }
+
   pre {
     background: var(--surface-raised);
   }

@@ -56,6 +56,10 @@
   }
 
   @media (width <= 40rem) {
+    .head {
+      row-gap: 0.35rem;
+    }
+
     .cluster {
       grid-row: 1;
     }

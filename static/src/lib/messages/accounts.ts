@@ -32,7 +32,7 @@ export const NEW = {
   untilHint: {
     link: 'The link is also revoked if your account is removed.',
     token:
-      'Leave this empty for a token that never expires. It never has a higher role than you, and is revoked if your account is removed.',
+      'Leave this empty for a token that never expires. Its role can never be higher than yours, and it is revoked if your account is removed.',
   },
   once: 'Copy it now: it is shown only once.',
   page: 'For the whole dashboard',
@@ -55,7 +55,7 @@ export const ROW = {
 export const CONFIRM = {
   password: (name: string) => `Set a password for ${name}`,
   newPassword: 'New password',
-  passwordHint: (name: string) => `At least 8 characters. ${name} is then signed out everywhere.`,
+  passwordHint: (name: string) => `At least 8 characters. ${name} will be signed out everywhere.`,
   reset: (name: string) => `Reset two-factor authentication for ${name}?`,
   resetText: (name: string) =>
     `${name} is signed out everywhere, and then signs in with the password alone.`,
@@ -94,7 +94,7 @@ export const OWN_PASSWORD = {
   old: 'Current password',
   new: 'New password',
   repeated: 'Confirm new password',
-  hint: 'At least 8 characters. Your other browsers are then signed out.',
+  hint: 'At least 8 characters. You will be signed out in other browsers.',
   differs: 'The passwords do not match. Enter the new password again.',
   submit: 'Change password',
   changed: 'Your password has been changed.',
@@ -125,15 +125,17 @@ interface Obstacle {
 
 /** Why the form for the first admin is not shown. */
 export const OBSTACLES: Readonly<Record<Exclude<FirstAdminState, 'possible'>, Obstacle>> = {
-  needs_https: { text: 'Others could read a password on its way to this server. Set up HTTPS.' },
-  has_user: { text: 'This server has a user now. Reload the page to sign in.' },
+  needs_https: {
+    text: 'Without HTTPS, others could read your password on the network. Set up HTTPS.',
+  },
+  has_user: { text: 'This server already has a user. Reload the page to sign in.' },
   no_file: {
-    text: 'This server has no users file. Start it with a history file, beside which it keeps users and settings:',
+    text: 'This server has no users file. Start it with a history file. Users and settings are stored in the same directory:',
     command: 'resources up --history history.sqlite',
   },
   locked: { text: 'Editing is locked on this hub. Add the admin there:', command: ADD_USER },
   users_lost: {
-    text: 'This server had users, so it prints no code. Its log says what to do. To add an admin, run this on the server:',
+    text: 'This server used to have users, so it does not print a setup code. Its log says what to do. To add an admin, run this on the server:',
     command: ADD_USER,
   },
 };

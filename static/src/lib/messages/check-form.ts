@@ -8,7 +8,7 @@ export const CHECK_KINDS: Readonly<
   http: {
     label: 'HTTP',
     example: 'https://shop.example.com/health',
-    hint: 'Up while it responds successfully. Uses HTTPS unless you write http://',
+    hint: 'Up while it responds successfully. HTTPS is used unless the address starts with http://.',
   },
   tls: {
     label: 'TLS',
@@ -36,7 +36,7 @@ export const CHECK_FORM = {
   kind: 'Type',
   display_name: 'Name',
   group: 'Group',
-  joins: 'Another location runs a check with this name. The hub becomes one more of its locations.',
+  joins: 'Another location runs a check with this name. The hub will be added as another location.',
   optional: 'Optional',
   options: 'Options',
   request: 'Request and connection',
@@ -73,7 +73,7 @@ export const OPERATORS: Readonly<Record<string, string>> = {
 
 export const DRAFT_ERRORS = {
   noAddress: 'Enter the address to check.',
-  header: (line: number) => `Header ${line} needs a unique name. Write each as Name: value.`,
+  header: (line: number) => `Header ${line} needs a unique name. Use the format Name: value.`,
 } as const;
 
 export const CHECK_ACTIONS = {
@@ -87,7 +87,7 @@ export const CHECK_ACTIONS = {
 
 export const HUB_CHECKS = {
   heading: 'Checks',
-  text: 'Jobs, and the checks that the hub runs. Other hosts run the checks in their own checks file.',
+  text: 'The hub’s own checks and jobs. Checks that run on other hosts are set in their checks files.',
   none: 'The hub has no checks or jobs yet.',
   waiting: 'No result yet',
   isPaused: 'This check is paused on the hub.',

@@ -4,7 +4,7 @@ const counted = (count: number, one: string) => `${count} ${one}${count === 1 ? 
 
 export const IMPORT = {
   heading: 'Import checks and jobs',
-  text: 'Choose the kuma.db of Uptime Kuma, the YAML files of Gatus, or the JSON list of healthchecks. You see a preview before anything is saved.',
+  text: 'Choose Uptime Kuma’s kuma.db, Gatus’s YAML files, or a JSON export from healthchecks. You will see a preview before anything is saved.',
   manual: 'Where to find these files',
   choose: 'Choose files…',
   paste: 'Or paste YAML or JSON',
@@ -12,13 +12,14 @@ export const IMPORT = {
   reading: 'Reading the file…',
   back: 'Back',
   empty: 'Choose a file, or paste its text.',
-  oneDatabase: 'Choose kuma.db alone. Stop Uptime Kuma before you copy it, so that it is complete.',
+  oneDatabase: 'Choose only kuma.db. Stop Uptime Kuma before you copy it, so that it is complete.',
   tooLarge: (name: string) => `${name} is too large to upload; the manual shows how to import it.`,
-  unreadable: (name: string) => `${name} is neither a database nor a text in UTF-8.`,
+  unreadable: (name: string) => `${name} is neither a database nor UTF-8 text.`,
   found: (tool: string, checks: number, jobs: number, leftOut: number) =>
     `${tool}: ${counted(checks, 'check')} and ${counted(jobs, 'job')}${leftOut > 0 ? `; ${leftOut} left out` : ''}.`,
   notes: 'What is left out or works differently',
-  variables: 'The file uses environment variables. Enter their values to import what needs them.',
+  variables:
+    'The file uses environment variables. Enter their values to import the entries that use them.',
   useValues: 'Use these values',
   kinds: { check: 'Check', job: 'Job' },
   paused: 'paused',

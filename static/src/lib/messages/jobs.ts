@@ -10,14 +10,14 @@ export const JOB_FORM = {
   nameExample: 'Nightly backup',
   noName: 'Enter a name for the job.',
   schedule: 'Schedule',
-  every: 'Period',
+  every: 'Interval',
   everyHint: 'The time from one run to the next.',
   cron: 'Cron expression',
   examples: 'Examples',
   zone: 'Time zone',
   grace: 'Grace time',
-  graceDefault: { every: 'A tenth of the period, at most 1h', cron: '1h' },
-  graceHint: 'How late a ping may be. Allow for the time that a run takes.',
+  graceDefault: { every: '10% of the interval, at most 1h', cron: '1h' },
+  graceHint: 'How late a ping may be. Allow for how long the job runs.',
   nextRuns: 'Next runs',
   postOnly: 'Accept only POST (curl -X POST), so that link previews cannot send a ping',
 } as const;
@@ -27,7 +27,7 @@ export const EXAMPLES = {
   cron: {
     '0 3 * * *': 'Daily at 03:00',
     '0 18 * * MON-FRI': 'Weekdays at 18:00',
-    '*/5 8-17 * * *': 'Every 5 minutes by day',
+    '*/5 8-17 * * *': 'Every 5 minutes, 08:00–18:00',
     '0 3 * * SAT#1': 'First Saturday',
   },
 } as const;
@@ -46,12 +46,12 @@ export function timeIn(timeZone: string, atMs: number): string {
 export const PING_URL = {
   heading: (title: string) => `Ping URL of ${title}`,
   once: 'Copy the URL now. It is a secret, and cannot be shown again.',
-  cron: 'Append this to the job’s line in the crontab. It reports the exit status.',
+  cron: 'Append this to the job’s crontab line. It reports the exit status.',
   url: 'Or call the URL after each successful run. Add /start when a run begins, and /fail when it fails.',
   loopback: (host: string) =>
     `Other hosts cannot reach ${host}. For a job on another host, replace it with the hub’s address.`,
   ownCertificate:
-    'If curl rejects the certificate that the hub made for itself, write http:// instead. The ping is then not encrypted.',
+    'If curl rejects the hub’s self-signed certificate, use http:// instead. The ping is then not encrypted.',
   waiting: 'Waiting for the first ping…',
   arrived: 'The first ping has arrived',
   done: 'Done',
@@ -60,7 +60,7 @@ export const PING_URL = {
 export const REPLACE_URL = {
   action: 'Replace URL…',
   heading: (title: string) => `Replace the URL of ${title}`,
-  text: 'The current URL stops working at once, so update the job before its next run. Its runs and uptime are kept.',
+  text: 'The current URL stops working immediately, so update the job before its next run. Its runs and uptime are kept.',
   submit: 'Replace URL',
 } as const;
 

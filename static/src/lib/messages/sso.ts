@@ -6,10 +6,10 @@ export const OR_LOCAL = 'or as a local user';
 export const SSO_FAILURES: ReadonlyMap<string, string> = new Map([
   [
     'no_role',
-    'Your account has no access to this dashboard, as it is in none of the groups that may use it. Ask your administrator to add you to one.',
+    'Your account has no access to this dashboard, because it is not in any of the allowed groups. Ask your administrator to add you to one.',
   ],
   ['denied', 'The sign-in was cancelled, or the provider denied it.'],
   ['expired', 'The sign-in took too long, or began in another browser. Try again.'],
-  ['unreachable', 'The sign-in provider does not respond. Try again later.'],
-  ['failed', 'The sign-in failed. Your administrator finds the cause in the log of this server.'],
+  ['unreachable', 'The sign-in provider is not responding. Try again later.'],
+  ['failed', 'The sign-in failed. Your administrator can find the cause in the server’s log.'],
 ]);

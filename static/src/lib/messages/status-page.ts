@@ -52,7 +52,7 @@ export const LOGO = {
 
 export const INCIDENTS = {
   heading: 'Incidents',
-  help: 'A withdrawn incident leaves the status page and its feed, along with its notes. Uptime still counts it.',
+  help: 'Withdrawing an incident removes it and its notes from the status page and the feed. It still counts against uptime.',
   withdraw: 'Withdraw',
   restore: 'Restore',
   withdrawn: 'Withdrawn',

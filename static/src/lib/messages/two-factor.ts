@@ -16,7 +16,7 @@ export const SET_UP = {
   picture: 'QR code of the key',
   type: 'Or type this key into the app:',
   code: 'Code from the app',
-  others: 'Your other browsers will be signed out.',
+  others: 'You will be signed out in other browsers.',
   submit: 'Turn on',
 } as const;
 
