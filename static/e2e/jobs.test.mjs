@@ -100,7 +100,7 @@ describe('jobs', () => {
     await stage.picture('job-phone', { fullPage: true });
     assert.ok((await overflow(stage.page)) <= 0);
 
-    await stage.page.getByRole('link', { name: /Job is down/ }).click();
+    await stage.page.getByRole('link', { name: /Borg is down/ }).click();
     await control('heading', 'Last log lines').waitFor();
     await stage.picture('job-alert');
     await control('link', 'Last runs of the job').click();
