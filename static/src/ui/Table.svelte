@@ -205,8 +205,8 @@
 
       thead tr {
         display: flex;
-        flex-wrap: wrap;
-        gap: 0 var(--gap);
+        gap: var(--gap);
+        overflow-x: auto;
         align-items: center;
         padding-top: 0;
       }
@@ -215,6 +215,11 @@
         content: attr(data-sort-label);
         font-size: var(--text-small);
         font-weight: 600;
+        white-space: nowrap;
+      }
+
+      thead th {
+        flex: none;
       }
 
       :is(th, td) {

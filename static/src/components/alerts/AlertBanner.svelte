@@ -51,9 +51,9 @@
       <a
         class="alert"
         href={link({ alert: alert.id })}
-        title="{messages.condition(alert)}, {details}"
+        title="{messages.fullTitle(alert)}, {details}"
       >
-        <span><b><bdi>{messages.subjectName(alert)}</bdi></b>: {messages.condition(alert)}</span>
+        <span>{messages.fullTitle(alert)}</span>
         <small>{details}</small>
         <AlertBadge {alert} />
       </a>
@@ -78,7 +78,7 @@
 
   .alert {
     display: grid;
-    flex: 0 1 22rem;
+    flex: 0 1 auto;
     grid-template-columns: auto minmax(0, 1fr);
     column-gap: var(--gap-small);
     align-items: center;
@@ -86,6 +86,10 @@
     line-height: 1.3;
     color: inherit;
     text-decoration: none;
+
+    span {
+      font-weight: 550;
+    }
 
     &:hover span {
       text-decoration: underline;
@@ -99,6 +103,12 @@
   :is(span, small, p) {
     overflow: hidden;
     text-overflow: ellipsis;
+  }
+
+  /* The title alone decides an alert's width. The details are truncated to fit. */
+  small {
+    width: 0;
+    min-width: max(100%, 9rem);
   }
 
   @media (width <= 60rem) {

@@ -47,6 +47,7 @@
   const hasEnded = $derived(isOver || endMs !== undefined);
   const reason = $derived(hasEnded ? (alert.reason ?? alerts.reasonOf(alert.id)) : undefined);
   const recurrence = $derived(messages.recurrence(alert, nowMs));
+  const title = $derived(messages.title(alert));
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const details = $derived(
     joined([
@@ -74,9 +75,7 @@
       <AlertBadge {alert} {isOver} />
     </div>
     <div role={cell} class="what" data-heading={COLUMNS.condition}>
-      <a href={link({ alert: alert.id })} {tabindex} title={messages.condition(alert)}
-        >{messages.condition(alert)}</a
-      >
+      <a href={link({ alert: alert.id })} {tabindex} {title}>{title}</a>
       {#if details}<small title={details}>{details}</small>{/if}
     </div>
     <div role={cell} class="where" data-heading={COLUMNS.subject}>
@@ -104,11 +103,7 @@
     </div>
   </div>
   {#if endMs !== undefined}
-    <div
-      role={cell}
-      class="ending soft"
-      data-heading={COLUMNS.ending}
-    >
+    <div role={cell} class="ending soft" data-heading={COLUMNS.ending}>
       {messages.end(reason, alert)}
     </div>
   {:else if visitor.may('operator')}
@@ -219,6 +214,13 @@
     .where,
     .when {
       display: contents;
+      font-size: var(--text-small);
+      color: var(--ink-soft);
+    }
+
+    .when > ::before {
+      margin-right: var(--gap-small);
+      content: '·' / '';
     }
 
     .what {

@@ -10,6 +10,7 @@
   import { VIEW } from '../../lib/messages/alert-list';
   import { failure } from '../../lib/messages/settings';
   import { link } from '../../lib/route.svelte';
+  import { visitor } from '../../lib/visitor.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import AlertList from './AlertList.svelte';
 
@@ -26,7 +27,7 @@
 </script>
 
 {#if shown.length > 0 || recent.problem}
-  <section class="stack">
+  <section class="stack" class:indented={visitor.may('operator') && alerts.total > 0}>
     <div class="cluster">
       <h3>{VIEW.resolved}</h3>
       <a class="end" href={link('alerts', { show: 'history' })}>{VIEW.allResolved}</a>
@@ -41,5 +42,12 @@
 <style>
   section {
     margin-top: var(--gap);
+  }
+
+  /* Line up with the active alerts above, which have checkboxes. */
+  @media screen and (width > 60rem) {
+    .indented :global(.row) {
+      padding-left: calc(var(--padding) + 1rem + var(--gap));
+    }
   }
 </style>

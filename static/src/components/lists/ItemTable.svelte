@@ -148,7 +148,7 @@
 
     /* A card has room for four values in a line, and the age of a healthy state matters least. */
     @media screen and (width <= 40rem) {
-      :global([data-state='ok'] [data-column='since']) {
+      :global(:is(thead, [data-state='ok']) [data-column='since']) {
         display: none;
       }
     }

@@ -39,12 +39,32 @@
   /** Every step needs an admin, so the steps are offered only if one exists or can be created. */
   const canHaveAdmin = $derived(visitor.may('admin') || hasUsersFile);
   const steps = $derived(
-    [
-      { label: STEPS.notified, tab: 'notifications', isDone: hasChannel, works: true },
-      { label: STEPS.host, tab: 'machines', isDone: fleet.total > 1, works: canAddHosts() },
-      // The hub's setup creates the first user, so this step is done only with a second one.
-      { label: STEPS.user, tab: 'people', isDone: (users ?? 0) > 1, works: hasUsersFile },
-    ].filter(({ works }) => works && canHaveAdmin),
+    (
+      [
+        {
+          label: STEPS.notified,
+          icon: 'alert',
+          tab: 'notifications',
+          isDone: hasChannel,
+          works: true,
+        },
+        {
+          label: STEPS.host,
+          icon: 'host',
+          tab: 'machines',
+          isDone: fleet.total > 1,
+          works: canAddHosts(),
+        },
+        // The hub's setup creates the first user, so this step is done only with a second one.
+        {
+          label: STEPS.user,
+          icon: 'user',
+          tab: 'people',
+          isDone: (users ?? 0) > 1,
+          works: hasUsersFile,
+        },
+      ] as const
+    ).filter(({ works }) => works && canHaveAdmin),
   );
   const isKnown = $derived(rules.state?.editing === 'on' && users !== undefined && fleet.known);
 
@@ -57,14 +77,16 @@
 {#if isKnown && steps.some(({ isDone }) => !isDone)}
   <section class="card cluster screen-only" aria-label={STEPS.heading}>
     <b>{STEPS.heading}</b>
-    {#each steps as { label, tab, isDone } (tab)}
+    {#each steps as { label, icon, tab, isDone } (tab)}
       {#if isDone}
         <span class="soft not-on-phone"
           ><Shape tone="good" isColoured /> {label}<span class="unseen">: {STEPS.done}</span></span
         >
       {:else}
-        <a href={link('settings', { tab: visitor.may('admin') ? tab : 'people', show: 'new' })}
-          >{label}</a
+        <a
+          class="button small"
+          href={link('settings', { tab: visitor.may('admin') ? tab : 'people', show: 'new' })}
+          ><Icon name={icon} />{label}</a
         >
       {/if}
     {/each}
@@ -80,13 +102,14 @@
 
 <style>
   section {
-    gap: 0.2rem var(--padding);
+    gap: 0.3rem var(--gap-small);
     margin-bottom: var(--gap);
-    padding: var(--gap-small) 2.5rem var(--gap-small) var(--padding);
+    padding: var(--gap-small) 2.2rem var(--gap-small) var(--padding);
+    background: color-mix(in srgb, var(--accent) 7%, var(--surface));
   }
 
   button {
     position: absolute;
-    inset: 0.2rem 0.3rem auto auto;
+    inset: var(--gap-small) 0.3rem auto auto;
   }
 </style>

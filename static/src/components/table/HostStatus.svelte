@@ -10,6 +10,7 @@
   import * as alertMessages from '../../lib/messages/alerts';
   import * as messages from '../../lib/messages/table';
   import { isBackFilling } from '../../lib/table/cells';
+  import { table } from '../../lib/table/table.svelte';
   import HostBadge from '../HostBadge.svelte';
 
   interface Props {
@@ -19,8 +20,7 @@
   }
   const { info, status, problems }: Props = $props();
 
-  const MAX_PROBLEMS = 2;
-
+  const shown = $derived(problems.slice(0, table.isCards ? 1 : 2));
   const alertCount = $derived(alerts.countOf(info.host));
   const silences = $derived(alerts.silencesOf(info.host));
 </script>
@@ -29,7 +29,7 @@
   <HostBadge {status} />
   <span class="marks">
     <!-- The count matters only if some alerts are not among the problems that are shown. -->
-    {#if alertCount > Math.min(problems.length, MAX_PROBLEMS)}
+    {#if alertCount > shown.length}
       <small
         class="alerts"
         title={alertMessages.describeHostAlerts(alertCount, alerts.of(info.host))}
@@ -46,8 +46,7 @@
     {/if}
   </span>
   <span class="problems" title={problems.slice(0, 10).join('\n')}>
-    {#each problems.slice(0, MAX_PROBLEMS) as problem, position (position)}<span>{problem}</span
-      >{/each}
+    {#each shown as problem, position (position)}<span>{problem}</span>{/each}
   </span>
 </div>
 
@@ -67,6 +66,11 @@
     gap: var(--gap-small);
   }
 
+  /* Without marks, the badge is centred beside the problems. */
+  div:not(:has(small)) > :global(.badge) {
+    grid-row: 1 / 3;
+  }
+
   .problems {
     grid-area: 1 / 2 / 3;
     max-width: 100%;
@@ -83,16 +87,11 @@
     div {
       grid-column: 1 / -1;
       height: 100%;
-      grid-template-columns: auto minmax(0, 1fr) auto;
+      grid-template: 100% 0 / auto minmax(0, 1fr) auto;
     }
 
     .marks {
-      grid-area: 1 / 3;
-    }
-
-    .problems {
-      grid-row: 1;
-      line-height: 1.1;
+      grid-area: 1 / 3 / 3;
     }
   }
 </style>

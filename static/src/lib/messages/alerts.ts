@@ -62,6 +62,14 @@ export function resourceName(resource: string, kind?: AlertKind): string {
 /** The server's summary of the problem: `Disk /var at 93%`. */
 export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
 
+/** The title of an alert. It names a host or check that is itself the problem: `shop is down`. */
+export const title = (alert: AlertEntry): string =>
+  alert.text?.predicate ? `${subjectName(alert)} ${alert.text.predicate}` : condition(alert);
+
+/** The title, for a place that names no host or check beside it: `nas: Disk /var at 93%`. */
+export const fullTitle = (alert: AlertEntry): string =>
+  alert.text?.predicate ? title(alert) : `${subjectName(alert)}: ${condition(alert)}`;
+
 /** The cause of the problem as the server words it, such as `ffmpeg 81%`. It may be empty. */
 export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
 

@@ -28,7 +28,8 @@ const inSentence = (title: string) => title.replace(/^.(?![A-Z])/, (first) => fi
 export function itemValue({ value, unit }: { value: number; unit: string }): string {
   if (unit === 's' && value >= 120) return format.seconds(value);
   if (unit === 'ms') return format.milliseconds(value);
-  const isRounded = (unit === '%' || unit === 'd') && Math.abs(value) >= 0.05;
+  if (unit === '%') return format.percentage(value);
+  const isRounded = unit === 'd' && Math.abs(value) >= 0.05;
   return format.amount(isRounded ? Math.round(value * 10) / 10 : value, unit);
 }
 

@@ -3,7 +3,7 @@
 import { COMPARED } from '../filter/filter';
 import type { Columns } from '../fleet/store';
 
-/** The columns that every table can have. `level` is the status, as saved URLs call it so. */
+/** The columns that every table can have. `level` is the status: saved URLs use that name. */
 export const COLUMNS = [
   'name',
   'level',
@@ -86,7 +86,7 @@ interface Width {
 }
 
 export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
-  name: { min: 8, share: 12 },
+  name: { min: 8, share: 13.5 },
   level: { min: 7.5, share: 24 },
   usage: { min: 5.2, share: 2 },
   cpu: { min: 4, share: 4.5 },

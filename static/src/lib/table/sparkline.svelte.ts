@@ -20,7 +20,10 @@ const SPAN_INTERVALS = 24;
 /** The line has a gap between two points that are more than this many intervals apart. */
 const GAP_INTERVALS = 1.5;
 
-/** The chart ends at the first of these percentages above its peak, so that an idle host has a shape. */
+/**
+ * The axis ends at the first of these percentages that the peak fits under, or else at 100 %, so
+ * that the line of an idle host is not flat.
+ */
 const TOPS = [20, 50];
 
 const LINE_WIDTH = 1.5;
