@@ -7,7 +7,7 @@ import type { Store } from './fleet/store';
 export interface WorstHosts {
   /** The worst first. Ties are sorted by name, so that tiles seldom move. */
   readonly hosts: readonly string[];
-  /** The number of hosts in each status, including the hosts that are not shown. */
+  /** The number of hosts with each status, including the hosts that are not shown. */
   readonly counts: Counts;
 }
 
@@ -56,7 +56,7 @@ export function worst(
   });
   // Sorting plain numbers is cheap. Only the few hosts that make the cutoff are sorted by name.
   const cutoff = scores.toSorted().at(-max) ?? 0;
-  const taken: { host: string; title: string; status: number }[] = [];
+  const taken: { host: string; title: string; rank: number }[] = [];
   for (const isAtCutoff of [false, true]) {
     scores.forEach((score, i) => {
       if (taken.length === max || !(isAtCutoff ? score === cutoff : score > cutoff)) return;
@@ -64,11 +64,11 @@ export function worst(
       taken.push({
         host: info?.host ?? '',
         title: titleOf(info),
-        status: Math.floor(score / RANK_SCORE),
+        rank: Math.floor(score / RANK_SCORE),
       });
     });
   }
-  taken.sort((one, other) => other.status - one.status || compareNames(one.title, other.title));
+  taken.sort((one, other) => other.rank - one.rank || compareNames(one.title, other.title));
   return { hosts: taken.map(({ host }) => host), counts };
 }
 

@@ -58,9 +58,8 @@
     <p><span>{shown.text}</span><UsageLevel level={shown.level} /></p>
     {#if shown.silence}<small>{shown.silence}</small>{/if}
     {#each shown.metrics as { name, percentage, level, alertLevel }, i (i)}
-      {@const text = format.wholePercentage(percentage)}
       <div class:stale={level === undefined} data-alert-level={alertLevel}>
-        <b style:--characters={text.length}>{text}</b>
+        <b>{format.wholePercentage(percentage)}</b>
         <Meter {percentage} {level} {alertLevel} />
         {METRIC_NAMES[name]}
       </div>
@@ -163,12 +162,10 @@
     color: var(--state);
   }
 
-  /* A small percentage has more digits, so its font shrinks while the line keeps its height. */
   b {
-    --size: min(1.65, 7.2 / var(--characters));
     display: block;
-    font-size: calc(var(--size) * 1em);
-    line-height: calc(2 / var(--size));
+    font-size: 1.65em;
+    line-height: 1.2;
     letter-spacing: -0.04em;
     color: var(--ink);
   }

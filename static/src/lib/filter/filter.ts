@@ -87,7 +87,7 @@ export interface Filter {
   /** Like `names`, but matched only against host names: `host:db`, or `"db"`. */
   readonly hosts: readonly string[];
   readonly hasAlerts: boolean;
-  /** The accepted grades. An empty list accepts all. */
+  /** The accepted values of `level:`. An empty list accepts all. */
   readonly levels: readonly Grade[];
   readonly states: readonly State[];
   readonly comparisons: readonly Comparison[];

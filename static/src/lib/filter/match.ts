@@ -64,7 +64,7 @@ export function matcher(
   };
 }
 
-/** The worse of a host's level and its status. */
+/** The value that `level:` matches: the worse of a host's level of usage and its status. */
 function gradeOf(store: Store, index: number, serverNowMs: number): Grade {
   const status = store.status(index, serverNowMs);
   const level = levelOfNumber(store.columns.level[index]);

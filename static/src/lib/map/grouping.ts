@@ -79,7 +79,7 @@ function isDigit(code: number): boolean {
 /**
  * Groups `hosts`, which are indices. Within each group they keep their order, usually by name.
  *
- * Statuses are sorted by urgency. Other groups are sorted by size and not by the state of their
+ * Statuses are sorted by urgency. Other groups are sorted by size and not by the status of their
  * hosts, so that a group stays where the user last saw it.
  */
 export function arrange(

@@ -21,7 +21,7 @@ describe('lookOf', () => {
         }
       }
     }
-    expect(codes.size).toBe(4 * (3 * STEPS + 2));
+    expect(codes.size).toBe(4 * (3 * STEPS + 3));
   });
 
   it('is stronger with more CPU, and weakest without a value', () => {
@@ -38,7 +38,8 @@ describe('tileKey', () => {
   it('changes only when the tile looks different', () => {
     const look = lookOf('ok', 10);
     expect(tileKey(look, 10.2)).toBe(tileKey(look, 10.4));
-    expect(tileKey(look, 0.02)).not.toBe(tileKey(look, 0.03));
+    expect(tileKey(look, 0.02)).toBe(tileKey(look, 0.03));
+    expect(new Set([0, 0.02, 0.6].map((one) => tileKey(look, one))).size).toBe(3);
     expect(tileKey(look, 10.2)).not.toBe(tileKey(look, 11));
     expect(tileKey(look, NaN)).not.toBe(tileKey(look, 0));
     expect(tileKey(look, 10)).not.toBe(tileKey(lookOf('ok', 10, true), 10));

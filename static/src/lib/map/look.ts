@@ -54,19 +54,13 @@ export function decode(look: number): CellLook {
 }
 
 /**
- * `tileKey` encodes a percentage in millionths of a percent. This value is larger than any of
- * those, and stands for a missing percentage.
- */
-const UNKNOWN_MILLIONTHS = 2 ** 27 - 1;
-
-/**
  * Encodes everything that a tile (a large cell with text) shows as one number: its look, its
  * percentage, and `resource`, the index in `RESOURCES` of the resource that the percentage is for.
  */
 export function tileKey(look: number, percentage: number, resource = 0): number {
-  // Round as the tile does: it shows decimals only for a small percentage.
-  const shown = percentage < 10 ? Math.round(percentage * 1e6) : Math.round(percentage) * 1e6;
-  return (look * 4 + resource) * 2 ** 27 + (Number.isNaN(shown) ? UNKNOWN_MILLIONTHS : shown);
+  // Round as the tile does. The sign tells `0%` from `<1%`, and 0 stands for a missing value.
+  const shown = 1 + Math.sign(percentage) + Math.round(percentage) || 0;
+  return (look * 4 + resource) * 256 + shown;
 }
 
 export const RESOURCES = ['cpu', 'memory', 'swap', 'disk'] as const;

@@ -17,7 +17,7 @@ import { drawShape, drawStripes } from './shapes';
 export interface Tile {
   readonly name: string;
   readonly status: Status;
-  /** The resource that gives the host its level. */
+  /** The resource that gives the host its level of usage. */
   readonly resource: Resource;
   /** The usage of that resource; `NaN` if it is missing. */
   readonly percentage: number;
@@ -183,8 +183,8 @@ export function drawTile(
 }
 
 /**
- * Draws a small tile with only the status's shape and the name. Alerts and silences are marked as on
- * a cell.
+ * Draws a small tile with only the shape of the status and the name. Alerts and silences are marked
+ * as on a cell.
  */
 export function drawName(
   context: CanvasRenderingContext2D,

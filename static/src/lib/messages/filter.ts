@@ -70,7 +70,7 @@ export function filterProblem({ term, kind }: FilterProblem): string {
     case 'level':
       return `Unknown level in “${term}”. Use high, medium, low, unknown or offline.`;
     case 'state':
-      return `Unknown state in “${term}”. Use ${STATES.join(', ')}.`;
+      return `Unknown state in “${term}”. Use ${STATES.slice(0, -1).join(', ')} or ${STATES.at(-1) ?? ''}.`;
     case 'has':
       return `Unknown term “${term}”. Use has:alerts, has:failed, has:warning or has:unknown.`;
     case 'item':
