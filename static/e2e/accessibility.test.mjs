@@ -53,7 +53,7 @@ describe('accessibility of the dashboard', () => {
     await stage.isAccessible('columns');
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Search syntax' }).click();
-    await page.getByText('level:high,medium').waitFor();
+    await page.getByText('state:critical,offline').waitFor();
     await stage.isAccessible('filter-help');
     await page.keyboard.press('Escape');
     await page.getByRole('search').locator('input').first().fill('cpu>eighty');

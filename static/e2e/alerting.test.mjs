@@ -39,7 +39,7 @@ describe('alerting', () => {
     assert.ok((await overflow(page)) <= 0);
   });
 
-  it('reports two trackers that share a host name, and colours only a recovery as one', async () => {
+  it('reports two trackers that share a host name, and says why alerts ended', async () => {
     const { page } = stage;
     await observer.live();
     const [shared, disk] = await observer.raise([
@@ -59,9 +59,8 @@ describe('alerting', () => {
     await row(disk).getByText('No longer reported').waitFor();
     await observer.clear([shared]);
     await page.goto(`${server.url}#/alerts?show=history`);
-    await page.locator('.recovered').getByText('Recovered').waitFor();
-    await page.getByText('No longer reported').waitFor();
-    assert.equal(await page.locator('.recovered').count(), 1);
+    await row(shared).getByText('Recovered').waitFor();
+    await row(disk).getByText('No longer reported').waitFor();
     await stage.picture('alerting-ends');
   });
 });

@@ -97,7 +97,7 @@ describe('working with alerts', () => {
     await first.getByText('now 12%').waitFor();
     assert.match(
       await first.textContent(),
-      /^sim-0025: CPU at 97% since .*\d.* · ffmpeg 81%\s+High/,
+      /^sim-0025: CPU at 97% since .*\d.* · ffmpeg 81%\s+Critical/,
     );
     assert.match(await first.getAttribute('href'), /^#\/alerts\/alert-\d+$/);
     await banner().getByRole('link', { name: '13 open' }).waitFor();

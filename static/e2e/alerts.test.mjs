@@ -61,7 +61,7 @@ describe('alerts', () => {
     await page.getByRole('link', { name: /Alerts.*12 open/ }).waitFor();
     await until(async () => /^\(12 alerts.*Resources$/.test(await page.title()));
     await row(ids[0]).getByText('CPU at 96%').waitFor();
-    await row(ids[0]).getByText('High', { exact: true }).waitFor();
+    await row(ids[0]).getByText('Critical', { exact: true }).waitFor();
     const time = row(ids[0]).locator('time');
     // The alert began seven minutes ago, and more time passes while the page loads.
     assert.match(await time.textContent(), /^[789]\u00a0min$/);
@@ -220,7 +220,12 @@ describe('alerts', () => {
 
   it('have columns that are named for screen readers', async () => {
     await open();
-    for (const name of [/^Status: +High/, /^Problem: +CPU/, /^Host or check: +\S/, /^Time: +\d/]) {
+    for (const name of [
+      /^Status: +Critical/,
+      /^Problem: +CPU/,
+      /^Host or check: +\S/,
+      /^Time: +\d/,
+    ]) {
       await row(ids[0]).getByRole('gridcell', { name }).waitFor();
     }
   });
@@ -272,10 +277,10 @@ describe('alerts', () => {
   }
 
   /**
-   * Whether the map's pixel is dark at an offset of `across` and `down` from the focused cell's
+   * The colour of the map's pixel at an offset of `across` and `down` from the focused cell's
    * right corner. `corner` is `top` or `bottom`.
    */
-  const isInk = (corner, across, down) =>
+  const colourAt = (corner, across, down) =>
     page.evaluate(
       ([corner, across, down]) => {
         const canvas = document.querySelector('[role=listbox] canvas');
@@ -286,16 +291,27 @@ describe('alerts', () => {
         copy.drawImage(canvas, 0, 0);
         const x = Math.round((ring.right + across - left) * scale);
         const y = Math.round((ring[corner] + down - top) * scale);
-        const [red, green, blue] = copy.getImageData(x, y, 1, 1).data;
-        return Math.max(red, green, blue) < 70;
+        return [...copy.getImageData(x, y, 1, 1).data].slice(0, 3);
       },
       [corner, across, down],
     );
+  const isInk = async (...position) => Math.max(...(await colourAt(...position))) < 70;
+
+  it('turn the tile of a critical host red', async () => {
+    await page.goto(`${server.url}#/map?q=state:critical&selected=${HOST}`);
+    await page.locator(`[id="map-${HOST}"]`).waitFor({ state: 'attached' });
+    await page.locator('[role=listbox] canvas').waitFor();
+    await until(async () => {
+      // This pixel is just below the top edge, and clear of the round corner.
+      const [red, green, blue] = await colourAt('top', -40, 4);
+      return red > 150 && green < 110 && blue < 110;
+    });
+  });
 
   for (const [shape, filter, sign, marked] of [
     ['cells', '', ['bottom', -3, -3], 0],
     // This pixel is in the background of the alert icon, which is dark on the amber tile of a
-    // MEDIUM alert.
+    // warning.
     ['tiles', '&q=web-', ['top', -28, 42], 10],
   ]) {
     it(`mark their hosts on a map of ${shape}, and no others`, async () => {

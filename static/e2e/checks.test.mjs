@@ -111,15 +111,15 @@ describe('checks', () => {
     assert.deepEqual(await page.locator('tr.group').allInnerTexts(), ['Needs attention', 'Web']);
     assert.deepEqual(await page.locator('[data-renew]').count(), 1);
     await shows(row('blog').locator('[data-renew]'), /4\sd left/);
-    await page.getByRole('link', { name: 'Checks 1 down' }).waitFor();
-    assert.match(await page.title(), /1 check down/);
+    await page.getByRole('button', { name: 'Down 1' }).waitFor();
+    await until(async () => /^\(\d alerts?\)/.test(await page.title()));
     await stage.isAccessible('checks', { inBothThemes: true });
 
     await page.getByLabel('History shown').selectOption('Last 7 days');
     const bars = page.getByRole('slider', { name: 'Uptime of shop in the last 7 days' });
     await bars.press('Home');
     assert.match(await bars.getAttribute('aria-valuetext'), /, unknown \d/);
-    await page.getByRole('button', { name: 'Download' }).click();
+    await page.getByRole('button', { name: 'More actions' }).click();
     const file = await page.getByRole('link', { name: 'Outages' }).getAttribute('href');
     assert.match(await (await fetch(file)).text(), /shop.*status 503/);
 
@@ -164,7 +164,7 @@ describe('checks', () => {
     await bars.tap();
     await shows(bars, /100%: up \d/);
     assert.ok((await overflow(page)) <= 0);
-    await page.getByRole('link', { name: 'Checks 1 down' }).tap();
+    await page.getByRole('banner').getByRole('link', { name: 'Checks' }).tap();
     await row('shop').getByRole('slider').waitFor();
     assert.ok((await overflow(page)) <= 0);
     await stage.picture('checks-phone');

@@ -73,7 +73,7 @@ describe('a known fleet', () => {
   async function open(query = '') {
     await load(`/?${query}`);
     await hasRows(NAMES.length + 1);
-    await stage.page.locator('[data-count="alerts"]', { hasText: '2' }).waitFor();
+    await stage.page.locator('[data-count="warning"]', { hasText: '2' }).waitFor();
   }
 
   /** The hosts on the screen, from the top. */
@@ -118,7 +118,7 @@ describe('a known fleet', () => {
     await job(1, search('role:db place:ams'));
     await lists(DATABASES_IN_AMS);
 
-    await open();
+    await open('sort=cpu');
     const label = (host, value) => row(host).getByRole('link', { name: value, exact: true });
     await job(2, click(label(BUSY[0], 'db')), click(label(DATABASES_IN_AMS[0], 'ams')));
     await lists(DATABASES_IN_AMS);
@@ -126,7 +126,7 @@ describe('a known fleet', () => {
   });
 
   it('compares two hosts in three actions', async () => {
-    await open();
+    await open('sort=cpu');
     const [one, other] = BUSY;
     await job(3, click(box(one)), click(box(other)), click(link('Compare 2 hosts')));
     await isAt(`#/compare?hosts=${one},${other}`);
@@ -140,7 +140,7 @@ describe('a known fleet', () => {
   });
 
   it('opens a named host in one action, although a busier one has a longer name', async () => {
-    await open();
+    await open('sort=cpu');
     await job(1, search('db-1\n'));
     await isAt(`#/hosts/${DB_1}`);
     await stage.page.getByRole('heading', { name: DB_1 }).waitFor();
@@ -228,7 +228,7 @@ describe('a known fleet', () => {
     }
   });
 
-  it('names the resource of the level on a tile of the map', async () => {
+  it('names the busiest resource on a tile of the map, whose host stays OK', async () => {
     const { page } = stage;
     await page.addInitScript(() => {
       const { prototype } = CanvasRenderingContext2D;
@@ -241,8 +241,9 @@ describe('a known fleet', () => {
     });
     await load(`/map?q=${FULL},${WEB_1}`);
     await page.waitForFunction(() =>
-      ['High', 'Disk 97%', 'OK', 'CPU 12%'].every((text) => globalThis.drawn.includes(text)),
+      ['Disk 97%', 'OK', 'CPU 12%'].every((text) => globalThis.drawn.includes(text)),
     );
+    assert.ok(!(await page.evaluate(() => globalThis.drawn)).includes('Critical'));
   });
 
   it('prints every host, with headings on each sheet', async () => {

@@ -135,12 +135,12 @@ describe('the map', () => {
 
   it('groups hosts and keeps the grouping in the address', async () => {
     const { page } = stage;
-    const byLevel = () => groups().filter({ hasText: /^(High|Medium|OK)$/ });
+    const byStatus = () => groups().filter({ hasText: /^OK$/ });
     const byRole = () => page.getByRole('heading', { name: 'database', exact: true });
     await open();
     const choice = page.getByLabel('Group by');
     await choice.selectOption('level');
-    await byLevel().first().waitFor();
+    await byStatus().first().waitFor();
     assert.match(await hash(), /group=level/);
     await choice.selectOption('name');
     await groups().filter({ hasText: '*' }).first().waitFor();
@@ -153,32 +153,7 @@ describe('the map', () => {
     await page.goBack();
     await groups().filter({ hasText: '*' }).first().waitFor();
     await page.goBack();
-    await byLevel().first().waitFor();
-  });
-
-  it('draws each cell in the colour of its level', async () => {
-    const { page } = stage;
-    await open('?q=level:high&group=level');
-    await page.waitForFunction(() => {
-      const canvas = document.querySelector('[role=listbox] canvas');
-      const scale = canvas.width / canvas.clientWidth;
-      const ring = document.querySelector('[role=option]').getBoundingClientRect();
-      const { left, top } = canvas.getBoundingClientRect();
-      const at = (value) => Math.round(value * scale) + 2;
-      // Chromium warns about a canvas that is read often, so read a copy.
-      const options = { willReadFrequently: true };
-      const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d', options);
-      copy.drawImage(canvas, 0, 0);
-      // Read the middle of the top edge, as a tile has round corners.
-      const pixel = copy.getImageData(
-        at(ring.left + ring.width / 2 - left),
-        at(ring.top - top),
-        1,
-        1,
-      );
-      const [red, green, blue] = pixel.data;
-      return red > 150 && green < 110 && blue < 110;
-    });
+    await byStatus().first().waitFor();
   });
 
   it('is printed light on white, whole, from the dark theme', async () => {
@@ -212,7 +187,8 @@ describe('the map', () => {
     const printed = await page.evaluate(() => globalThis.printed);
     assert.equal(printed.width, 2 * 680);
     assert.ok(printed.white > 0.1, `${printed.white} of it is white`);
-    assert.ok(printed.coloured > 0.01, `${printed.coloured} of it has a colour`);
+    // On a healthy fleet, only the check marks have a colour.
+    assert.ok(printed.coloured > 0.001, `${printed.coloured} of it has a colour`);
     const texts = sheets.flatMap((sheet) => sheet.texts);
     const isName = ({ words }) => /sim-\d{4}|this-/.test(words);
     assert.equal(texts.filter(isName).length, HOSTS);

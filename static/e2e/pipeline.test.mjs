@@ -104,7 +104,7 @@ describe('the dashboard without analyses', () => {
       await lastMeasure(1_000);
       await indicators.message(LATE).waitFor();
       await row()
-        .getByText(/^No data for \d/)
+        .getByText(/^Last seen \d/)
         .waitFor();
       await stage.picture('late');
       await open(`/hosts/${HOST}`);

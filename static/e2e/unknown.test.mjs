@@ -36,10 +36,10 @@ describe('hosts whose state is unknown', () => {
     await open('/?q=backup');
     await until(isOrdered);
     await page.locator(`[data-host="${DEAD}"]`).getByText('Offline', { exact: true }).waitFor();
-    for (const grade of ['OFFLINE', 'UNKNOWN']) {
-      await page.locator(`[data-count="${grade}"]`, { hasText: /^1$/ }).waitFor();
+    for (const status of ['offline', 'unknown']) {
+      await page.locator(`[data-count="${status}"]`, { hasText: /^1$/ }).waitFor();
     }
-    await page.locator(`[data-host="${ODD}"]`).getByText('0.0412%').waitFor();
+    await page.locator(`[data-host="${ODD}"]`).getByText('<0.1%').waitFor();
     await stage.isAccessible('dead-in-table', { inBothThemes: true });
     await open('/map?q=backup&group=name');
     await page.getByText('4 hosts: 1 Offline, 1 Unknown, 2 OK.').waitFor();
@@ -50,7 +50,7 @@ describe('hosts whose state is unknown', () => {
     await open('/wall?q=backup');
     await page.getByText(/1 Offline\s*1 Unknown\s*2 OK/).waitFor();
     await until(isOrdered);
-    const small = page.locator(`[data-host="${ODD}"]`).getByText('0.0412%');
+    const small = page.locator(`[data-host="${ODD}"]`).getByText('<1%');
     assert.ok(await small.evaluate((one) => one.scrollWidth <= one.clientWidth));
     await stage.picture('dead-on-wall');
   });

@@ -40,8 +40,8 @@ describe('the wall display', () => {
   });
 
   /**
-   * Opens the wall. The default filter leaves out the host that runs the tests, whose level is
-   * unknown.
+   * Opens the wall. The default filter leaves out the host that runs the tests, whose values
+   * the tests cannot know.
    */
   const open = (filter = 'example.com') => page.goto(`${server.url}#/wall?q=${filter}`);
   const tiles = () => page.locator('[data-live] [data-host]');
@@ -78,11 +78,12 @@ describe('the wall display', () => {
     assert.equal(await page.getByRole('navigation').count(), 0);
   });
 
-  journey('has the worst hosts first, and the alerts in words', async () => {
+  journey('has alerted hosts first, includes busy ones, and names the alerts', async () => {
     await observer.reset(alertsOf([ALERTED]));
     await open();
-    await until(async () => (await tileNames()).slice(0, 2).join() === [ALERTED, BUSY].join());
-    await tiles().nth(1).getByText('97%').waitFor();
+    await until(async () => (await tileNames())[0] === ALERTED);
+    const busy = page.locator(`[data-host="${BUSY}"][data-status="ok"]`);
+    for (const text of ['97%', 'High']) await busy.getByText(text).waitFor();
     await page
       .locator('[data-alert]')
       .getByText(/for \d+\smin\s+· as of/)

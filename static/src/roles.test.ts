@@ -74,7 +74,7 @@ describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who i
       ...when(isAdmin, 'Change host name…', 'Remove…'),
     ]);
     await click(button('Options for CPU'));
-    expect(text(one('[data-chart=cpu]'))).toContain('Alert from 99%');
+    expect(text(one('[data-chart=cpu]'))).toContain('Alert at 99%');
     expect(buttonsLike(/threshold/i).length > 0).toBe(mayOperate);
 
     await go('#/settings?tab=limits');

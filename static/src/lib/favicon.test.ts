@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { iconText } from './favicon';
 
-it('the icon shows how many hosts are HIGH, or that the values are old', () => {
+it('the icon shows how many alerts are open, or that the values are old', () => {
   expect(iconText(0, true)).toBe('');
   expect(iconText(40, true)).toBe('40');
   expect(iconText(100, true)).toBe('99+');

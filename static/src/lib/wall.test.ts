@@ -12,19 +12,24 @@ function fleetOf(count: number) {
   return { store, indices: Uint32Array.from(store.all()) };
 }
 
-it('hosts with alerts come first, then offline ones, then those of a high level', () => {
+it('hosts with open alerts come first, then the worst statuses, and a busy host is healthy', () => {
   const { store, indices } = fleetOf(10_000);
-  store.columns.level[7_000] = 1;
-  store.columns.level[8_000] = 2;
+  store.columns.level[5_000] = 2;
+  store.columns.cpu[5_000] = 99;
   store.columns.receivedMs[6_000] = 0;
-  store.offlineHosts = new Set(['h-9000']);
-  expect(worst(indices, 6, new Set([9_999]), store, NOW_MS)).toEqual({
-    hosts: ['h-9999', 'h-9000', 'h-8000', 'h-6000', 'h-7000', 'h-0'],
-    counts: { OFFLINE: 1, HIGH: 1, UNKNOWN: 1, MEDIUM: 1, LOW: 9_996 },
+  store.statuses = new Map([
+    ['h-7000', 'warning'],
+    ['h-8000', 'critical'],
+    ['h-9000', 'offline'],
+    ['h-9999', 'warning'],
+  ]);
+  expect(worst(indices, 7, new Set([9_999]), store, NOW_MS)).toEqual({
+    hosts: ['h-9999', 'h-9000', 'h-8000', 'h-6000', 'h-7000', 'h-0', 'h-5000'],
+    counts: { offline: 1, critical: 1, unknown: 1, warning: 2, paused: 0, ok: 9_995 },
   });
 });
 
-it('the fullest hosts of a level are chosen, and listed by name', () => {
+it('the fullest hosts of a status are chosen, and listed by name', () => {
   const { store, indices } = fleetOf(20);
   store.columns.disk[10] = 60;
   store.columns.cpu[2] = 30;
@@ -33,7 +38,7 @@ it('the fullest hosts of a level are chosen, and listed by name', () => {
 
 it('a host whose alert is silenced stays ahead of healthy ones', () => {
   const { store, indices } = fleetOf(20);
-  store.columns.level[5] = 1;
+  store.statuses = new Map([['h-5', 'warning']]);
   store.columns.cpu[2] = 20;
   expect(worst(indices, 2, new Set(), store, NOW_MS, new Set([19])).hosts).toEqual(['h-5', 'h-19']);
 });

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { AlertReport } from '../lib/generated';
+import type { AlertReport, FleetItems } from '../lib/generated';
 import { failure } from '../testing/api';
 import {
   all,
@@ -39,6 +39,7 @@ const FLEET = {
 
 const openFleet = (address = '#/') => open(address, FLEET);
 const row = (host: string) => one(`[data-host="${host}"]`);
+const navigation = () => screen.getByRole('navigation', { name: 'Main' });
 const listed = () => all('[data-host]').map(({ dataset }) => dataset.host);
 const search = () => screen.getByRole('combobox', { name: 'Filter hosts' });
 const columns = () => all('[data-column]').map(({ dataset }) => dataset.column);
@@ -98,22 +99,20 @@ describe('the table', () => {
     expect(names('button')).toContain('Switch to the light theme');
   });
 
-  it('says what is wrong with a host, and has filters only for the states that occur', async () => {
+  it('says what is wrong with a host, and has filters only for the statuses that occur', async () => {
     await openFleet();
-    expect(text(row('db-1'))).toContain('Disk / at 97%');
-    expect(text(row('cache-1'))).toContain('Warning');
-    const filters = names('button', screen.getByRole('group', { name: 'Filter by status' }));
-    expect(filters.join()).toContain('High');
-    expect(filters.join()).not.toContain('Offline');
+    expect(text(row('cache-1'))).toMatch(/Warning.*The clock is wrong/);
+    const filters = screen.getByRole('group', { name: 'Filter by status' });
+    expect(text(filters)).toMatch(/^All 6 ?Warning 1 ?OK 5$/);
   });
 
-  it('counts hosts at HIGH above it and in the title, and filters by the count', async () => {
-    await open('#/?sort=name', { hosts: FLEET.hosts });
-    expect(text(one('[data-count=HIGH]'))).toBe('2');
-    expect(document.title).toMatch(/^\(2 high\)/);
-    await click(one('button[data-level=HIGH]'));
-    expect([hash(), listed()]).toEqual([expect.stringContaining('level:high'), ['db-1', 'web-1']]);
-    await click(one('button[data-level=HIGH]'));
+  it('counts critical hosts above it, and filters by the count', async () => {
+    const alerts = [alertOf('a', 'web-1', PROBLEMS.cpu), alertOf('b', 'db-2', PROBLEMS.disk)];
+    await open('#/?sort=name', { hosts: FLEET.hosts, alerts });
+    await click(button(/^Critical\s*2$/));
+    expect(hash()).toContain('state:critical');
+    expect(listed()).toEqual(['db-2', 'web-1']);
+    await click(button(/^Critical/));
     expect(listed()).toHaveLength(6);
   });
 });
@@ -158,7 +157,7 @@ describe('the search', () => {
 
   it('suggests a negated term, and leaves its hosts out', async () => {
     await openFleet();
-    await press('/!web -state:o');
+    await press('/!web -state:of');
     await click(screen.getByRole('option', { name: /^-state:offline/ }));
     expect(listed().sort()).toEqual(['cache-1', 'db-1', 'db-2']);
     expect(text()).toContain('3 of 6 hosts');
@@ -183,10 +182,35 @@ describe('the search', () => {
   });
 
   it('finds the hosts that have alerts', async () => {
-    await openFleet();
-    await click(button(/^Has alerts\s*1$/));
+    await openFleet('#/?q=has:alerts');
     expect(listed()).toEqual(['cache-1']);
     await go('#/map?q=has:alerts');
+    expect(mapSize()).toBe(1);
+  });
+
+  it('finds a container by its name, but only if no host matches', async () => {
+    const { api } = await openFleet('#/?sort=name');
+    const none = {
+      server_time_ms: 0,
+      total: 0,
+      items: [],
+      groups: [],
+      kinds: [],
+      unknown_lists: [],
+    };
+    api.on<FleetItems>('GET items', () => ({ ...none, hosts: ['web-2'] }));
+    for (const [typed, hosts, count] of [
+      ['db', ['db-1', 'db-2'], '2 of 6 hosts'],
+      ['postgres', ['web-2'], '1 of 6 hosts, by container name'],
+    ] as const) {
+      await fill(search(), typed);
+      await pass(2_000);
+      expect([listed(), text(one('.listed'))]).toEqual([hosts, count]);
+    }
+    expect(api.requests.filter(({ query }) => query.name)).toMatchObject([
+      { query: { kind: 'container', name: 'postgres' } },
+    ]);
+    await go('#/map?q=postgres');
     expect(mapSize()).toBe(1);
   });
 
@@ -214,13 +238,36 @@ describe('every view of the fleet', () => {
     expect(document.title).toMatch(/Büro NAS · Resources$/);
   });
 
+  it('shows the usage of a busy fleet without alerts, and nothing in red or amber', async () => {
+    const hosts = [12, 75, 99].map((cpu) => hostOf(`web-${cpu}`, { cpu, memory: cpu, disk: cpu }));
+    for (const view of ['#/', '#/wall']) {
+      await open(view, { hosts });
+      const usage = all('[data-host][data-status=ok] .usage').map((level) => text(level));
+      expect(usage, view).toEqual(['Low', 'Medium', 'High']);
+      expect(all('[data-tone=bad], [data-tone=warning], [data-alert-level]'), view).toEqual([]);
+      expect(all('[data-count=critical], [data-count=warning]'), view).toEqual([]);
+      expect(document.title).toBe('Resources');
+    }
+  });
+
   it('names the alert of a host', async () => {
     await open('#/', { alerts: [alertOf('cpu', 'web-1', PROBLEMS.cpu)] });
-    expect(within(row('web-1')).getByText('1 alert').title).toContain('CPU at 96%');
+    expect(text(row('web-1'))).toMatch(/Critical.*CPU at 96%/);
+    expect(text(one('[data-cell=cpu] .figure[data-alert-level=HIGH]'))).toBe('12.0%');
     await go('#/map?selected=web-1');
     expect(names('option', screen.getByRole('listbox', { name: 'Map of hosts' }))).toEqual([
       expect.stringMatching(/CPU at 96%.*1 alert/),
     ]);
+  });
+
+  it('counts the alerts of a host in the table if some of them are not named', async () => {
+    const problems = [PROBLEMS.cpu, PROBLEMS.disk, PROBLEMS.clock];
+    const alerts = problems.map((problem, i) => alertOf(`a${i}`, 'web-1', problem));
+    const server = await open('#/', { alerts });
+    expect(within(row('web-1')).getByText('3 alerts').title).toContain('The clock is wrong');
+    server.update({ alerts: alerts.slice(1) });
+    await pass();
+    expect(text(row('web-1'))).not.toContain('alerts');
   });
 
   it('says that a host is silenced, also without an alert', async () => {
@@ -228,12 +275,9 @@ describe('every view of the fleet', () => {
       alerts: [alertOf('offline', 'db-1', PROBLEMS.offline)],
       silences: [silenceOf('web-1', { reason: 'new rack' }), silenceOf('db-1', { kind: 'silent' })],
     });
-    for (const [view, state] of [
-      ['#/', 'level'],
-      ['#/wall', 'state'],
-    ] as const) {
+    for (const view of ['#/', '#/wall']) {
       await go(view);
-      expect([row('web-1').dataset[state], row('db-1').dataset[state]]).toEqual(['LOW', 'OFFLINE']);
+      expect([row('web-1').dataset.status, row('db-1').dataset.status]).toEqual(['ok', 'offline']);
       expect(within(row('web-1')).queryByText('silenced'), view).not.toBeNull();
       expect(within(row('db-1')).queryByText('partly silenced'), view).not.toBeNull();
     }
@@ -250,8 +294,7 @@ describe('every view of the fleet', () => {
 
 describe('the navigation', () => {
   it('marks the section of a host and of an alert, and counts open alerts', async () => {
-    const current = () =>
-      text(one('[aria-current]', screen.getByRole('navigation', { name: 'Main' })));
+    const current = () => text(one('[aria-current]', navigation()));
     const { api } = await openFleet('#/hosts/web-1');
     api.on<AlertReport>('GET alerts/clock', () => failure(503, 'history is off'));
     expect(current()).toMatch(/^Hosts/);
@@ -260,13 +303,26 @@ describe('the navigation', () => {
     expect(all('[data-view=alert]')).toHaveLength(1);
     expect(current()).toMatch(/^Alerts/);
   });
+
+  it('counts each problem once, in amber if all open alerts are warnings', async () => {
+    const counts = () =>
+      all('[data-tone]', navigation()).map((count) => [text(count), count.dataset.tone]);
+    const offline = alertOf('offline', 'db-1', PROBLEMS.offline);
+    const checks = { revision: 1, up: 0, down: 1, unknown: 0 };
+    const server = await open('#/', { alerts: [...FLEET.alerts, offline], snapshot: { checks } });
+    expect([counts(), document.title]).toEqual([[['2', 'bad']], '(2 alerts) Resources']);
+    const acknowledged = { ...offline, acknowledged: { by: 'Ada', at_ms: 0 } };
+    server.update({ alerts: [...FLEET.alerts, acknowledged] });
+    await pass();
+    expect([counts(), document.title]).toEqual([[['1', 'warning']], '(1 alert) Resources']);
+  });
 });
 
 describe('the map', () => {
-  it('has each host in words, with its level', async () => {
+  it('has each host in words, with its status and usage', async () => {
     await openFleet('#/map?selected=web-1');
     expect(one('[aria-setsize]').getAttribute('aria-label')).toMatch(
-      /^web-1, High, .*CPU 95\.0%, Memory 10\.0%, .*Age /,
+      /^web-1, OK, Usage High, CPU 95\.0%, Memory 10\.0%, .*Age /,
     );
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Alerts } from '../generated';
+import type { Alerts, HostStatus } from '../generated';
 import { MAX_ACTIVE } from '../generated/constants';
 import { AlertMirror } from './alert-mirror';
 import { alertOf } from './fixtures';
@@ -59,18 +59,22 @@ describe('the mirror of active alerts', () => {
     expect(mirror.next()).toMatchObject({ status: ON, count: 0, total: 0, active: [] });
   });
 
-  it('knows the offline hosts, listed or not, and hands them over when they changed', () => {
+  it('knows the status of each host with alerts, and hands them over when hosts changed', () => {
     const mirror = new AlertMirror();
     const after = (more: Partial<Alerts>) => {
       mirror.receive(message(more));
-      return mirror.next()?.offline;
+      const statuses = mirror.next()?.statuses;
+      return statuses && Object.fromEntries(statuses);
     };
-    const one = (host: string): Pick<Alerts, 'hosts'> => ({ hosts: [[host, 1]] });
-    expect(after({ active: [], ...one('a'), silent: ['a'] })).toEqual(new Set(['a']));
-    expect(after({ ...one('b'), silent: ['b'] })).toEqual(new Set(['a', 'b']));
-    expect(after({ ...one('b'), silent: ['b'] })).toBeUndefined();
-    expect(after(one('a'))).toEqual(new Set(['b']));
-    expect(after({ active: [] })).toEqual(new Set());
+    const one = (host: string, status?: HostStatus): Partial<Alerts> => ({
+      hosts: [[host, 1]],
+      statuses: status ? [[host, status]] : [],
+    });
+    expect(after({ active: [], ...one('a', 'offline') })).toEqual({ a: 'offline' });
+    expect(after(one('b', 'warning'))).toEqual({ a: 'offline', b: 'warning' });
+    expect(after({})).toBeUndefined();
+    expect(after(one('a'))).toEqual({ b: 'warning' });
+    expect(after({ active: [] })).toEqual({});
   });
 
   it('keeps why the last alerts ended', () => {

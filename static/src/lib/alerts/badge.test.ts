@@ -5,14 +5,14 @@ import { badgeOf } from './badge';
 const alert = { id: 'a', host: 'nas', since_ms: 1, timestamp_ms: 1 };
 
 it.each<[Pick<AlertEntry, 'kind'> & Partial<AlertEntry>, string, string]>([
-  [{ kind: 'level', resource: 'cpu', level: 'HIGH' }, 'High', 'high'],
-  [{ kind: 'unusual', resource: 'cpu' }, 'Medium', 'warning'],
+  [{ kind: 'level', resource: 'cpu', level: 'HIGH' }, 'Critical', 'bad'],
+  [{ kind: 'unusual', resource: 'cpu' }, 'Warning', 'warning'],
   [{ kind: 'failed', resource: 'check:shop', level: 'HIGH' }, 'Down', 'bad'],
   [{ kind: 'failed', resource: 'service:nginx.service' }, 'Failed', 'bad'],
   [{ kind: 'failed', resource: 'smart:A1', level: 'MEDIUM' }, 'Warning', 'warning'],
   [{ kind: 'failed', resource: 'certificate:shop', level: 'MEDIUM' }, 'Expiring', 'warning'],
   [{ kind: 'failed', resource: 'list:ups' }, 'Unknown', 'warning'],
-  [{ kind: 'failed', resource: 'hub-disk' }, 'Warning', 'bad'],
+  [{ kind: 'failed', resource: 'hub-disk' }, 'Critical', 'bad'],
   [{ kind: 'failed', resource: 'hub-certificate' }, 'Expiring', 'bad'],
   [{ kind: 'missing', resource: 'event:backup' }, 'Overdue', 'bad'],
   [{ kind: 'silent' }, 'Offline', 'bad'],

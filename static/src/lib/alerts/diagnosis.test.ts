@@ -4,7 +4,7 @@ import * as messages from '../messages/alerts';
 import { formatHash, parseHash } from '../route';
 import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
-import { minLevels } from './colour';
+import { alertLevelOf, statusOfAlert } from './colour';
 import { chartsOfAlert, pathOf, rangeAround } from './diagnosis';
 import { alertOf, MINUTE_MS } from './fixtures';
 import { chartLink, mostUrgent, ordered } from './list';
@@ -19,8 +19,11 @@ describe('a recurring alert', () => {
   };
 
   it('colours its host only during an episode', () => {
-    expect(minLevels([failing])).toEqual([2, 2, 0, 0, 0]);
-    expect(minLevels([dormant])).toEqual([0, 0, 0, 0, 0]);
+    expect([statusOfAlert(failing), alertLevelOf([failing], 'cpu')]).toEqual(['critical', 'HIGH']);
+    expect([statusOfAlert(dormant), alertLevelOf([dormant], 'cpu')]).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 
   it('is less urgent than a warning between episodes', () => {

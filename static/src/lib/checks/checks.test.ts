@@ -4,7 +4,9 @@ import {
   drawnLocations,
   found,
   isSlow,
+  isWaiting,
   lastKnown,
+  needsAttention,
   responseMs,
   worstFirst,
 } from './checks';
@@ -36,6 +38,19 @@ it('problems come before all groups, and checks are sorted by display name', () 
   ];
   expect(worstFirst(checks).map(({ name }) => name)).toEqual(['dead', 'router', 'b', 'a', 'alone']);
   expect(found(checks, 'web zoo').map(({ name }) => name)).toEqual(['a']);
+});
+
+it('a new job waits and needs no attention, until it is late or has run', () => {
+  const stateOf = (verdict: 'unknown' | 'down', more: object) => {
+    const check = sampleCheck([], {
+      verdict,
+      job: { schedule: 'daily', is_paused: false, ...more },
+    });
+    return [isWaiting(check), needsAttention(check)];
+  };
+  expect(stateOf('unknown', { next_ms: 2 })).toEqual([true, false]);
+  expect(stateOf('unknown', { next_ms: 2, pinged_ms: 1 })).toEqual([false, true]);
+  expect(stateOf('down', {})).toEqual([false, true]);
 });
 
 it('a stale success becomes unknown, and a stale failure stays', () => {

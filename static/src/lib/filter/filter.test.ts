@@ -1,4 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { GRADES } from '../fleet/levels';
+import { STATUSES } from '../fleet/status';
+import type { HostStatus } from '../generated';
 import { storeOf } from '../live/fixtures';
 import {
   isEmpty,
@@ -7,20 +10,18 @@ import {
   metricTerm,
   parseFilter,
   requestedItems,
-  withAlerts,
   withLabel,
-  withLevels,
   withStates,
   type Filter,
 } from './filter';
-import { alertMatcher, matcher, namedHost } from './match';
+import { alertMatcher, matcher, namedHost, withContainerNames } from './match';
 
 const store = storeOf(
   { host: 'web-1.fra', level: 2, cpu: 92.3, memory: 40, receivedMs: 99_000 },
   { host: 'web-2.ams', level: 0, cpu: 12.3, disk: 81, receivedMs: 95_000 },
   { host: 'db.fra', level: 1, cpu: 30, receivedBps: 12e6, receivedMs: 10_000 },
 );
-store.offlineHosts = new Set(['db.fra', 'dead']);
+store.statuses = new Map(['db.fra', 'dead'].map((host) => [host, 'offline']));
 store.setInfo(0, { host: 'web-1.fra', labels: { role: 'web', place: 'Frankfurt am Main' } });
 
 const SCRAPED = 'node:errors{device="a b",mode=">"}:value';
@@ -79,6 +80,9 @@ describe('a filter', () => {
     ['state:silent', 'db.fra'],
     ['state:late', 'web-2.ams'],
     ['state:fresh,late', 'web-1.fra web-2.ams'],
+    ['state:ok', 'web-1.fra'],
+    ['state:unknown,offline', 'web-2.ams db.fra'],
+    ['state:critical', ''],
     ['label:role', 'web-1.fra'],
     ['label:role=WEB', 'web-1.fra'],
     ['label:role=db', ''],
@@ -204,10 +208,45 @@ describe('a filter', () => {
   });
 });
 
+it.each<[level: number, alerted: HostStatus | undefined, isLate: boolean, terms: string]>([
+  [0, undefined, false, 'level:low state:ok'],
+  [1, undefined, false, 'level:medium state:ok'],
+  [2, undefined, false, 'level:high state:ok'],
+  [NaN, undefined, false, 'level:unknown state:unknown'],
+  [0, 'warning', false, 'level:medium state:warning'],
+  [2, 'warning', false, 'level:high state:warning'],
+  [0, 'critical', false, 'level:high state:critical'],
+  [2, 'offline', true, 'level:offline state:offline'],
+  [1, 'warning', true, 'level:unknown state:unknown'],
+  [2, undefined, true, 'level:high state:unknown'],
+  [0, 'critical', true, 'level:high state:critical'],
+])('a host with level %d, alert %s and lateness %s matches %s', (level, alerted, isLate, terms) => {
+  const hosts = storeOf({ host: 'a', level, receivedMs: 0 });
+  if (alerted) hosts.statuses = new Map([['a', alerted]]);
+  const all = [
+    ...GRADES.map((grade) => `level:${grade.toLowerCase()}`),
+    ...STATUSES.map((status) => `state:${status}`),
+  ];
+  const fits = (term: string) => matcher(parseFilter(term), hosts, isLate ? 4_000 : 0)(0);
+  expect(all.filter(fits).join(' ')).toBe(terms);
+});
+
+it.each([
+  ['postgres', 'item:container:postgres'],
+  ['fra Postgres', 'fra item:container:postgres'],
+  // These words match a host's name or label, or are not plain words.
+  ['db', 'db'],
+  ['frank', 'frank'],
+  ['post*', 'post*'],
+  ['host:postgres', 'host:postgres'],
+  ['-postgres', '-postgres'],
+])('with container names, the search %j means %j', (typed, meant) => {
+  expect(withContainerNames(parseFilter(typed), store)).toEqual(parseFilter(meant));
+});
+
 describe('the text of a filter', () => {
   it('gets one value of a label in place of others', () => {
     expect(withLabel('web label:role=a,b zone:eu', 'role', 'db')).toBe('web zone:eu role:db');
-    expect(withAlerts(withAlerts('web', true), false)).toBe('web');
   });
 
   it.each([
@@ -222,11 +261,11 @@ describe('the text of a filter', () => {
     expect([0, 1].filter(matcher(parseFilter(labelTerm(name, value)), hosts, 0))).toEqual([0]);
   });
 
-  it('can get other levels and states, and keeps its other terms', () => {
-    expect(withLevels('web "a b" Level:low cpu>8', ['HIGH', 'MEDIUM'])).toBe(
-      'level:high,medium web "a b" cpu>8',
+  it('can get other states, and keeps its other terms', () => {
+    expect(withStates('web "a b" State:ok cpu>8', ['critical', 'warning'])).toBe(
+      'state:critical,warning web "a b" cpu>8',
     );
-    expect(withLevels('level:high web', [])).toBe('web');
+    expect(withStates('state:ok -state:late -db', [])).toBe('-db');
     expect(withStates('level:high', ['offline'])).toBe('state:offline level:high');
   });
 });
@@ -242,6 +281,8 @@ it.each([
   ['level:silent,high', 'dead', true],
   ['level:silent', 'web-9', false],
   ['level:unknown', 'web-9', true],
+  ['state:unknown', 'web-9', true],
+  ['state:unknown', 'dead', false],
   ['level:low', 'web-9', false],
   ['cpu<50', 'web-9', false],
 ])('the filter %s, applied to an alert of %s, returns %s', (text, host, response) => {
@@ -293,9 +334,8 @@ describe('a negated term', () => {
     expect(found('- !level:odd')).toBe(everyone);
   });
 
-  it('of a level leaves the other levels, and is replaced with them', () => {
+  it('of a level leaves the other levels', () => {
     expect(parseFilter('-level:low,medium').levels).toEqual(['OFFLINE', 'HIGH', 'UNKNOWN']);
-    expect(withLevels('-level:low -db', ['OFFLINE'])).toBe('level:offline -db');
   });
 
   it('asks the server for its items, and keeps the alerts of checks', () => {

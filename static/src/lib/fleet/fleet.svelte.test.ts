@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { batchOf, type SampleHost } from '../live/fixtures';
 import type { Batch } from '../live/mirror';
 import { Fleet } from './fleet.svelte';
+import { noCounts } from './status';
 
 function fleetOf(...batches: Batch[]): Fleet {
   const fleet = new Fleet();
@@ -24,7 +25,7 @@ describe('a fleet', () => {
     expect([fleet.known, fleet.total]).toEqual([true, 2]);
   });
 
-  it('counts each host once, and no offline, late or unrated one as low', () => {
+  it('counts each host once, and no offline, late or unrated one as OK', () => {
     const fleet = fleetOf(
       batchOf({
         0: { host: 'busy', level: 2, receivedMs: 9_900 },
@@ -34,12 +35,12 @@ describe('a fleet', () => {
         4: { host: 'well', receivedMs: 9_900 },
       }),
     );
-    fleet.setOfflineHosts(new Set(['dead']));
+    fleet.setStatuses(new Map([['dead', 'offline']]));
     fleet.settle(10_500, 10_000, -Infinity);
-    expect(fleet.counts).toEqual({ OFFLINE: 1, HIGH: 1, UNKNOWN: 2, MEDIUM: 0, LOW: 1 });
+    expect(fleet.counts).toEqual({ ...noCounts(), offline: 1, unknown: 2, ok: 2 });
     expect([fleet.late, fleet.canDetectLateness]).toEqual([1, true]);
     fleet.settle(11_000, 10_000, Infinity);
-    expect([fleet.late, fleet.counts.OFFLINE, fleet.canDetectLateness]).toEqual([0, 1, false]);
+    expect([fleet.late, fleet.counts.offline, fleet.canDetectLateness]).toEqual([0, 1, false]);
   });
 
   it('is replaced by a new snapshot once that is complete', () => {
@@ -83,9 +84,9 @@ describe('a fleet', () => {
       return fleet.version;
     });
     expect(steps).toEqual([1, 2, 2, 2, 2]);
-    fleet.setOfflineHosts(new Set(['a']));
+    fleet.setStatuses(new Map([['a', 'offline']]));
     fleet.settle(32_000, 32_000, -Infinity);
-    expect([fleet.version, fleet.counts.OFFLINE]).toEqual([3, 1]);
+    expect([fleet.version, fleet.counts.offline]).toEqual([3, 1]);
   });
 
   it('has a new membership only when hosts come, go or get other labels', () => {

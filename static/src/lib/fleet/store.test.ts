@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import type { HostStatus } from '../generated';
 import { fieldsOf, storeOf } from '../live/fixtures';
+import type { Status } from './status';
 import { HostStore } from './store';
 
 describe('the store', () => {
@@ -55,7 +57,7 @@ describe('freshness', () => {
     expect(at(3_001)).toEqual(['late', 'fresh']);
     expect(at(15_000)).toEqual(['late', 'fresh']);
     expect(at(86_400_000)).toEqual(['late', 'late']);
-    store.offlineHosts = new Set(['slow']);
+    store.statuses = new Map([['slow', 'offline']]);
     expect(at(3_001)).toEqual(['late', 'offline']);
   });
 
@@ -69,11 +71,35 @@ describe('freshness', () => {
   });
 });
 
-it('old values keep a host high, but never low or medium', () => {
+const NO_ITEMS = { failed: 0, warning: 0, unknown: 0, unknown_lists: 0 };
+
+it.each<[string, Status[]]>([
+  ['idle', ['ok', 'warning', 'critical', 'offline']],
+  ['busy', ['ok', 'warning', 'critical', 'offline']],
+  ['unknown-item', ['ok', 'warning', 'critical', 'offline']],
+  ['warning-item', ['warning', 'warning', 'critical', 'offline']],
+  ['failed-item', ['warning', 'warning', 'critical', 'offline']],
+  ['unrated', ['unknown', 'warning', 'critical', 'offline']],
+  ['cut-off', ['unknown', 'warning', 'critical', 'offline']],
+  ['late', ['unknown', 'unknown', 'critical', 'offline']],
+  ['paused', ['paused', 'paused', 'paused', 'offline']],
+])('the host %s is %j, as its alerts get worse', (host, expected) => {
   const store = storeOf(
-    ...[0, 1, 2, NaN].map((level) => ({ host: `h${level}`, level, receivedMs: 0 })),
+    ...['idle', 'cut-off', 'paused'].map((name) => ({ host: name })),
+    ...['unknown', 'warning', 'failed'].map((state) => ({
+      host: `${state}-item`,
+      info: { items: { ...NO_ITEMS, [state]: 1 } },
+    })),
+    { host: 'busy', level: 2 },
+    { host: 'unrated', level: NaN },
+    { host: 'late', level: 2, receivedMs: -4_000 },
   );
-  const at = (ms: number) => [...store.all()].map((index) => store.grade(index, ms));
-  expect(at(0)).toEqual(['LOW', 'MEDIUM', 'HIGH', 'UNKNOWN']);
-  expect(at(4_000)).toEqual(['UNKNOWN', 'UNKNOWN', 'HIGH', 'UNKNOWN']);
+  store.paused = new Set(['paused']);
+  if (host === 'cut-off') store.lateCountsFromMs = Infinity;
+  const statusWith = (alerted?: HostStatus) => {
+    store.statuses = new Map(alerted && [[host, alerted]]);
+    return store.status(store.indexOf(host) ?? -1, 0);
+  };
+  const alerts = [undefined, 'warning', 'critical', 'offline'] as const;
+  expect(alerts.map(statusWith)).toEqual(expected);
 });

@@ -55,11 +55,12 @@ it('the newest command that adds a host counts, also when there is none any more
 
 it('a hidden tab still counts hosts, and notices a lost connection', () => {
   send({ kind: 'state', state: { phase: 'open' } });
-  const high = { host: 'a', receivedMs: 10_000, level: 2 };
-  send({ kind: 'batch', batch: batchOf({ 0: high }, { link: UP, pipeline: FLOWING }) });
-  expect([fleet.counts.HIGH, fleet.canDetectLateness]).toEqual([1, true]);
+  const host = { host: 'a', receivedMs: 10_000 };
+  send({ kind: 'batch', batch: batchOf({ 0: host }, { link: UP, pipeline: FLOWING }) });
+  expect([fleet.counts.ok, fleet.canDetectLateness]).toEqual([1, true]);
+  vi.advanceTimersByTime(500);
   send({ kind: 'state', state: { phase: 'connecting' } });
-  expect([fleet.counts.HIGH, fleet.canDetectLateness]).toEqual([1, false]);
+  expect([fleet.counts.unknown, fleet.canDetectLateness]).toEqual([1, false]);
 });
 
 it('a hidden tab settles no more often than a visible one', () => {
@@ -67,12 +68,13 @@ it('a hidden tab settles no more often than a visible one', () => {
   send({ kind: 'batch', batch: batchOf({ 0: { host: 'a' } }, { link: UP, pipeline: FLOWING }) });
   vi.advanceTimersByTime(500);
   const settle = vi.spyOn(fleet, 'settle');
+  const items = { failed: 1, warning: 0, unknown: 0, unknown_lists: 0 };
   for (let i = 0; i < 100; i += 1) {
     vi.advanceTimersByTime(40);
-    send({ kind: 'batch', batch: batchOf({ 0: { host: 'a', level: 2 } }) });
+    send({ kind: 'batch', batch: batchOf({ 0: { host: 'a', info: { items } } }) });
   }
   expect(settle.mock.calls.length).toBeLessThanOrEqual(4);
-  expect(fleet.counts.HIGH).toBe(1);
+  expect(fleet.counts.warning).toBe(1);
   settle.mockClear();
   send({ kind: 'batch', batch: batchOf({}, { link: { state: 'closed', since_ms: 1 } }) });
   send({ kind: 'state', state: { phase: 'connecting' } });

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { HostStore } from '../fleet/store';
-import * as format from '../format';
 import type { Row } from '../generated';
 import { ROW_FIELDS } from '../generated/constants';
 import { DIVISOR, FIELD, FIELD_COUNT, readPoints, readRow, SENT_FIELD_COUNT } from './rows';
@@ -81,15 +80,15 @@ describe('a row', () => {
   it('gives a small value its three digits, until the server withdraws them', () => {
     const [fields, store] = [host(), new HostStore()];
     store.setInfo(0, { host: 'web-1' });
-    const shownAfter = (row: Row) => {
+    const cpuAfter = (row: Row) => {
       readRow(row, fields, 0, 0);
       store.setFields(0, fields, 0);
-      return format.percentage(store.columns.cpu[0] ?? NaN);
+      return Number(store.columns.cpu[0]?.toPrecision(3));
     };
-    expect(shownAfter([0, bit(FIELD.cpu) + bit(FIELD.fineCpu), 0, 40_000])).toBe('0.04%');
-    expect(shownAfter([0, bit(FIELD.fineCpu), 12_300])).toBe('0.0123%');
-    expect(shownAfter([0, 0])).toBe('0.0123%');
-    expect(shownAfter([0, bit(FIELD.fineCpu), null])).toBe('0.0%');
+    expect(cpuAfter([0, bit(FIELD.cpu) + bit(FIELD.fineCpu), 0, 40_000])).toBe(0.04);
+    expect(cpuAfter([0, bit(FIELD.fineCpu), 12_300])).toBe(0.0123);
+    expect(cpuAfter([0, 0])).toBe(0.0123);
+    expect(cpuAfter([0, bit(FIELD.fineCpu), null])).toBe(0);
   });
 
   it('removes a field with null', () => {

@@ -4,7 +4,7 @@ import { HostStore } from '../fleet/store';
 import { FIELD, FIELD_COUNT } from '../live/rows';
 import { Arranger, type MapRequest } from './arranger.svelte';
 
-/** A fleet whose hosts and levels a test sets. */
+/** A fleet whose hosts and levels a test sets. A host at the level HIGH also has an alert. */
 class FakeFleet {
   readonly store = new HostStore();
   known = true;
@@ -21,6 +21,10 @@ class FakeFleet {
     const fields = new Float64Array(FIELD_COUNT).fill(NaN);
     fields[FIELD.level] = level;
     this.store.setFields(index, fields, 0);
+    const statuses = new Map(this.store.statuses);
+    if (level === 2) statuses.set(host, 'critical');
+    else statuses.delete(host);
+    this.store.statuses = statuses;
     this.version += 1;
   }
 }
@@ -84,14 +88,14 @@ describe('Arranger', () => {
     expect(names()).toBe('api-1 db-1 web-2 web-10');
   });
 
-  it('moves hosts between levels every two seconds', () => {
+  it('moves hosts between statuses every two seconds', () => {
     const { fleet, arranger, names } = setUp();
-    const byLevel = request('level');
-    arranger.update(byLevel, 0, 0, false);
+    const byStatus = request('level');
+    arranger.update(byStatus, 0, 0, false);
     fleet.set('web-10', 2);
-    arranger.update(byLevel, 1_999, 0, false);
+    arranger.update(byStatus, 1_999, 0, false);
     expect(names()).toBe('web-2 db-1 web-10');
-    arranger.update(byLevel, 2_000, 0, false);
+    arranger.update(byStatus, 2_000, 0, false);
     expect(names()).toBe('web-2 web-10 db-1');
   });
 
@@ -108,11 +112,11 @@ describe('Arranger', () => {
 
   it('keeps its arrangement when no host has moved', () => {
     const { fleet, arranger } = setUp();
-    const byLevel = request('level');
-    arranger.update(byLevel, 0, 0, false);
+    const byStatus = request('level');
+    arranger.update(byStatus, 0, 0, false);
     const before = arranger.current;
     fleet.set('web-2', 2);
-    arranger.update(byLevel, 2_000, 0, false);
+    arranger.update(byStatus, 2_000, 0, false);
     expect(arranger.current).toBe(before);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { noCounts, type Status } from '../fleet/levels';
+import { noCounts, type Status } from '../fleet/status';
 import {
   arrange,
   isSameArrangement,
@@ -12,7 +12,7 @@ import {
 } from './grouping';
 
 interface TestHost extends GroupableHost {
-  readonly level?: Status;
+  readonly status?: Status;
 }
 
 function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
@@ -20,7 +20,7 @@ function arranged(hosts: readonly TestHost[], grouping: Grouping): Arrangement {
     hosts.map((_, index) => index),
     grouping,
     (index) => hosts[index],
-    (index) => hosts[index]?.level ?? 'ok',
+    (index) => hosts[index]?.status ?? 'ok',
   );
 }
 
@@ -72,14 +72,14 @@ describe('arrange', () => {
     expect(arranged([], 'none').groups).toEqual([]);
   });
 
-  it('puts the most urgent level first and leaves out levels without hosts', () => {
+  it('puts the most urgent status first and leaves out statuses without hosts', () => {
     const hosts = [
-      { host: 'a', level: 'ok' },
-      { host: 'b', level: 'critical' },
-      { host: 'c', level: 'ok' },
-      { host: 'd', level: 'offline' },
+      { host: 'a', status: 'ok' },
+      { host: 'b', status: 'critical' },
+      { host: 'c', status: 'ok' },
+      { host: 'd', status: 'offline' },
     ] as const;
-    expect(written(arranged(hosts, 'level'))).toBe('OFFLINE:3 HIGH:1 LOW:0,2');
+    expect(written(arranged(hosts, 'level'))).toBe('offline:3 critical:1 ok:0,2');
   });
 
   it('puts the largest group of names first, and equal ones by name', () => {
@@ -129,7 +129,7 @@ describe('isSameArrangement', () => {
 });
 
 it('each group is counted by itself', () => {
-  const grades = ['ok', 'unknown', 'offline', 'critical', 'ok'] as const;
+  const statuses = ['ok', 'unknown', 'offline', 'critical', 'ok'] as const;
   const tallies = tally(
     {
       order: Uint32Array.of(4, 2, 0, 1, 3),
@@ -138,10 +138,10 @@ it('each group is counted by itself', () => {
         { kind: 'name', key: 'b', first: 2, end: 5 },
       ],
     },
-    (index) => grades[index] ?? 'ok',
+    (index) => statuses[index] ?? 'ok',
   );
   expect(tallies).toEqual([
-    { hosts: 2, counts: { ...noCounts(), LOW: 1, OFFLINE: 1 } },
-    { hosts: 3, counts: { ...noCounts(), LOW: 1, UNKNOWN: 1, HIGH: 1 } },
+    { hosts: 2, counts: { ...noCounts(), ok: 1, offline: 1 } },
+    { hosts: 3, counts: { ...noCounts(), ok: 1, unknown: 1, critical: 1 } },
   ]);
 });

@@ -1,17 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import * as messages from './app';
 
-it('the title counts open alerts and offline and HIGH hosts', () => {
-  expect(messages.title({ OFFLINE: 2, HIGH: 1 }, 0, true)).toBe('(2 offline, 1 high) Resources');
-  expect(messages.title({ OFFLINE: 0, HIGH: 0 }, 0, true)).toBe('Resources');
-  expect(messages.title({ OFFLINE: 0, HIGH: 3 }, 0, true)).toBe('(3 high) Resources');
-  expect(messages.title({ OFFLINE: 0, HIGH: 3 }, 1, true)).toBe('(1 alert, 3 high) Resources');
-  expect(messages.title({ OFFLINE: 0, HIGH: 0 }, 2, true)).toBe('(2 alerts) Resources');
-  expect(messages.title({ OFFLINE: 0, HIGH: 3 }, 0, true, 'web-1')).toBe(
-    '(3 high) web-1 · Resources',
-  );
-  expect(messages.title({ OFFLINE: 0, HIGH: 3 }, 0, false)).toBe('(not live, 3 high) Resources');
-  expect(messages.title({ OFFLINE: 0, HIGH: 0 }, 0, false)).toBe('(not live) Resources');
+it('the title counts open alerts, and says when values are not live', () => {
+  expect(messages.title(0, true)).toBe('Resources');
+  expect(messages.title(2, true)).toBe('(2 alerts) Resources');
+  expect(messages.title(0, false)).toBe('(not live) Resources');
+  expect(messages.title(1, false, 'web-1')).toBe('(not live, 1 alert) web-1 · Resources');
 });
 
 describe('the command that starts a tracker', () => {

@@ -8,7 +8,6 @@ import { alertMatcher } from '../filter/match';
 import { storeOf } from '../live/fixtures';
 import * as alertMessages from './alerts';
 import { alertsName } from './alert-actions';
-import { title } from './app';
 import * as messages from './checks';
 import { itemValue } from './lists';
 import * as uptime from './uptime';
@@ -46,12 +45,6 @@ describe('a check in words', () => {
       '1.2 ms',
       '61.3 d',
     ]);
-  });
-
-  it('is counted in the title while it is down', () => {
-    expect(title({ OFFLINE: 0, HIGH: 0 }, 1, true, 'shop', 2)).toBe(
-      '(1 alert, 2 checks down) shop · Resources',
-    );
   });
 });
 

@@ -25,9 +25,10 @@ function order(key: SortKey, direction: Direction): string {
   ).join(' ');
 }
 
-it('hosts with the same level are sorted by name', () => {
-  expect(order('level', 'descending')).toBe('web-2 db web-10');
-  expect(order('level', 'ascending')).toBe('db web-10 web-2');
+it('hosts with the same usage or status are sorted by name', () => {
+  expect(order('usage', 'descending')).toBe('web-2 db web-10');
+  expect(order('usage', 'ascending')).toBe('db web-10 web-2');
+  expect(order('level', 'descending')).toBe('db web-2 web-10');
 });
 
 it('names are sorted with numbers as numbers', () => {
@@ -67,14 +68,18 @@ it('the host that has sent nothing for longest has the largest age', () => {
 
 it('an offline host is first, and an unknown one stands before the healthy', () => {
   const fleet = storeOf(
-    { host: 'a-low' },
-    { host: 'b-medium', level: 1 },
+    { host: 'a-busy', level: 2 },
+    { host: 'b-warning' },
     { host: 'c-late', receivedMs: -9_000 },
     { host: 'd-unrated', level: NaN },
-    { host: 'e-high', level: 2 },
+    { host: 'e-critical' },
     { host: 'f-dead' },
   );
-  fleet.offlineHosts = new Set(['f-dead']);
+  fleet.statuses = new Map([
+    ['b-warning', 'warning'],
+    ['e-critical', 'critical'],
+    ['f-dead', 'offline'],
+  ]);
   const all = Uint32Array.from(fleet.all());
   const indices = sorted(all, 'level', 'descending', fleet, new NameRanks().of(fleet), 0);
   expect([...indices]).toEqual([5, 4, 2, 3, 1, 0]);
