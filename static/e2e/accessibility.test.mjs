@@ -81,7 +81,7 @@ describe('accessibility of the dashboard', () => {
     stage.expect(/status of 404/);
     for (const [name, hash, heading] of [
       ['no-match', '#/?q=no-such-host', 'No host matches'],
-      ['unknown-host', '#/hosts/nobody', 'No host is called nobody'],
+      ['unknown-host', '#/hosts/nobody', 'There is no host named nobody'],
     ]) {
       await stage.page.goto(fleetAddress() + hash);
       await stage.page.getByRole('heading', { name: heading }).waitFor();

@@ -74,7 +74,7 @@ describe('alerts', () => {
     );
     const sinceMs = Date.now() - 7 * 60_000;
     assert.ok(Number(from) < sinceMs && Number(to) > sinceMs, `${from} to ${to}`);
-    await page.getByRole('link', { name: 'Back to the alerts' }).click();
+    await page.getByRole('link', { name: 'Back to alerts' }).click();
     await listed('12 alerts');
   });
 

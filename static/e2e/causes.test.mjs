@@ -112,14 +112,14 @@ describe('a host with problems', () => {
   it('draws a line where a rule raises an alert, and none where a level begins', async () => {
     const { page } = stage;
     await open();
-    await menuHas(chart('cpu'), 'Alert from 90%');
-    await menuHas(chart('memory'), 'Memory: alert from 65%');
-    await menuHas(chart('load'), 'Alert from 12.0 (3 per core)');
+    await menuHas(chart('cpu'), 'Alert at 90%');
+    await menuHas(chart('memory'), 'Memory: alert at 65%');
+    await menuHas(chart('load'), 'Alert at 12 (3 per core)');
     // About every second pixel of a dashed line has its colour.
-    await until(async () => (await shareOfLine(page, 'cpu', '--high', 90)) > 0.3);
-    await until(async () => (await shareOfLine(page, 'memory', '--high', 65)) > 0.3);
-    assert.equal(await shareOfLine(page, 'cpu', '--high', 75), 0);
-    assert.equal(await shareOfLine(page, 'memory', '--medium', 50), 0);
+    await until(async () => (await shareOfLine(page, 'cpu', '--ink-soft', 90)) > 0.3);
+    await until(async () => (await shareOfLine(page, 'memory', '--line-1', 65)) > 0.3);
+    assert.equal(await shareOfLine(page, 'cpu', '--ink-soft', 75), 0);
+    assert.equal(await shareOfLine(page, 'memory', '--line-1', 50), 0);
   });
 
   it('has a chart of a custom metric, with history, live values and its alert', async () => {

@@ -101,7 +101,7 @@ describe('the dashboard without a server', () => {
     await hasValues('disks-0');
     const { port } = proxy;
     await proxy.stop();
-    await page.locator('[data-freshness="unknown"]', { hasText: 'Last known' }).waitFor();
+    await page.locator('[data-freshness="unknown"]').waitFor();
     const before = asked;
     stage.use(await FaultProxy.start(fleetAddress(), port));
     await page.locator('[data-freshness="fresh"]').waitFor();

@@ -26,7 +26,7 @@ describe('a new installation', () => {
     it(`has charts that begin with the first sample in ${hash}`, async () => {
       const { page } = stage;
       await open(hash);
-      await page.getByText('Recent samples').waitFor();
+      await page.getByText('Since first sample').waitFor();
       await chart().press('Enter');
       assert.ok((await length()) < 5 * MINUTE_MS);
       await chooseRange(page, '15 min');

@@ -214,7 +214,7 @@ describe('a known fleet', () => {
     const [host] = named('db-5');
     const scrollY = () => page.evaluate(() => window.scrollY);
     await open('sort=name');
-    for (const back of [() => page.goBack(), click(link('Back to the hosts'))]) {
+    for (const back of [() => page.goBack(), click(link('Back to hosts'))]) {
       // The host is the 65th, and in the upper half of the window.
       await page.evaluate(() => window.scrollTo(0, 64 * 52 + 100));
       await link(host).hover();

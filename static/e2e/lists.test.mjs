@@ -175,10 +175,10 @@ describe('lists', () => {
     await open('/alerts');
     await page.getByRole('link', { name: 'Container mail failed' }).waitFor();
     await page.getByRole('link', { name: /Memory of container db at 3.0.GiB/ }).click();
-    await menuHas(chart('Memory'), 'Alert from 2.0 GiB');
+    await menuHas(chart('Memory'), 'Alert at 2.0 GiB');
     await page.getByRole('link', { name: 'All charts at that time', exact: true }).click();
     await until(() => hash().endsWith('tab=lists&item=container:db'));
-    await menuHas(chart('Memory'), 'Alert from 2.0 GiB');
+    await menuHas(chart('Memory'), 'Alert at 2.0 GiB');
     await chart('Memory')
       .getByRole('button', { name: /Memory of container db/ })
       .waitFor();
