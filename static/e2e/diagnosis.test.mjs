@@ -121,7 +121,7 @@ describe('the view of an alert', () => {
     await shows('docker logs app');
     await shows(/phone: alert delivered/);
     await control('rowheader', 'postgres').waitFor();
-    await page.locator('[data-moved=cpu]', { hasText: /12%.*→ 97%/ }).waitFor();
+    await page.locator('[data-moved=cpu]', { hasText: /12\.0%.*→ 97\.0%/ }).waitFor();
     await stage.isAccessible('alert-390', { inBothThemes: true });
     await stage.picture('alert-390-whole', { fullPage: true });
     assert.ok((await overflow(page)) <= 0);

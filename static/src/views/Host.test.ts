@@ -88,6 +88,12 @@ describe('the range of the charts', () => {
     expect(text(rangeButton())).toContain('Last hour');
   });
 
+  it('reaches back to the last sample of an offline host', async () => {
+    const detail = { received_ms: NOW_MS - 2 * HOUR_MS };
+    await open('#/hosts/web-1', { hosts: [hostOf('web-1', { detail })] });
+    expect(text(rangeButton())).toContain('Last 6 hours');
+  });
+
   it('has its dates in From and To', async () => {
     await open(`#/hosts/web-1?from=${DAY_MS}&to=${2 * DAY_MS}`);
     await click(rangeButton());

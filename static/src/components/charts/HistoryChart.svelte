@@ -280,7 +280,7 @@
   </div>
 
   <div class="cluster legend">
-    {#if chart.lines.length > 0}
+    {#if !isEmpty}
       <ChartTable
         {chart}
         {summaries}

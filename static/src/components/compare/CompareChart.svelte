@@ -187,6 +187,10 @@
     --plot-height: 13rem;
   }
 
+  figure :global([data-plot]) {
+    margin: 0.25rem calc(-1 * var(--padding)) 0.25rem -0.6rem;
+  }
+
   .large {
     --plot-height: clamp(14rem, 35vh, 30rem);
   }
@@ -194,6 +198,10 @@
   @media (width <= 40rem) {
     figure :global(td) {
       font-size: var(--text-small);
+    }
+
+    figure:not(.large) :global([data-column='minimum']) {
+      display: none;
     }
   }
 

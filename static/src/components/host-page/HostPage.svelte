@@ -2,7 +2,7 @@
   The page of one host shows its problems, gauges and charts, and has tabs for everything else.
 -->
 <script lang="ts">
-  import { onMount, untrack, type Snippet } from 'svelte';
+  import { untrack, type Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { Episodes } from '../../lib/alerts/episodes.svelte';
   import { chartsOf, interfaceChartsOf, otherChartsOf, type Chart } from '../../lib/charts/charts';
@@ -192,15 +192,18 @@
     });
   });
 
-  onMount(() => {
-    navigation.resume();
-  });
-
   $effect(() => {
     connection.subscribe({ rows: [], detail: [host] });
   });
 
   const hasResponse = $derived(detail !== undefined);
+  $effect(() => {
+    if (!hasResponse) return;
+    untrack(() => {
+      navigation.resume(detail ? clock.serverNowMs - detail.received_ms : 0);
+    });
+  });
+
   $effect(() => {
     if (!hasResponse || page === undefined) return;
     // If the URL names a resource or a moment, the page scrolls to that chart instead.

@@ -160,11 +160,17 @@ export class Navigation {
     this.#show(range);
   }
 
-  /** Shows the range that was chosen for the previous host, unless the URL asks for a time. */
-  resume(): void {
-    const { range, from, at } = route.query;
-    const isDefault = lastChosen === ranges.DEFAULT_RANGE || lastChosen === ranges.GROWING_RANGE;
-    if (!isDefault && (range ?? from ?? at) === undefined) this.#show(lastChosen, 'replace');
+  /**
+   * Sets the range with which a host's page opens, unless the URL asks for a time. It is the range
+   * that was chosen for the previous host, or else one that reaches back to this host's last sample.
+   */
+  resume(sampleAgeMs: number): void {
+    const { range, from, at, item } = route.query;
+    if ((range ?? from ?? at) !== undefined) return;
+    const isChosen = lastChosen !== ranges.DEFAULT_RANGE && lastChosen !== ranges.GROWING_RANGE;
+    // A removed item has a default range of its own.
+    const wanted = isChosen ? lastChosen : ranges.reaching(item === undefined ? sampleAgeMs : 0);
+    if (wanted !== ranges.DEFAULT_RANGE) this.#show(wanted, 'replace');
   }
 
   /** Makes the range `factor` times as long, around a time, the pinned moment or its middle. */

@@ -82,9 +82,6 @@ const STACK_OPACITY = 0.35;
 /** The opacity of the outline along the maxima. Without it, a one-column peak is hard to see. */
 const PEAK_OPACITY = 0.35;
 
-/** With more lines than this, fills and bands are fainter, because they overlap. */
-const FEW_LINES = 2;
-
 /**
  * Converts a picture to uPlot's data. A line's band spans its minimum to its maximum. In a stacked
  * chart, the band is the item's area, and reaches down to the line below.
@@ -109,7 +106,8 @@ export function plotOptions(
   gestures: Gestures,
 ): uPlot.Options {
   const { chart } = picture();
-  const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > FEW_LINES ? 0.1 : 0.16;
+  // Use fainter bands when there are many lines, because they overlap.
+  const opacity = chart.stack ? STACK_OPACITY : chart.lines.length > 2 ? 0.1 : 0.16;
   const ink = () => picture().palette.ink;
   return {
     ...size,
@@ -153,7 +151,7 @@ export function plotOptions(
         font: picture().palette.font,
         size: axisWidthPx(chart),
         gap: 6,
-        space: 32,
+        space: (_, _axis, _bottom, _top, heightPx) => Math.max(32, heightPx / 8),
         ...(chart.symbol === 'B' && { incrs: BYTE_STEPS }),
         values: (_, splits) => splits.map((value) => formatAxisValue(chart, value)),
       },
@@ -239,7 +237,8 @@ function lineSeries(picture: () => Picture, index: number): uPlot.Series[] {
 
 /** The fill below a line fades towards the axis. Printers render a flat colour better. */
 function softFill({ ctx, bbox }: uPlot, colour: string, lines: number): CanvasGradient | string {
-  const opacity = lines > FEW_LINES ? 0.3 / lines : 0.3;
+  // The fills of several lines overlap.
+  const opacity = 0.6 / (lines + 1);
   // uPlot also asks for the fill before it has a size.
   if (printing.isActive || !(bbox.height > 0)) return faded(colour, opacity / 3);
   const gradient = ctx.createLinearGradient(0, bbox.top, 0, bbox.top + bbox.height);

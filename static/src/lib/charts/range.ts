@@ -95,6 +95,12 @@ export function around(atMs: number, nowMs: number): TimeRange {
   return clampedRange(atMs - HOUR_MS / 2, HOUR_MS, nowMs);
 }
 
+/** The default range, or a longer preset if that is needed to show data which is `ageMs` old. */
+export function reaching(ageMs: number): TimeRange {
+  const length = LENGTHS.find((one) => LENGTHS_MS[one] >= 1.5 * ageMs) ?? '2y';
+  return LENGTHS_MS[length] > LENGTHS_MS['15m'] ? { kind: 'last', length } : DEFAULT_RANGE;
+}
+
 /** Whether a time is in a span or at one of its ends. */
 export function isIn({ fromMs, toMs }: Span, atMs: number): boolean {
   return atMs >= fromMs && atMs <= toMs;

@@ -47,7 +47,7 @@ export const CHANGED = {
   tooLong: (days: number) => `Select at most ${days} days to see what changed.`,
   noMetrics: 'No metric changed, or there are no earlier values to compare.',
   move: (before: number, peak: number, unit: string) =>
-    `${format.amount(before, unit)} → ${format.amount(peak, unit)}`,
+    [before, peak].map(format.alike([before, peak], unit)).join(' → '),
   moveHint: 'The median before the range, and the average in the range that is farthest from it',
   alerts: 'Alerts that started or recurred in this range',
   noAlerts: 'No other alert started in this range.',
