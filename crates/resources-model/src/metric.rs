@@ -13,11 +13,13 @@
 //! # Ok::<(), resources_model::contract::Rejection>(())
 //! ```
 
+mod column_units;
 mod families;
 mod name;
 mod sample;
 mod walk;
 
+pub use column_units::unit_of_column;
 pub use families::Family;
 pub use name::{MetricName, MetricPattern};
 pub use sample::Sample;

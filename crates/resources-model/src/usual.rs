@@ -10,7 +10,7 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use crate::metric::MetricName;
+use crate::metric::{MetricName, unit_of_column};
 pub use crate::millis::HOUR_MS;
 
 /// The number of recent hours that are excluded from learning. Otherwise a slow drift would keep
@@ -81,17 +81,30 @@ impl Timescale {
             Self::Hour => (0.3, 0.01),
         };
         // The margin is a share of the width of `seen`, but at least a share of the metric's full
-        // scale, such as 100 %. Only loads and percentages have a known scale and known bounds.
-        // Other metrics may have any unit and sign.
-        let (scale, min, max) =
-            match MetricName::of_resource(name).family().map(|it| (it.kind, it.unit)) {
-                Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => (10.0, 0.0, f64::MAX),
-                // The range of a process's CPU usage is not capped at 100 %.
-                Some((kind, "%")) => (100.0, 0.0, if kind == "process" { f64::MAX } else { 100.0 }),
-                _ => (0.0, f64::MIN, f64::MAX),
-            };
+        // scale. Only a host's loads and percentages have a known scale.
+        let name = MetricName::of_resource(name);
+        let scale = match name.family().map(|it| (it.kind, it.unit)) {
+            Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => 10.0,
+            Some((_, "%")) => 100.0,
+            _ => 0.0,
+        };
         let margin = ((high - low) * width_share).max(scale * scale_share);
+        // A bound that the metric has crossed is no bound: the load of a UPS can exceed 100 %.
+        let (min, max) = bounds(name);
+        let min = if low < min { f64::MIN } else { min };
+        let max = if high > max { f64::MAX } else { max };
         (low - margin).max(min)..=(high + margin).min(max)
+    }
+}
+
+/// The lowest and the highest value that a metric can have. Custom metrics may have any value.
+fn bounds(name: MetricName<'_>) -> (f64, f64) {
+    let family = name.family().filter(|family| family.kind != "figure");
+    match family.map(|family| family.unit).or_else(|| unit_of_column(name.kind, name.column?)) {
+        None | Some("°C") => (f64::MIN, f64::MAX),
+        // The CPU usage of a process or a container is 100 % for each core.
+        Some("%") if name.column != Some("cpu") => (0.0, 100.0),
+        Some(_) => (0.0, f64::MAX),
     }
 }
 
@@ -105,6 +118,20 @@ mod tests {
         assert_eq!(band("cpu", 1_047, mean), None);
         assert_eq!(band("cpu", 1_048, mean), Some(9.0..=11.0));
         assert_eq!(band("cpu", 1_049, mean), Some(0.0..=100.0));
+    }
+
+    #[test]
+    fn a_range_stays_within_the_possible_values() {
+        for (names, expected) in [
+            (&["cpu", "disk:/", "container:db:memory_used"][..], 0.0..=100.0),
+            (&["disk_read_bytes", "container:db:cpu", "process:sh:cpu"], 0.0..=130.0),
+            (&["temperature:cpu", "gpu:0:temperature", "figure:x", "own:a:b"], -30.0..=130.0),
+        ] {
+            for name in names {
+                assert_eq!(Timescale::Hour.band(name, 0.0..=100.0), expected, "{name}");
+            }
+        }
+        assert_eq!(Timescale::Hour.band("ups:a:load", 100.0..=110.0), 97.0..=113.0);
     }
 
     #[test]

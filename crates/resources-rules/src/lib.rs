@@ -11,7 +11,6 @@
 pub mod alert_slot;
 pub mod bounded;
 mod checks;
-mod column_units;
 pub mod condition;
 pub mod defaults;
 mod entries;

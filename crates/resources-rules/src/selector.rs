@@ -108,7 +108,7 @@ impl Selector {
     /// The unit of its column, if it names one that a collector of the tracker reports.
     pub(super) fn unit_of_column(&self) -> Option<&'static str> {
         let [kind, _, column] = self.parts();
-        crate::column_units::unit_of(kind?, column?)
+        resources_model::metric::unit_of_column(kind?, column?)
     }
 
     /// If no metric can ever match, returns what to write instead.

@@ -1,5 +1,5 @@
-//! The units of the columns that the tracker's built-in collectors report, to warn about a
-//! threshold in the wrong unit. A test in `resources-cli` compares this table with the collectors.
+//! The units of the columns that the tracker's built-in collectors report. A test in
+//! `resources-cli` compares this table with the collectors.
 //!
 //! A collector reports a list of items, such as containers. A column is a number that each of those
 //! items has, such as `memory`.
@@ -83,7 +83,8 @@ const UNITS: &[(&str, &[(&str, &str)])] = &[
 ];
 
 /// The unit of a column. `None` if no built-in collector has that column.
-pub(crate) fn unit_of(kind: &str, column: &str) -> Option<&'static str> {
+#[must_use]
+pub fn unit_of_column(kind: &str, column: &str) -> Option<&'static str> {
     let (_, columns) = UNITS.iter().find(|(known, _)| *known == kind)?;
     columns.iter().find(|(known, _)| *known == column).map(|(_, unit)| *unit)
 }
