@@ -131,6 +131,7 @@ services:
       RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
       RESOURCES_RULES: /etc/resources/rules.toml
       RESOURCES_OBSERVER_STATE: /var/lib/resources/alerts.sqlite
+      TZ:
       RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       RESOURCES_LOG: ${RESOURCES_LOG:-info}

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
+use resources_core::calendar::TimeZone as _;
 use resources_core::service::settings_file::{SettingsFileError, SpannedError};
 use resources_core::text::{Word, parse_duration};
 use resources_model::serde_error::SerdeErrorKind;
@@ -40,8 +41,11 @@ pub(super) struct Config {
     pub(super) routes: Vec<Route>,
     /// The dashboard's address, for links in notifications.
     pub(super) dashboard_url: Option<Url>,
-    /// The time zone for the times in notifications.
+    /// The file's `time_zone`, for summaries and for the times in notifications.
     pub(super) zone: Option<Zone>,
+    /// The zone in `TZ`, for the times in notifications if the file has no `time_zone`. Schedules
+    /// never use it, as they would move on hubs where `TZ` was already set.
+    process_zone: Option<Zone>,
     pub(super) heartbeat: Option<HeartbeatUrl>,
     pub(super) job_tokens: JobTokens,
 }
@@ -51,10 +55,14 @@ impl Config {
     /// asks for them.
     pub(super) fn for_attempt(&self, notification: &Notification, now_ms: u64) -> Notification {
         let timed = notification
-            .for_attempt(Clock { zone: self.zone.clone(), now_ms })
+            .for_attempt(Clock { zone: self.zone_of_texts(), now_ms })
             .with_link_updated(self.dashboard_url.as_ref());
         let asks = |channel: &Channel| channel.name == timed.channel && channel.has_log_lines;
         if self.channels.iter().any(asks) { timed } else { timed.without_log_lines() }
+    }
+
+    fn zone_of_texts(&self) -> Option<Zone> {
+        self.zone.as_ref().or(self.process_zone.as_ref()).cloned()
     }
 
     /// Whether the channel with this index has a route or gets a summary.
@@ -379,9 +387,18 @@ fn parse_text(text: &str) -> Result<Config, InvalidConfig> {
         routes,
         dashboard_url: page_url.map(|url| url.0),
         zone: time_zone,
+        // Unit tests must not depend on the developer's time zone.
+        process_zone: std::env::var("TZ").ok().filter(|_| !cfg!(test)).and_then(|tz| zone_in(&tz)),
         heartbeat: heartbeat.map(HeartbeatUrl::new).transpose()?,
         job_tokens,
     })
+}
+
+/// The zone that a value of `TZ` names, as in `Europe/Berlin` or `:/usr/share/zoneinfo/Asia/Tokyo`.
+/// `None` for UTC, so that times still say "UTC", and for POSIX rules such as `CET-1CEST`.
+fn zone_in(tz: &str) -> Option<Zone> {
+    let name = tz.rsplit("zoneinfo/").next()?.trim_start_matches(':');
+    Zone::named(name).filter(|_| !name.ends_with("UTC"))
 }
 
 /// Checks that a value such as `reaction.chat` is a table.

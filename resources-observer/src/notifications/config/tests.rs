@@ -29,6 +29,21 @@ fn uncommented() -> String {
 }
 
 #[test]
+fn tz_sets_the_zone_of_texts_but_not_of_summaries() {
+    let zones = |text: &str, tz: &str| {
+        let config = Config { process_zone: zone_in(tz), ..super::parse("r.toml", text).unwrap() };
+        [config.zone_of_texts(), config.zone].map(|zone| zone.map(|it| it.name).unwrap_or_default())
+    };
+    for tz in ["Asia/Tokyo", ":Asia/Tokyo", ":/usr/share/zoneinfo/Asia/Tokyo"] {
+        assert_eq!(zones("", tz), ["Asia/Tokyo", ""].map(Box::from), "{tz}");
+        assert_eq!(zones("time_zone = 'UTC'", tz), ["UTC", "UTC"].map(Box::from));
+    }
+    for tz in ["", "UTC", "Etc/UTC", "UTC+2", "Mars"] {
+        assert_eq!(zone_in(tz), None, "{tz}");
+    }
+}
+
+#[test]
 fn every_part_of_the_example_file_is_valid() {
     assert!(parse(EXAMPLE).0.channels.is_empty());
     let text = uncommented();
@@ -77,17 +92,17 @@ fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
         ),
         (format!("{hook}secret = {{ file = \"/no/such\" }}"), 4, "/no/such"),
         (format!("{hook}headers.host = \"x\""), 4, "set by the notification channel"),
-        (format!("{hook}headers.\"a b\" = \"x\""), 4, "no name of a header"),
+        (format!("{hook}headers.\"a b\" = \"x\""), 4, "not a valid header name"),
         (
             format!("{hook}headers = \"x\""),
             4,
             "expected a table such as { NAME = VALUE }, in `headers`",
         ),
-        (format!("{hook}headers.x = \"a\\nb\""), 4, "line end"),
+        (format!("{hook}headers.x = \"a\\nb\""), 4, "line break"),
         (format!("{hook}template = \"{{{{\""), 4, "template cannot be used"),
         (format!("{hook}template = \"{{{{ colour }}}}\""), 4, "names colour"),
-        (format!("{hook}template = \"hello\""), 4, "no JSON"),
-        (format!("{hook}content_type = \"text/plain\""), 4, "goes with a template"),
+        (format!("{hook}template = \"hello\""), 4, "valid JSON"),
+        (format!("{hook}content_type = \"text/plain\""), 4, "needs a template"),
         (format!("{hook}template = \"x\"\ncontent_type = \"text\""), 5, "text/plain"),
         (format!("{hook}proxy = \"socks\""), 4, "proxy"),
         (format!("{run}command = []"), 3, "/usr/local/bin/page"),
@@ -109,12 +124,12 @@ fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
             "`70000`, expected a whole number from 0 to 65535, in `port`",
         ),
         (mail.replace(".com\"\nfrom", ".com:25\"\nfrom"), 3, "port = 587"),
-        (mail.replace("[\"a@b.c\"]", "[]"), 5, "at least one receiver"),
+        (mail.replace("[\"a@b.c\"]", "[]"), 5, "at least one recipient"),
         (format!("{mail}tls = \"maybe\""), 6, "`starttls`"),
-        (format!("{mail}user = \"ada\""), 6, "go together"),
+        (format!("{mail}user = \"ada\""), 6, "or neither"),
         (format!("{mail}user = \"ada\"\npassword = \"x\"\ntls = \"none\""), 6, "over TLS only"),
         (mail.replace("[\"a@b.c\"]", "[\"nobody\"]"), 5, "ops@example.com"),
-        (format!("{publish}key = \"a.alert\""), 3, "ends in .alert"),
+        (format!("{publish}key = \"a.alert\""), 3, "ending .alert"),
         (format!("{publish}key = \"a b\""), 3, "white space"),
         (format!("{log}[[route]]\nto = []"), 3, "to = [\"NAME\"]"),
         (format!("{log}[[route]]\nto = [\"logs\"]"), 4, "known channels: log"),
@@ -153,9 +168,9 @@ fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
         ("[heartbeat]\nevery = \"1m\"".to_owned(), 1, "`url`"),
         (format!("{hook}method = \"GET\""), 4, "its query is a template"),
         (format!("{mail}hello = \"a b\""), 6, "monitor.example.com"),
-        (format!("{preset}'ntfy'\nurl = 'https://a.example/'"), 3, "ends in the topic"),
+        (format!("{preset}'ntfy'\nurl = 'https://a.example/'"), 3, "end with the topic"),
         (format!("{preset}'slack'\nurl = 'https://a.example'\ntoken = 'a'"), 4, "takes `url`"),
-        (format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"), 4, "no priority"),
+        (format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"), 4, "not support priorities"),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/t'\npriority = 6"), 4, "1 to 5"),
         (format!("{preset}'jsm'\nkey = 'a'\npriority = 'high'"), 4, "\"P1\" to \"P5\""),
         (format!("{preset}'jsm'\nkey = 'a'\nprio = 1"), 4, "every preset takes `url`, `priority`"),
@@ -168,13 +183,13 @@ fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
         (
             format!("{preset}'discord'\nurl = 'https://discord.com/channels/1/2'"),
             3,
-            "link of a channel",
+            "link to a channel",
         ),
         (format!("{mail}{oauth}'http://a.example'"), 8, "https://"),
         (format!("{mail}{oauth}'https://a.example'\npassword = 'a'"), 9, "oauth replaces password"),
         (format!("{mail}{oauth}'https://a.example'\ntls = 'none'"), 6, "over TLS only"),
         (format!("{preset}'telegram'\ntoken = 'a'"), 1, "`chat`"),
-        (format!("{preset}'gotify'\nurl = 'https://a.example'\ntoken = 'a b'"), 4, "one word"),
+        (format!("{preset}'gotify'\nurl = 'https://a.example'\ntoken = 'a b'"), 4, "spaces or quotes"),
         (format!("{preset}'matrix'\nroom = '#ops:a.example'"), 3, "the id of the room"),
         (format!("{preset}'pagerduty'\nkey = 'a'\nper_alert = false"), 4, "remove per_alert"),
     ] {
