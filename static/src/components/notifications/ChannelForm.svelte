@@ -1,6 +1,7 @@
 <!-- This dialog adds or edits a notification channel, and can send a test before it is saved. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { localZone } from '../../lib/alerts/plan';
   import type { Edit, TrialResult } from '../../lib/generated';
   import {
     channelError,
@@ -10,6 +11,7 @@
   } from '../../lib/messages/notifications';
   import { FORM } from '../../lib/messages/settings';
   import {
+    channelsOf,
     editsOf,
     extrasOf,
     freeName,
@@ -20,6 +22,7 @@
   } from '../../lib/notifications/draft';
   import type { RouteScope } from '../../lib/notifications/scope';
   import { serviceOf, SERVICES } from '../../lib/notifications/services';
+  import { proposedZone, ZONE_PATH, zoneOf } from '../../lib/notifications/zone';
   import { RequestError } from '../../lib/request';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
@@ -30,6 +33,7 @@
   import ScopeFields from './ScopeFields.svelte';
   import ServiceInput from './ServiceInput.svelte';
   import TestResult from './TestResult.svelte';
+  import ZoneField from './ZoneField.svelte';
 
   interface Props {
     part: Part;
@@ -53,11 +57,16 @@
   let extras = $state(extrasOf(first));
   const hasExtras = Object.values(extrasOf(first)).some(Boolean);
   let typedName = $state('');
+  let typedZone: string | undefined = $state();
   let test: { of: string; result: TrialResult | 'sending' } | undefined = $state.raw();
 
   const tables = $derived(part.state ?? { own: {}, page: {} });
   const usualName = $derived(freeName(service.type, tables));
   const name = $derived(first?.name ?? (typedName.trim() || usualName));
+  const asksForZone = $derived(channelsOf(tables).length === 0 && zoneOf(tables) === '');
+  const zone = $derived(
+    asksForZone ? (typedZone ?? proposedZone(tables, localZone())) : zoneOf(tables),
+  );
   /** Identifies the form's current values. A test result is hidden once they change. */
   const tested = $derived(JSON.stringify([service.type, values]));
 
@@ -69,13 +78,14 @@
 
   async function withEdits<T>(request: (edits: Edit[]) => Promise<T>): Promise<T> {
     try {
-      return await request(
-        editsOf({ name, service, values, scope, extras }, first, tables, dashboardUrl),
-      );
+      const edits = editsOf({ name, service, values, scope, extras }, first, tables, dashboardUrl);
+      if (asksForZone && zone.trim() !== '') edits.push({ path: ZONE_PATH, value: zone.trim() });
+      return await request(edits);
     } catch (error) {
       if (!(error instanceof RequestError) || error.field[0] !== 'reaction') throw error;
       const [, , ...keys] = error.field;
-      const isNamed = keys.length === 0 || service.fields.some(({ key }) => key === keys[0]);
+      const fields = [...service.fields.map(({ key }) => key), 'summary', 'summary_at'];
+      const isNamed = keys[0] === undefined || fields.includes(keys[0]);
       const message = channelError(error);
       throw validationError(error.field, isNamed ? message : `${keys.join('.')}: ${message}`);
     }
@@ -110,6 +120,9 @@
     <ServiceInput {field} bind:value={values[field.key]} />
   {/each}
   <ScopeFields bind:scope />
+  {#if asksForZone}
+    <ZoneField {tables} bind:value={() => zone, (text: string) => (typedZone = text)} />
+  {/if}
   <details open={hasExtras}>
     <summary>{FORM.more}</summary>
     {#if first === undefined}
@@ -133,7 +146,7 @@
         bind:value={extras.after}
       />
     {/if}
-    <ExtraFields {service} bind:extras />
+    <ExtraFields {service} {zone} bind:extras />
   </details>
   <TestResult result={test?.of === tested ? test.result : undefined} />
   {#snippet actions()}

@@ -9,7 +9,13 @@
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
 
-  let { service, extras = $bindable() }: { service: Service; extras: Extras } = $props();
+  interface Props {
+    service: Service;
+    /** The time zone of the summary; empty if none is set. */
+    zone: string;
+    extras: Extras;
+  }
+  let { service, zone, extras = $bindable() }: Props = $props();
 
   const id = $props.id();
   const periods = new Map(Object.entries(EXTRAS.periods));
@@ -37,7 +43,7 @@
     <Field
       label={EXTRAS.at}
       path={['reaction', '*', 'summary_at']}
-      hint={EXTRAS.atHint}
+      hint={EXTRAS.atHint(zone)}
       placeholder={EXTRAS.defaultAt}
       bind:value={extras.summaryAt}
     />

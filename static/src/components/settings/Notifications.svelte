@@ -3,22 +3,26 @@
   rules file or in the dashboard.
 -->
 <script lang="ts">
+  import { localZone } from '../../lib/alerts/plan';
   import { manualLink } from '../../lib/manual/link';
-  import { NOTIFICATIONS as MESSAGES } from '../../lib/messages/notifications';
+  import { NOTIFICATIONS as MESSAGES, ZONE } from '../../lib/messages/notifications';
+  import { FORM } from '../../lib/messages/settings';
   import { channelsOf, type Channel } from '../../lib/notifications/draft';
+  import { ZONE_PATH, zoneOf } from '../../lib/notifications/zone';
   import { route } from '../../lib/route.svelte';
-  import { Form } from '../../lib/settings/form.svelte';
+  import { Form, provideForm } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import ChannelForm from '../notifications/ChannelForm.svelte';
   import ChannelRow from '../notifications/ChannelRow.svelte';
+  import ZoneField from '../notifications/ZoneField.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
 
   const part = settingsOf('rules');
-  const form = new Form();
+  const form = provideForm(new Form());
   const here = new URL('.', document.baseURI);
 
   let head: { focus: () => void };
@@ -34,6 +38,16 @@
   const otherAddress = $derived(
     isHidden(dashboardUrl) && dashboardUrl.hint !== here.origin ? dashboardUrl.hint : undefined,
   );
+
+  const storedZone = $derived(part.state ? zoneOf(part.state) : '');
+  let zone = $derived(storedZone);
+
+  async function saveZone(text: string) {
+    if (text.trim() === storedZone) return;
+    const edit = { path: ZONE_PATH, value: text.trim() || null };
+    // The button disappears once the zone is saved, so move the focus to the heading.
+    if (await form.run(() => part.change([edit]))) head.focus();
+  }
 
   function closed() {
     edited = undefined;
@@ -71,6 +85,24 @@
     />
   {/each}
 </ul>
+{#if part.state && (channels.length > 0 || storedZone !== '')}
+  <form
+    class="card"
+    onsubmit={(event) => {
+      event.preventDefault();
+      void saveZone(zone);
+    }}
+  >
+    <fieldset class="form" disabled={!mayEdit}>
+      <ZoneField tables={part.state} bind:value={zone} />
+      {#if zone.trim() !== storedZone}
+        <button type="submit" class="primary">{FORM.save}</button>
+      {:else if mayEdit && storedZone !== localZone()}
+        <button type="button" onclick={() => saveZone(localZone())}>{ZONE.use(localZone())}</button>
+      {/if}
+    </fieldset>
+  </form>
+{/if}
 {#if otherAddress !== undefined && mayEdit}
   <p class="soft">
     {MESSAGES.links(otherAddress)}
@@ -86,3 +118,13 @@
 {#if mayEdit && (edited !== undefined || route.query.show === 'new')}
   <ChannelForm {part} before={edited} dashboardUrl={here.href} {closed} />
 {/if}
+
+<style>
+  fieldset {
+    max-width: 30rem;
+  }
+
+  fieldset button {
+    justify-self: start;
+  }
+</style>

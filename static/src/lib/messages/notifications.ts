@@ -27,10 +27,18 @@ export const NOTIFICATION_FORM = {
   edit: (name: string) => `Edit ${name}`,
   service: 'Type',
   name: 'Name',
-  wrongName: 'A name has 1 to 64 letters, digits, - and _',
+  wrongName: 'Use at most 64 letters, digits, hyphens and underscores',
   takenName: 'Another channel has this name. Choose a different one',
   optional: (label: string) => `${label} (optional)`,
   usual: 'default',
+} as const;
+
+export const ZONE = {
+  label: 'Time zone',
+  unset: 'Not set',
+  hint: (movesSchedules: boolean) =>
+    `For the times in all notifications.${movesSchedules ? ' Changing it also moves the quiet hours, schedules and summaries that have no time zone of their own.' : ''}`,
+  use: (zone: string) => `Use ${zone}`,
 } as const;
 
 export const SCOPE = {
@@ -94,7 +102,7 @@ export const EXTRAS = {
   summaryHint: 'Open and recurring problems, uptime, filling disks and expiring certificates.',
   periods: { '': 'None', daily: 'Daily', weekly: 'Weekly, on Mondays' },
   at: 'Send the summary at',
-  atHint: 'In UTC, unless the rules file sets time_zone.',
+  atHint: (zone: string) => `In the time zone ${zone || 'UTC'}.`,
   defaultAt: '08:00',
   scheduled: (period: string, at: string) =>
     `Summary every ${period === 'weekly' ? 'Monday' : 'day'} at ${at}`,

@@ -10,6 +10,7 @@ import {
 } from './draft';
 import { filterOf, scopeOf, type RouteScope } from './scope';
 import { serviceOf } from './services';
+import { proposedZone } from './zone';
 
 const HERE = 'http://hub.example/';
 const hidden = { hidden: true };
@@ -60,6 +61,14 @@ describe('the edits of a notification', () => {
     const edits = editsOf({ ...draft, scope: singleScopeOf(a) }, a, tables, HERE);
     expect(sent(edits)).toEqual([{ path: ['reaction', 'a'], value: tables.page.reaction.a }]);
     expect(singleScopeOf(b)).toBeUndefined();
+  });
+
+  it('keep the filter that another user has changed in the meantime', () => {
+    const route = [{ to: ['a'], where: 'kind=down' }];
+    const now = { ...tables, page: { ...tables.page, route } };
+    const extras = { ...extrasOf(a), after: '5' };
+    const edits = editsOf({ ...draft, scope: singleScopeOf(a), extras }, a, now, HERE);
+    expect(sent(edits.at(-1)?.value)).toEqual({ ...route[0], after: '5m' });
   });
 
   it('leave the routes of other notifications', () => {
@@ -125,4 +134,16 @@ describe('the edits of a notification', () => {
       { path: ['page_url'], value: HERE },
     ]);
   });
+});
+
+it.each([
+  [{ default: { quiet: [{ from: '22:00', to: '06:00' }] } }, ''],
+  [{ group: [{ rules: { events: { done: { at: '03:00' } } } }] }, ''],
+  [{ job: { backup: { cron: '0 3 * * *' } } }, ''],
+  [{ reaction: { mail: { summary: 'daily' } } }, ''],
+  [{ job: { a: { cron: '0 3 * * *', zone: 'UTC' }, b: { every: '1h' } } }, 'Asia/Tokyo'],
+  [{ default: { quiet: [{ from: '22:00', to: '06:00', zone: 'UTC' }] } }, 'Asia/Tokyo'],
+])('the browser’s time zone is proposed only if no schedule would move: %j', (rules, zone) => {
+  expect(proposedZone({ own: rules, page: {} }, 'Asia/Tokyo')).toBe(zone);
+  expect(proposedZone({ own: {}, page: rules }, 'Asia/Tokyo')).toBe(zone);
 });

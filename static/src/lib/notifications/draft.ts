@@ -167,8 +167,9 @@ function routeRemovals(dashboardFile: SettingsTable, name: string): Edit[] {
 }
 
 /**
- * The edits that save `draft`. Keys without a field keep their values from `before`. Throws
- * `RequestError` for errors that the observer cannot detect, such as a name that is taken.
+ * The edits that save `draft`. Keys without a field keep their values from `before`. Of the route,
+ * only what differs from `before` is changed, so that another user's change remains.
+ * Throws `RequestError` for errors that the observer cannot detect, such as a name that is taken.
  */
 export function editsOf(
   { name, service, values, scope, extras: typed }: ChannelDraft,
@@ -197,15 +198,14 @@ export function editsOf(
     .trim()
     .replace(/^0+$/, '')
     .replace(/^[\d.]+$/, '$&m');
-  const isSame =
-    before?.filters.length === 1 && before.filters[0] === filter && before.delays[0] === after;
-  if (filter !== undefined && !isSame) {
-    const route = {
-      ...routesTo(tables.page, name)[0],
-      to: [name],
-      where: filter || undefined,
-      after: after || undefined,
-    };
+  const loaded =
+    before?.filters.length === 1 && routesTo(tables.page, name)[0] ? before : undefined;
+  const changes = {
+    ...(filter !== loaded?.filters[0] && { where: filter === '' ? undefined : filter }),
+    ...(after !== loaded?.delays[0] && { after: after || undefined }),
+  };
+  if (filter !== undefined && Object.keys(changes).length > 0) {
+    const route = { ...routesTo(tables.page, name)[0], to: [name], ...changes };
     edits.push(...routeRemovals(tables.page, name), { path: ['route'], entry: {}, value: route });
   }
   if (
