@@ -80,6 +80,7 @@
 <style>
   .moment {
     display: inline-grid;
+    justify-self: start;
     max-width: 100%;
   }
 

@@ -8,15 +8,23 @@
   import { silence, silenceLabel } from '../../lib/alerts/api';
   import { CHECK } from '../../lib/alerts/kinds';
   import type { AlertSelector } from '../../lib/alerts/list';
-  import { newPlan, planned, type Planned } from '../../lib/alerts/plan';
+  import {
+    beginOf,
+    lengthUntil,
+    MORNING,
+    newPlan,
+    planned,
+    type Planned,
+  } from '../../lib/alerts/plan';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { MAX_SILENCE_MS } from '../../lib/generated/constants';
-  import { silenced } from '../../lib/messages/alerts';
+  import { moment, silenced } from '../../lib/messages/alerts';
   import { alertsName, SILENCE } from '../../lib/messages/alert-actions';
   import { FORM } from '../../lib/messages/schedule';
   import { validationError } from '../../lib/settings/form.svelte';
   import Field from '../../ui/Field.svelte';
+  import MomentField from '../MomentField.svelte';
   import BatchDialog from './BatchDialog.svelte';
   import PlanFields from './PlanFields.svelte';
   import TargetField from './TargetField.svelte';
@@ -27,21 +35,29 @@
   type Subject = (AlertSelector & { readonly host: string }) | { readonly label: string };
 
   const HOUR_MS = 3_600_000;
-  const HOURS = [1, 4, 24, 'custom'] as const;
+  const HOURS = [1, 4, 24, 'morning', 'time', 'custom'] as const;
   const MAX_HOURS = MAX_SILENCE_MS / HOUR_MS;
 
   const hosts = [...new Set(alerts.map(({ host }) => host))];
   let field: { chosenLabel: () => string | undefined; target: () => Subject } | undefined =
     $state();
   let isWholeHost = $state(false);
-  let hours = $state<number | 'custom'>(HOURS[0]);
+  let hours = $state<(typeof HOURS)[number]>(HOURS[0]);
   let customHours = $state('48');
+  let end = $state(MORNING);
   let plan = $state(newPlan(clock.serverNowMs, isMaintenance));
-  let when: Planned = {};
+  /** The times to send. They are fixed on submit, so that all silences of one action agree. */
+  let when: Planned & { for_ms: number };
 
-  const forMs = $derived.by(() =>
-    Math.round((hours === 'custom' ? Number(customHours) : hours) * HOUR_MS),
+  const nowMs = $derived(clock.serverNowMs);
+  const fromMs = $derived(beginOf(plan, nowMs));
+  /** The length in milliseconds, or why the typed end is wrong. */
+  const length = $derived(
+    hours === 'morning' || hours === 'time'
+      ? lengthUntil(hours === 'time' ? end : MORNING, plan, nowMs)
+      : Math.round((hours === 'custom' ? Number(customHours) : hours) * HOUR_MS),
   );
+  const untilMs = $derived(fromMs === null || typeof length === 'string' ? null : fromMs + length);
   const given: readonly (AlertSelector & { readonly host: string })[] = $derived(
     subject ? [subject] : isWholeHost ? hosts.map((host) => ({ host })) : alerts,
   );
@@ -52,21 +68,24 @@
   const messages = $derived({
     ...SILENCE,
     ...(isMaintenance && { heading: FORM.planHeading }),
-    ...(plan.isLater && { submit: FORM.plan }),
+    ...(plan.isLater
+      ? { submit: FORM.plan }
+      : { done: SILENCE.doneUntil(moment(untilMs ?? 0, nowMs)) }),
     ...(labelled !== undefined && { submit: SILENCE.submitLabel(labelled) }),
   });
 
   function subjects(): readonly Subject[] {
     const all = field ? [field.target()] : given;
     const wanted = { ...plan, isMaintenance: plan.isMaintenance && hasUptime };
-    const times = planned(wanted, forMs, clock.serverNowMs);
+    if (typeof length === 'string') throw validationError([], length);
+    const times = planned(wanted, length, nowMs);
     if (typeof times === 'string') throw validationError([], times);
-    when = times;
+    when = { ...times, for_ms: length };
     return all;
   }
 
   function send(one: Subject, by: string, reason: string | undefined): Promise<void> {
-    const common = { for_ms: forMs, by, ...(reason && { reason }), ...when };
+    const common = { by, ...(reason && { reason }), ...when };
     if ('label' in one) return silenceLabel({ label: one.label, ...common });
     const { host, resource, kind } = one;
     // Leave out `kind` for maintenance. Maintenance covers every kind of alert, and the server
@@ -101,7 +120,7 @@
       {#each HOURS as value (value)}
         <label class="form-choice">
           <input type="radio" name="hours" bind:group={hours} {value} />
-          {value === 'custom' ? SILENCE.custom : SILENCE.hours(value)}
+          {typeof value === 'string' ? SILENCE.choices[value] : SILENCE.hours(value)}
         </label>
       {/each}
     </fieldset>
@@ -116,6 +135,11 @@
         step="any"
         bind:value={customHours}
       />
+    {/if}
+    {#if hours === 'time'}
+      <MomentField label={SILENCE.endTime} bind:value={end} {nowMs} which="next" afterMs={fromMs} />
+    {:else if untilMs !== null}
+      <p class="soft">{SILENCE.ends(untilMs, nowMs, plan.repeat !== 'never')}</p>
     {/if}
     <PlanFields bind:plan {hasUptime} />
   {/snippet}

@@ -146,9 +146,7 @@
       <li data-silence={id}>
         <div>
           <p class="cluster">
-            <Badge tone={isPlanned ? undefined : 'warning'}
-              >{isPlanned ? LIST.badge : SILENCES.badge}</Badge
-            >
+            <Badge>{isPlanned ? LIST.badge : SILENCES.badge}</Badge>
             <b><bdi>{groupName(group)}</bdi></b>
             {#if maintenance}<Badge>{LIST.maintenance}</Badge>{/if}
           </p>
@@ -157,6 +155,7 @@
             <time datetime={format.iso(atMs)} title={format.utcTime(atMs)}
               >{isPlanned ? dayAndTime(atMs, nowMs) : moment(atMs, nowMs)}</time
             >
+            {#if isPlanned}{LIST.until(moment(until_ms, from_ms))}{/if}
             · {[
               isPlanned ? LIST.begins(atMs - nowMs, until_ms - atMs) : SILENCES.left(atMs - nowMs),
               repeat && repeats(repeat, zone),

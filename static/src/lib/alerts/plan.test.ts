@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { PROBLEMS, repeats } from '../messages/schedule';
-import { firstDays, localZone, newPlan, planned, type Plan } from './plan';
+import { firstDays, lengthUntil, localZone, newPlan, planned, type Plan } from './plan';
 
 const HOUR_MS = 3_600_000;
 const at = (time: string) => new Date(time).getTime();
@@ -31,6 +31,14 @@ it('a plan that cannot work says what to correct', () => {
   expect(request({ repeat: 'weekly' })).toBe(PROBLEMS.noDay);
   expect(request({ repeat: 'weekly', days: ['mon', 'sat'] }, 48)).toBe(PROBLEMS.tooLong(48));
   expect(request({ repeat: 'daily', lastDay: '2027-01-15' })).toBe(PROBLEMS.endsEarly);
+});
+
+it('an end without a date is its first occurrence after the start', () => {
+  expect(lengthUntil('07:00', later, NOW_MS)).toBe(8 * HOUR_MS);
+  expect(lengthUntil('23:30', later, NOW_MS)).toBe(HOUR_MS / 2);
+  expect(lengthUntil('today 23:30', later, NOW_MS)).toBe(PROBLEMS.endsBeforeStart);
+  expect(lengthUntil('2027-03-01', later, NOW_MS)).toBe(PROBLEMS.overLimit(30));
+  expect(lengthUntil('soon', later, NOW_MS)).toContain('is not a time');
 });
 
 it('a series names its zone only when the reader has another one', () => {

@@ -5,12 +5,16 @@
 
 import { inputValue } from '../charts/times';
 import type { NewSilence, Repeat, Weekday } from '../generated';
+import { MAX_SILENCE_MS } from '../generated/constants';
 import { PROBLEMS } from '../messages/schedule';
 import { unreadableTime } from '../messages/times';
 import { fromTyped } from '../typed-time';
 
 export const WEEKDAYS: readonly Weekday[] = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const REPEATS = ['never', 'daily', 'weekly', 'monthly'] as const;
+
+/** The end of a silence “until morning”. */
+export const MORNING = '07:00';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -39,9 +43,27 @@ export function newPlan(nowMs: number, isMaintenance: boolean): Plan {
   return { isLater: isMaintenance, begin, ...once, isMaintenance, notice: '' };
 }
 
+/** When the silence starts; `null` if the typed time is unreadable. */
+export const beginOf = (plan: Plan, nowMs: number): number | null =>
+  plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : nowMs;
+
+/**
+ * The length of a silence that ends at the typed time `end`, or an error message. A time without a
+ * date means its first occurrence after the start.
+ */
+export function lengthUntil(end: string, plan: Plan, nowMs: number): number | string {
+  const fromMs = beginOf(plan, nowMs) ?? nowMs;
+  const untilMs = fromTyped(end, nowMs, fromMs);
+  if (untilMs === null) return unreadableTime(end, 'next');
+  if (untilMs <= fromMs) return PROBLEMS.endsBeforeStart;
+  if (untilMs - fromMs > MAX_SILENCE_MS) return PROBLEMS.overLimit(MAX_SILENCE_MS / DAY_MS);
+  // The server's “now” can be slightly earlier than ours, and the end must not read 06:59.
+  return Math.min(Math.round(untilMs - fromMs) + (plan.isLater ? 0 : 1_000), MAX_SILENCE_MS);
+}
+
 /** The default days for a repeating silence: the weekday and the day of the month of its start. */
 export function firstDays(plan: Plan, nowMs: number): Pick<Plan, 'days' | 'dayOfMonth'> {
-  const date = new Date((plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : null) ?? nowMs);
+  const date = new Date(beginOf(plan, nowMs) ?? nowMs);
   const days = WEEKDAYS.filter((_, index) => index === (date.getDay() + 6) % 7);
   return { days, dayOfMonth: date.getDate() };
 }
@@ -50,7 +72,7 @@ export const localZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZ
 
 /** Returns the fields of the request, or an error message that says what to correct. */
 export function planned(plan: Plan, forMs: number, nowMs: number): Planned | string {
-  const fromMs = plan.isLater ? fromTyped(plan.begin, nowMs, 'next') : nowMs;
+  const fromMs = beginOf(plan, nowMs);
   if (fromMs === null) return unreadableTime(plan.begin, 'next');
   // Users type no seconds, so the current minute does not count as past.
   if (fromMs <= nowMs - MINUTE_MS) return PROBLEMS.past;

@@ -5,12 +5,14 @@ import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
 import type { AlertEntry } from '../generated';
 import type { RequestError } from '../request';
-import { alerts, condition, hostName, silenced, subjectName } from './alerts';
+import { alerts, condition, hostName, moment, silenced, subjectName } from './alerts';
 import { checks, hosts } from './common';
 import { failure } from './settings';
 
 /** The author recorded for a silence when the user gives no name. */
 export const NO_NAME = 'anonymous';
+
+export const OFFLINE_ALERT = 'Edit offline alert';
 
 export const BATCH = {
   by: 'Your name',
@@ -40,12 +42,21 @@ export const EDIT_NOTE = {
   submit: 'Save note',
 } as const;
 
+/** `today at 22:00`, `tomorrow at 07:00`, `on Jan 3, 07:00` */
+function ending(atMs: number, nowMs: number): string {
+  const tomorrow = new Date(nowMs);
+  tomorrow.setDate(tomorrow.getDate() + 1);
+  const days = { [new Date(nowMs).toDateString()]: 'today', [tomorrow.toDateString()]: 'tomorrow' };
+  const day = days[new Date(atMs).toDateString()];
+  return day === undefined ? `on ${moment(atMs, nowMs)}` : `${day} at ${moment(atMs, atMs)}`;
+}
+
 export const SILENCE = {
   heading: 'Silence notifications',
   text: 'If the problem remains when the silence ends, you are notified.',
   note: 'Reason (optional)',
   submit: 'Silence',
-  done: 'Silenced.',
+  done: 'Scheduled.',
   submitLabel: (count: number) => `Silence ${hosts(count)}`,
   scope: 'Applies to',
   these: (count: number) => (count === 1 ? 'Only this alert' : 'Only these alerts'),
@@ -55,7 +66,11 @@ export const SILENCE = {
   },
   duration: 'Duration',
   hours: (count: number) => `${count}\u00a0h`,
-  custom: 'Custom',
+  choices: { morning: 'Until morning', time: 'Until…', custom: 'Custom' },
+  endTime: 'End time',
+  ends: (atMs: number, nowMs: number, isRepeated: boolean) =>
+    `${isRepeated ? 'The first silence ends' : 'Ends'} ${ending(atMs, nowMs)}.`,
+  doneUntil: (when: string) => `Silenced until ${when}.`,
   customHours: 'Hours',
   customHint: (max: number) => `At most ${max}.`,
 } as const;

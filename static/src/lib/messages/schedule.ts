@@ -34,6 +34,8 @@ export const FORM = {
 
 export const PROBLEMS = {
   past: 'A silence cannot start in the past. Choose a later time, or “Now”.',
+  endsBeforeStart: 'The silence would end before it starts. Choose a later end.',
+  overLimit: (days: number) => `A silence lasts at most ${days} days. Choose an earlier end.`,
   noDay: 'Choose at least one day.',
   tooLong: (hours: number) =>
     `The silence repeats after ${hours}\u00a0h, so it must be shorter than that. Choose a shorter duration or fewer days.`,
@@ -47,6 +49,7 @@ export const LIST = {
   notice: (notice: string) => `Public notice: ${notice}`,
   begins: (inMs: number, forMs: number) =>
     `starts in ${format.age(Math.max(0, inMs))}, for ${format.age(forMs)}`,
+  until: (when: string) => `until ${when}`,
   cancel: 'Cancel',
   cancelOf: (name: string) => `Cancel the scheduled silence of ${name}`,
   endSeries: 'End series',
