@@ -114,7 +114,7 @@ describe('thresholds and levels', () => {
     // The limit is generous, as the host may be busy. Without a new request, the update would take
     // up to 20 s.
     assert.ok(Date.now() - savedMs < 8_000);
-    await menuHas(chart('cpu'), 'Alert from 90%');
+    await menuHas(chart('cpu'), 'Alert at 90%');
     await reported('web-2', 'cpu', 98);
     await reported('db-1', 'cpu', 99);
   });
@@ -133,6 +133,37 @@ describe('thresholds and levels', () => {
     await alert.waitFor({ state: 'detached' });
   });
 
+  /** Opens web-1 from the table, and chooses an entry of its menu. */
+  async function useHostMenu(hands, entry) {
+    await hub.open('operator');
+    await openHost(hands, 'web-1');
+    await hands.use(button('Actions for web-1'));
+    await hands.use(button(entry).first());
+  }
+
+  job(stage, 'sets the threshold of one disk', 5, async (hands) => {
+    await useHostMenu(hands, 'Set a threshold…');
+    await hands.choose(form().getByLabel('Metric'), 'Disk /var (10% full)');
+    await hands.type(form().getByLabel('Alert at'), '95');
+    await hands.use(button('Save', form()));
+    await until(async () => (await ruleOf('web-1', 'disk /var'))?.limit.from === 95);
+  });
+
+  job(stage, 'stops the offline alerts of a host', 5, async (hands) => {
+    await useHostMenu(hands, 'Offline alert…');
+    await hands.use(form().getByLabel('This host is often switched off'));
+    await hands.use(button('Save', form()));
+    await until(async () => (await get('settings/rules')).page.host?.['web-1'].expected_offline);
+  });
+
+  job(stage, 'silences a host until morning', 5, async (hands) => {
+    await useHostMenu(hands, 'Silence…');
+    await hands.use(form().getByRole('radio', { name: 'Until morning' }));
+    await hands.use(button('Silence', form()));
+    await shows(stage.page.locator('[data-silence]'), /Until .*7:00/);
+    await button(/^End the silence/).click();
+  });
+
   it('shows a host, its cell and its gauge in the colour of its alert', async () => {
     await hub.open('viewer');
     await row('db-1').locator('[data-cell="load"] [data-alert-level="HIGH"]').waitFor();
@@ -149,29 +180,29 @@ describe('thresholds and levels', () => {
   it('explains a red host without an alert, and moves the colour with the threshold', async () => {
     const { page } = stage;
     await hub.open('operator', '#/hosts/web-1');
-    await menuHas(chart('cpu'), 'Shown as High from 75%, without an alert.');
-    // The swap threshold is a marker and not a line. Swap is far below memory, so a line across the
+    await menuHas(chart('cpu'), 'Usage counts as High from 75%, which raises no alert.');
+    // The swap threshold is only in the legend. Swap is far below memory, so a line across the
     // chart would seem to be the memory threshold.
-    const marked = chart('memory').locator('small:has(.arrow)');
+    const marked = chart('memory');
     await marked.getByText('Swap threshold 80%').waitFor();
     await stage.picture('limits-host');
     await button(/^Threshold \d+%$/, chart('cpu')).click();
     await form().getByRole('radio', { name: 'role=web' }).check();
     await form().getByLabel('Alert at').fill('95');
-    await form().getByLabel('Also show High (red) from 95% instead of 75%').check();
+    await form().getByLabel('Also show usage as High from 95% instead of 75%').check();
     await shows(form(), /Would have fired/);
     await stage.isAccessible('limits-form', { inBothThemes: true });
     await button('Save', form()).click();
     await page.locator('[data-gauge="cpu"][data-level="MEDIUM"]').waitFor();
     await chartMenu(chart('cpu')).click();
-    await shows(chart('cpu').locator(':popover-open'), 'Alert from 95%');
+    await shows(chart('cpu').locator(':popover-open'), 'Alert at 95%');
     await chart('cpu').locator('[data-red]').waitFor({ state: 'detached' });
     await page.keyboard.press('Escape');
     await button('Undo').click();
     // Wait for the undo to finish. It then moves the focus, which would close the menu.
     await page.getByText('Undone.').waitFor();
     await page.locator('[data-gauge="cpu"][data-level="HIGH"]').waitFor();
-    await menuHas(chart('cpu'), 'Alert from 99%');
+    await menuHas(chart('cpu'), 'Alert at 99%');
   });
 
   journey('lists thresholds and levels, and adds, turns off and removes them', async () => {
@@ -193,7 +224,7 @@ describe('thresholds and levels', () => {
     await shows(form(), /Would not have fired/);
     await stage.picture('limits-form-narrow');
     await button('Save', form()).click();
-    await shows(item(/Free space of \/var on db-1\s+custom/), 'below 10GiB');
+    await shows(item(/Free space on \/var on db-1\s+custom/), 'below 10GiB');
     await until(async () => (await ruleOf('db-1', 'disk_free /var'))?.limit.below === 10 * 2 ** 30);
 
     // The file's `clear = 97` must not apply together with the lower threshold from the dashboard.

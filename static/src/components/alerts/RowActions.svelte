@@ -14,8 +14,9 @@
   import { historyLink } from '../../lib/alerts/list';
   import type { AlertEntry } from '../../lib/generated';
   import { about, ROW } from '../../lib/messages/alert-list';
+  import { OFFLINE_ALERT } from '../../lib/messages/alert-actions';
   import { openDialog } from '../../lib/open-dialog';
-  import { openThresholdForm } from '../../lib/thresholds/open';
+  import { openOfflineForm, openThresholdForm } from '../../lib/thresholds/open';
   import { metricsOfAlert } from '../../lib/thresholds/target';
   import Menu from '../../ui/Menu.svelte';
   import ActionDialog from './ActionDialog.svelte';
@@ -50,6 +51,8 @@
     {@render button(ROW.threshold, () =>
       openThresholdForm({ metrics, scope: { kind: 'host', host } }),
     )}
+  {:else if alert.kind === 'silent' || alert.kind === 'stopped'}
+    {@render button(OFFLINE_ALERT, () => openOfflineForm(host))}
   {:else if resource.startsWith(`${LIST}:`)}
     {@render button(ROW.ignore, () => openDismissDialog(host, resource))}
   {:else if alert.item?.missing}

@@ -6,7 +6,10 @@
   import type { RuleText } from '../../lib/generated';
   import type { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
   import { LOADING, RULES } from '../../lib/messages/host-page';
-  import { link } from '../../lib/route.svelte';
+  import { OFFLINE, THRESHOLD } from '../../lib/messages/thresholds';
+  import { link, route } from '../../lib/route.svelte';
+  import { openHostThresholds, openOfflineForm } from '../../lib/thresholds/open';
+  import { visitor } from '../../lib/visitor.svelte';
   import Instant from '../Instant.svelte';
   import Panel from './Panel.svelte';
 
@@ -25,6 +28,13 @@
 {/snippet}
 
 {#if response?.timestamp_ms !== undefined}
+  {#if route.host !== undefined && visitor.may('operator')}
+    {@const host = route.host}
+    <p class="cluster screen-only">
+      <button type="button" onclick={() => openHostThresholds(host)}>{THRESHOLD.open}</button>
+      <button type="button" onclick={() => openOfflineForm(host)}>{OFFLINE.open}</button>
+    </p>
+  {/if}
   <Panel heading={RULES.rules}>{@render list(response.rules)}</Panel>
   <Panel heading={RULES.notifications}>
     {#if response.notifications.length === 0}

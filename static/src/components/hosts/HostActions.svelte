@@ -4,9 +4,11 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { ACTIONS } from '../../lib/messages/hosts';
+  import { OFFLINE, THRESHOLD } from '../../lib/messages/thresholds';
   import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { valueAt } from '../../lib/settings/values';
+  import { openHostThresholds, openOfflineForm } from '../../lib/thresholds/open';
   import { visitor } from '../../lib/visitor.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Icon from '../../ui/Icon.svelte';
@@ -61,6 +63,8 @@
     {#if mayOperate}
       <button type="button" onclick={() => openSilence({ host })}>{ACTIONS.silence}</button>
       {#if isEditable}
+        <button type="button" onclick={() => openHostThresholds(host)}>{THRESHOLD.open}</button>
+        <button type="button" onclick={() => openOfflineForm(host)}>{OFFLINE.open}</button>
         <button type="button" title={isPaused ? undefined : ACTIONS.pauseHint} onclick={togglePause}
           >{isPaused ? ACTIONS.resume : ACTIONS.pause}</button
         >

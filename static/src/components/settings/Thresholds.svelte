@@ -1,6 +1,6 @@
 <!--
-  This settings tab lists the thresholds, which raise alerts, and the levels, which colour the
-  dashboard.
+  This settings tab lists the thresholds and the offline alerts, and the levels, which only describe
+  usage.
 -->
 <script lang="ts">
   import type { ThresholdTarget as Target } from '../../lib/generated';
@@ -9,6 +9,7 @@
   import { openThresholdForm } from '../../lib/thresholds/open';
   import EntryList from '../thresholds/EntryList.svelte';
   import LevelForm from '../thresholds/LevelForm.svelte';
+  import OfflineList from '../thresholds/OfflineList.svelte';
 
   const editThreshold = (target?: Target) =>
     openThresholdForm(
@@ -17,4 +18,5 @@
 </script>
 
 <EntryList topic="rules" manual={manualLink('alerts', 'change-a-threshold')} edit={editThreshold} />
+<OfflineList />
 <EntryList topic="levels" edit={(fixed?: Target) => openDialog(LevelForm, { fixed })} />

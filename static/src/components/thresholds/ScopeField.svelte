@@ -5,8 +5,8 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { targets } from '../../lib/alerts/targets.svelte';
-  import { fleet } from '../../lib/fleet/fleet.svelte';
   import { SCOPE, scopeName } from '../../lib/messages/thresholds';
+  import { labelsOf } from '../../lib/thresholds/open';
   import { ALL, labelScope, readScope, type Scope } from '../../lib/thresholds/target';
   import Field from '../../ui/Field.svelte';
   import Suggestions from '../alerts/Suggestions.svelte';
@@ -24,7 +24,7 @@
   let typed = $state('');
 
   // Read the labels once, so that the choices do not change while the form is open.
-  const labels = untrack(() => fleet.store.info(fleet.indexOf(host ?? '') ?? -1)?.labels ?? {});
+  const labels = untrack(() => labelsOf(host));
   const labelScopes = Object.entries(labels).map(([name, value]) => labelScope(name, value));
 
   function type(text: string) {

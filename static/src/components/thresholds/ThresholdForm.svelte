@@ -1,6 +1,7 @@
 <!-- This dialog edits the alert threshold of a metric for a host, a label or all hosts. -->
 <script lang="ts">
   import { untrack } from 'svelte';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { ThresholdReplay } from '../../lib/generated';
   import { MAX_HISTORY_NAMES } from '../../lib/generated/constants';
   import { FORM } from '../../lib/messages/settings';
@@ -22,8 +23,8 @@
     type RuleField,
     type TypedValues,
   } from '../../lib/thresholds/draft';
-  import type { ThresholdFormRequest } from '../../lib/thresholds/open';
-  import { ALL, hasLevel } from '../../lib/thresholds/target';
+  import { disksOf, type ThresholdFormRequest } from '../../lib/thresholds/open';
+  import { ALL, hasLevel, isDisk } from '../../lib/thresholds/target';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
@@ -33,14 +34,20 @@
   import ScopeField from './ScopeField.svelte';
 
   const { request, closed }: { request: ThresholdFormRequest; closed: () => void } = $props();
-  const { metrics, scope: first, isFixed = false } = untrack(() => request);
+  const { metrics: given, scope: first, isFixed = false } = untrack(() => request);
+  const host = first?.kind === 'host' ? first.host : undefined;
+  const isForDisks = isDisk(given[0] ?? '');
+  /** The choices. With one disk of a host, its other disks are offered too. */
+  const metrics = [
+    ...new Set([...(isForDisks && host && !isFixed ? disksOf(host) : []), ...given]),
+  ];
 
   const id = $props.id();
   const form = new Form();
-  let name = $state(metrics[0] ?? '');
+  let name = $state(given[0] ?? '');
   let scope = $state.raw(first ?? ALL);
   let typed: TypedValues = $state.raw({});
-  let movesColour = $state(false);
+  let movesHigh = $state(false);
 
   const metric = $derived(name.trim());
   const target = $derived({ metric, scope });
@@ -84,7 +91,7 @@
   const level = detailOf('levels', () => hasLevel(metric) && target);
   const levels = $derived(level.latest?.effective.values ?? {});
   /**
-   * The form can offer to make the level High (red) start at the alert threshold. This is the
+   * The form can offer to make the level High start at the alert threshold. This is the
    * percentage for that offer, or `undefined` if there is nothing to offer.
    */
   const newHigh = $derived.by(() => {
@@ -94,9 +101,16 @@
   });
 
   function chooseMetric(chosen: string) {
+    // The typed values would be wrong in another unit. The unit is empty if it is unknown.
+    if (unit === '' || messages.unitOf(chosen) !== unit) typed = {};
     name = chosen;
-    // Discard the typed values, because the new metric may have another unit.
-    typed = {};
+  }
+
+  /** A disk's usage helps to tell the disks apart. */
+  function choiceText(choice: string): string {
+    const resources = untrack(() => fleet.detail(host ?? ''))?.analysis.resources;
+    const disk = resources?.find((one) => one.name === choice && isDisk(choice));
+    return messages.metricTitle(choice) + (disk ? THRESHOLD.full(disk.percentage) : '');
   }
 
   function type(key: string, text: string) {
@@ -116,7 +130,7 @@
     const turnsOn = now.enabled === false && Object.keys(typed).length > 0;
     await save(target, {
       rules: { ...valuesOf(typed), ...(turnsOn && { enabled: true }) },
-      ...(movesColour && newHigh !== undefined && { levels: levelsWithHigh(levels, newHigh) }),
+      ...(movesHigh && newHigh !== undefined && { levels: levelsWithHigh(levels, newHigh) }),
     });
   }
 
@@ -158,24 +172,23 @@
       bind:value={name}
     />
     <datalist {id}>
-      {#each names.found as one (one)}<option value={one.name}></option>{/each}
+      {#each names.found as one (one)}<option
+          value={one.name}
+          label={messages.metricTitle(one.name)}
+        ></option>{/each}
     </datalist>
   {:else if metrics.length > 1}
     <SelectField
-      label={THRESHOLD.metric}
+      label={isForDisks ? THRESHOLD.disk : THRESHOLD.metric}
       options={metrics}
-      textOf={messages.metricTitle}
+      textOf={choiceText}
       bind:value={() => name, chooseMetric}
     />
   {/if}
   {#if isFixed}
     <p>{messages.SCOPE.legend} <b><bdi>{messages.scopeName(scope)}</bdi></b></p>
   {:else}
-    <ScopeField
-      bind:scope
-      host={first?.kind === 'host' ? first.host : undefined}
-      count={known?.hosts}
-    />
+    <ScopeField bind:scope {host} count={known?.hosts} />
   {/if}
   {#if metric !== ''}<CurrentValueNote topic="rules" {detail} />{/if}
   <div class="form-row">
@@ -187,8 +200,8 @@
   {/if}
   {#if newHigh !== undefined}
     <label class="form-choice">
-      <input type="checkbox" bind:checked={movesColour} />
-      {THRESHOLD.moveColour(newHigh, messages.redFrom(levels))}
+      <input type="checkbox" bind:checked={movesHigh} />
+      {THRESHOLD.moveHigh(newHigh, messages.highFrom(levels))}
     </label>
   {/if}
   <details>

@@ -8,6 +8,7 @@ import { familyUnit } from '../metrics';
 import type { SettingsTable } from '../settings/values';
 import type { ThresholdPart } from '../thresholds/api';
 import { isOn, numberOf, textOf } from '../thresholds/draft';
+import type { Offline } from '../thresholds/offline';
 import { isPattern, type Scope } from '../thresholds/target';
 import { hosts } from './common';
 import { metricName } from './metrics';
@@ -21,7 +22,7 @@ export const SECTION = {
   },
   levels: {
     heading: 'Usage levels',
-    help: 'Levels colour CPU, memory, swap and disks amber (Medium) or red (High). They raise no alerts.',
+    help: 'Levels describe the usage of CPU, memory, swap and disks as Low, Medium or High. They raise no alerts.',
     add: 'Add level',
     condition: 'Levels',
   },
@@ -34,7 +35,11 @@ export const THRESHOLD = {
   heading: (metric: string) =>
     metric === '' ? SECTION.rules.add : `Threshold: ${metricTitle(metric)}`,
   metric: 'Metric',
-  metricHint: 'A name such as cpu_steal, or a pattern such as container:*:memory.',
+  disk: 'Disk',
+  full: (percentage: number) => ` (${format.wholePercentage(percentage)} full)`,
+  open: 'Set a threshold…',
+  metricHint:
+    'Type to search, for example “disk”. A * stands for any name, as in container:*:memory.',
   noMetric: 'Enter the name of a metric',
   automatic: 'automatic',
   noThreshold: 'Enter a value here or under “Alert below”, or turn the threshold off',
@@ -43,21 +48,47 @@ export const THRESHOLD = {
   turnOn: 'Turn on',
   turnOff: 'Turn off',
   turnsOffNarrower:
-    '“Turn off” also turns off the more specific thresholds, except those with enabled = true.',
+    '“Turn off” also turns off the more specific thresholds, unless they were turned on explicitly.',
   inherit: (text: string) => `Reset to: ${text}`,
-  moveColour: (high: number, now: string) => `Also show High (red) from ${high}% instead of ${now}`,
+  moveHigh: (high: number, now: string) =>
+    `Also show usage as High from ${high}% instead of ${now}`,
 } as const;
 
 export const LEVEL = {
   heading: (metric: string) =>
     metric === '' ? SECTION.levels.add : `Levels: ${metricTitle(metric)}`,
   metricHint: 'cpu, memory, swap, disk:* for each disk, or one disk such as disk:/var.',
-  noLevel: 'Only cpu, memory, swap and disks have levels',
+  noLevel: 'Only CPU, memory, swap and disks have levels',
   medium: 'Medium from (%)',
   high: 'High from (%)',
   noPercentage: 'Enter a percentage from 0 to 100',
   order: 'High cannot start below Medium',
 } as const;
+
+export const OFFLINE = {
+  section: {
+    heading: 'Offline alerts',
+    help: 'How long a host may be offline before it raises an alert.',
+  },
+  add: 'Add exception',
+  open: 'Offline alert…',
+  all: 'All hosts',
+  heading: (host: string | undefined) =>
+    host === '' ? 'Offline alert of one host' : `Offline alert: ${host ?? 'all hosts'}`,
+  host: 'Host',
+  unknownHost: 'No host has this name',
+  disabled: 'The rules file turns this alert off.',
+  oftenOff: 'This host is often switched off',
+  allOftenOff: 'All hosts are often switched off',
+  oftenOffHint: 'For laptops and desktops. No offline alert is raised, and an open one ends.',
+  delay: { label: 'Alert after', hint: 'Such as 30s, 5m or 1h.' },
+  shutdownDelay: { label: 'After a shutdown', hint: 'Leave time for a reboot.' },
+} as const;
+
+export function offlineText({ isEnabled, isOftenOff, delay, shutdownDelay }: Offline): string {
+  if (isOftenOff) return 'Often switched off: no offline alert';
+  return isEnabled ? `After ${delay}, or ${shutdownDelay} after a shutdown` : 'Turned off';
+}
 
 export const SCOPE = {
   legend: 'Applies to',
@@ -142,13 +173,13 @@ export function thresholdText(values: SettingsTable, metric: string): string {
   return bounds.join(' or ') + (/^0\D*$/.test(hold) ? '' : ` for ${hold}`);
 }
 
-export const redFrom = (values: SettingsTable): string => amountText(values, 'high', '%');
+export const highFrom = (values: SettingsTable): string => amountText(values, 'high', '%');
 
 /** Describes a threshold, or levels as in `Medium from 25%, High from 75%`. */
 export const entryText = (topic: ThresholdPart, { values, target }: EffectiveThreshold): string =>
   topic === 'rules'
     ? thresholdText(values, target.metric)
-    : `Medium from ${amountText(values, 'medium', '%')}, High from ${redFrom(values)}`;
+    : `Medium from ${amountText(values, 'medium', '%')}, High from ${highFrom(values)}`;
 
 /** The hosts that a threshold's preview leaves out, because they have a more specific threshold. */
 export interface LeftOutHosts {

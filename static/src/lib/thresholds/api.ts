@@ -53,6 +53,7 @@ const PAUSE_MS = 250;
 export function whileTyping<Body>(
   path: string,
   query: () => Readonly<Record<string, string | object>> | false,
+  version: () => unknown = () => 0,
 ): Loader<Body> {
   const pair = ([name, value]: [string, string | object]) =>
     `${name}=${encodeURIComponent(typeof value === 'string' ? value : JSON.stringify(value))}`;
@@ -63,12 +64,20 @@ export function whileTyping<Body>(
       return asked ? `${path}?${Object.entries(asked).map(pair).join('&')}` : undefined;
     },
     {
+      version,
       pauseMs: () => (queryCount++ === 0 ? 0 : PAUSE_MS),
       isTemporary: ({ status }) => status === undefined,
     },
   );
 }
 
-/** Loads the threshold of `target`, and reloads it when that changes. `false` loads nothing. */
+/**
+ * Loads the threshold of `target`; `false` loads nothing. It is reloaded with the settings, so that
+ * after a conflict the form shows the other user's values.
+ */
 export const detailOf = (topic: ThresholdPart, target: () => ThresholdTarget | false) =>
-  whileTyping<ThresholdDetail>(`settings/${topic}/threshold`, target);
+  whileTyping<ThresholdDetail>(
+    `settings/${topic}/threshold`,
+    target,
+    () => PARTS[topic].state?.revision ?? 0,
+  );

@@ -72,5 +72,5 @@ export function valuesOf(typed: TypedValues): SettingsTable {
 /** The levels with HIGH starting at `high`. MEDIUM is lowered if it would not be below HIGH. */
 export function levelsWithHigh(levels: SettingsTable, high: number): SettingsTable {
   const medium = numberOf(textOf(levels, 'medium')) ?? high;
-  return { medium: medium < high ? medium : Math.max(high - 10, high / 2), high };
+  return medium < high ? { high } : { medium: Math.max(high - 10, high / 2), high };
 }

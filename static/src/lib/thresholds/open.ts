@@ -1,8 +1,9 @@
-/** Opens the threshold form from any view. Its code is loaded only when it is needed. */
+/** Opens the forms for thresholds from any view. Their code is loaded only when it is needed. */
 
+import { fleet } from '../fleet/fleet.svelte';
 import { openDialog } from '../open-dialog';
 import { PARTS } from '../settings/part.svelte';
-import type { Scope } from './target';
+import { isDisk, type Scope } from './target';
 
 export interface ThresholdFormRequest {
   /**
@@ -28,3 +29,25 @@ export async function openThresholdForm(request: ThresholdFormRequest): Promise<
   ]);
   await openDialog(Form, { request });
 }
+
+/** Opens the threshold form for `host`, with a choice of its main metrics. */
+export const openHostThresholds = (host: string): Promise<void> =>
+  openThresholdForm({
+    metrics: ['cpu', 'memory', 'swap', ...disksOf(host), 'disk:*', 'load', 'temperature'],
+    scope: { kind: 'host', host },
+  });
+
+/** Opens the form for the offline alert. `OfflineForm` explains `given`. */
+export async function openOfflineForm(given: string | undefined): Promise<void> {
+  const [{ default: Form }] = await Promise.all([
+    import('../../components/thresholds/OfflineForm.svelte'),
+    PARTS.rules.load(),
+  ]);
+  await openDialog(Form, { given });
+}
+
+export const labelsOf = (host = '') => fleet.store.info(fleet.indexOf(host) ?? -1)?.labels ?? {};
+
+/** The metrics of a host's disks, such as `disk:/var`. They are known while the host is shown. */
+export const disksOf = (host: string): string[] =>
+  fleet.detail(host)?.analysis.resources.flatMap(({ name }) => (isDisk(name) ? name : [])) ?? [];

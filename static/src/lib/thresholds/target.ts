@@ -29,6 +29,8 @@ export function readScope(typed: string): Scope {
 
 export const isPattern = (text: string): boolean => /[*?[{]/.test(text);
 
+export const isDisk = (metric: string): boolean => metric.startsWith('disk:');
+
 /** The metrics and patterns for which a threshold can cover `series`, the most common first. */
 export function metricsOfSeries(series: string): string[] {
   const { kind, item = '', column, family } = readMetric(series);

@@ -28,7 +28,7 @@ describe('the form', () => {
 
   it('moves amber below a red that it would reach', () => {
     const levels = { medium: 80, high: 90 };
-    expect([95, 70].map((high) => levelsWithHigh(levels, high).medium)).toEqual([80, 60]);
+    expect([95, 70].map((high) => levelsWithHigh(levels, high).medium)).toEqual([undefined, 60]);
   });
 
   it('offers the metric by which rules evaluate a series', () => {

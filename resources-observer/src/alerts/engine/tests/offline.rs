@@ -10,6 +10,18 @@ fn sent(run: &str, second: u64, cpu: f64) -> Analysis {
 const AT_ONCE: &str = "default.cpu = { raise = 90, hold = \"0s\", clear_hold = \"0s\" }";
 
 #[test]
+fn expected_offline_ends_an_open_alert_at_once() {
+    for (stopping, kind) in [(false, AlertKind::Silent), (true, AlertKind::Stopped)] {
+        let mut stage = Stage::new("");
+        stage.observe(&Analysis { stopping, ..sent("r", 0, 1.0) }, 0);
+        stage.wait(0, 100);
+        stage.engine.set_rules(Rules::parse("r.toml", "host.web.expected_offline = true").unwrap());
+        stage.wait(100, 101);
+        assert_eq!(stage.take_ends(), episode(kind, EndReason::RuleRemoved));
+    }
+}
+
+#[test]
 fn a_client_without_runs_may_replace_a_tracker() {
     let mut stage = Stage::new(AT_ONCE);
     for second in 0..100 {
