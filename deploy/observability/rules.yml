@@ -28,7 +28,7 @@ groups:
       - alert: ResourcesNotificationsFail
         expr: resources_web_failing_notification_targets > 0
         for: 1m
-        annotations: { summary: "{{ $value }} notification targets keep failing; the page shows why" }
+        annotations: { summary: "{{ $value }} notification channels keep failing; the dashboard shows why" }
 
       - alert: ResourcesLinkDown
         expr: sum by (job, instance, link) (resources_links - resources_links_up) > 0

@@ -10,12 +10,16 @@ use serde::{Deserialize, Serialize};
 
 use self::names::{capitalized, name_of};
 pub use self::names::{item_name, owner_name};
+use self::title::{all_clear, headline, subject_with_host};
 pub use self::title::{recurring_title, title};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process};
 use crate::millis::MINUTE_MS;
 use crate::quantity::{amount, size, whole_percentage};
 use crate::text::plain_line;
+
+/// The beginning of a title or a line that reports a problem that has become worse.
+pub const WORSE: &str = "Getting worse: ";
 
 /// The description of an alert, without its host and its times. The wording may change in any
 /// release.
@@ -27,12 +31,23 @@ pub struct AlertText {
     pub summary: Box<str>,
     /// The likely cause, such as `ffmpeg 81%`; may be empty. It does not repeat the summary.
     pub cause: Box<str>,
+    /// If the host or check itself is the problem, the words that follow its name in a title, such
+    /// as `is down`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional))]
+    pub predicate: Option<Box<str>>,
 }
 
 impl AlertText {
     /// Describes a raised `alert`.
     pub fn of(alert: &AlertMessage) -> Self {
         let mut phrases = Phrases::of(alert);
+        let predicate = match phrases.subject {
+            Subject::Host | Subject::Check(_) | Subject::CutOff => {
+                headline(&phrases).strip_prefix(&format!("{} ", phrases.owner)).map(Into::into)
+            }
+            _ => None,
+        };
         // Tables of alerts show the check's name in the host column, so the summary uses a generic
         // word instead.
         match phrases.subject {
@@ -46,58 +61,42 @@ impl AlertText {
         let summary = capitalized(phrases.problem(&phrases.at), alert);
         let causes = [phrases.note_without_predicate(), &phrases.causes];
         let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
-        Self { summary: summary.into(), cause: causes.join("; ").into() }
+        Self { summary: summary.into(), cause: causes.join("; ").into(), predicate }
     }
 }
 
-/// Describes a raised or cleared `alert` in one line. `time` formats a timestamp.
+/// Describes a raised or cleared `alert` in one line of sentences. `time` formats a timestamp.
 pub fn one_line(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
-    let phrases = Phrases::of(alert);
-    let Phrases { subject, name, at, causes, .. } = &phrases;
-    let progress = alert.progress();
-    let ended_ms = alert.end_ms();
-    let (since, ended) = (time(alert.episode_ms()), time(ended_ms));
-    let lasted = duration(ended_ms.saturating_sub(alert.episode_ms()));
-    let note = alert.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
-    let reminder = match progress.lasted_ms {
-        None if progress.is_worse() => "worse: ",
-        _ if alert.repeat.is_some() && !progress.is_worse() => "reminder: ",
-        _ => "",
-    };
-    let (host, is_check) = (phrases.host(), matches!(subject, Subject::Check(_)));
-    let line = match alert.end_reason() {
+    let (phrases, progress) = (Phrases::of(alert), alert.progress());
+    let (since, ended) = (time(alert.episode_ms()), time(alert.end_ms()));
+    let lasted = duration(alert.end_ms().saturating_sub(alert.episode_ms()));
+    let (title, note) = (title(alert), phrases.note());
+    let mut line = match alert.end_reason() {
         None | Some(EndReason::Recovered) if progress.is_dormant() => {
-            format!("{}; the last episode ended at {ended}", title(alert))
+            format!("{title}. The last episode ended at {ended}.")
         }
-        Some(EndReason::Improved) => format!("{}{note}", title(alert)),
-        // The note with the cause comes before the time, because a phone shows only the beginning
-        // of a notification.
-        None if is_check => format!("{reminder}{}{note} (since {since})", phrases.problem("")),
-        None if causes.is_empty() => format!("{reminder}{}{note}", phrases.raised(&since)),
-        // Put a semicolon before the note. After a list of processes, a colon would seem to tie the
-        // note to the last process.
         None => {
-            format!("{reminder}{}, {causes}{}", phrases.raised(&since), note.replacen(':', ";", 1))
+            let prefix = match progress.lasted_ms {
+                None if progress.is_worse() => WORSE,
+                _ if alert.repeat.is_some() && !progress.is_worse() => "Reminder: ",
+                _ => "",
+            };
+            format!("{prefix}{}", capitalized(phrases.raised(&since), alert))
         }
-        Some(EndReason::Recovered) if is_check => format!("{} after {lasted}", phrases.recovered()),
-        // The value may still be beyond its threshold. The note says why that is harmless.
-        Some(EndReason::Recovered) if alert.kind == AlertKind::Level && alert.note.is_some() => {
-            format!("{host}{name}{at} is harmless since {ended}, after {lasted}{note}")
-        }
-        Some(EndReason::Recovered) => {
-            format!("{} since {ended}, after {lasted}", phrases.recovered())
-        }
+        Some(EndReason::Improved) => format!("{title}{note}."),
+        Some(EndReason::Recovered) => capitalized(phrases.recovered(&since, &lasted), alert),
         Some(reason) => {
-            let (why, problem) = (why_ended(reason, alert, name), phrases.problem(""));
-            format!("{host}{why}; the alert \"{problem}\" ended at {ended}, after {lasted}{note}")
+            let (why, problem) =
+                (why_ended(reason, alert), capitalized(phrases.problem(""), alert));
+            format!("{title}{why}. The alert \"{problem}\" ended at {ended}, after {lasted}{note}.")
         }
     };
-    let episodes = progress
-        .recurrence
-        .filter(|it| it.episodes > 1)
-        .map(|it| format!(" ({} times since {})", it.episodes, time(it.first_ms)));
+    if let Some(recurrence) = progress.recurrence.filter(|it| it.episodes > 1) {
+        let first = time(recurrence.first_ms);
+        line += &format!(" This has happened {} times since {first}.", recurrence.episodes);
+    }
     // The name of a process or a directory must not be able to forge a second line.
-    plain_line(&(line + &episodes.unwrap_or_default()))
+    plain_line(&line)
 }
 
 /// The words that follow the name of an alert's subject and say what is wrong with it, such as
@@ -106,7 +105,7 @@ pub fn one_line(alert: &AlertMessage, time: impl Fn(u64) -> String) -> String {
 enum Predicate<'a> {
     /// It failed. This is an event, so sentences say when it happened.
     Failed,
-    /// A lasting state such as `is down`, so sentences say since when it has lasted.
+    /// A lasting state such as `is down`, so sentences say when it began.
     State(&'a str),
 }
 
@@ -150,11 +149,6 @@ impl<'a> Phrases<'a> {
         }
     }
 
-    /// The prefix `db-1: `; empty for an alert about a check or the hub.
-    fn host(&self) -> String {
-        if self.subject.is_of_host() { format!("{}: ", self.owner) } else { String::new() }
-    }
-
     /// Whether a failure of the subject is described by its name and a [`Predicate`].
     fn has_predicate(&self) -> bool {
         matches!(
@@ -192,19 +186,27 @@ impl<'a> Phrases<'a> {
         if is_repeated { rest } else { note }
     }
 
-    /// Describes the problem. `at` is the value suffix, used by the kinds that have a value.
+    /// The note as a suffix, such as `: exited with status 3`; empty if there is none.
+    fn note(&self) -> String {
+        match self.note_without_predicate().trim_end_matches('.') {
+            "" => String::new(),
+            note => format!(": {note}"),
+        }
+    }
+
+    /// Describes the problem without its host. `at` is the value suffix, if one is wanted.
     fn problem(&self, at: &str) -> String {
         let Self { alert, subject, name, .. } = self;
         match alert.kind {
-            AlertKind::Level if at.is_empty() => format!("{name} is at its threshold"),
+            AlertKind::Level if at.is_empty() => format!("{name} has crossed its threshold"),
             AlertKind::Level => format!("{name}{at}"),
             AlertKind::Flapping if *subject == Subject::Host => {
                 "the same alert keeps returning".to_owned()
             }
             AlertKind::Flapping => format!("{name} keeps crossing its threshold"),
-            AlertKind::Filling => format!("{name}{at} is filling"),
-            AlertKind::Unusual => format!("{name}{at} is unusual"),
-            AlertKind::Missing => format!("no {name}"),
+            AlertKind::Filling => format!("{name}{at} is filling up"),
+            AlertKind::Unusual => format!("{name} is unusual{at}"),
+            AlertKind::Missing => format!("{name} is overdue"),
             AlertKind::Failed if self.has_predicate() => format!("{name} {}", self.predicate()),
             AlertKind::Failed => match subject {
                 Subject::SharedName => "two hosts use this name".to_owned(),
@@ -217,76 +219,65 @@ impl<'a> Phrases<'a> {
                 Subject::CutOff => "cut off".to_owned(),
                 _ => format!("{name} failed"),
             },
-            AlertKind::Silent => "no samples".to_owned(),
-            AlertKind::Stopped => "the tracker was stopped".to_owned(),
+            AlertKind::Silent => "offline".to_owned(),
+            AlertKind::Stopped => "shut down, or tracker stopped".to_owned(),
             AlertKind::Restarted => "restarted".to_owned(),
             AlertKind::Clock => "the clock is wrong".to_owned(),
             // A note names the part of the hub that failed. Samples may then still be reaching the
             // broker, so don't claim that none arrive.
             AlertKind::Pipeline if alert.note.is_some() && alert.end_reason().is_none() => {
-                "no host can be watched".to_owned()
+                "monitoring is down".to_owned()
             }
-            AlertKind::Pipeline => "no samples arrive from any host".to_owned(),
+            AlertKind::Pipeline => "no samples are arriving from any host".to_owned(),
         }
     }
 
+    /// The sentences for a raised alert. The cause comes before the time, because a phone shows
+    /// only the beginning of a notification.
     fn raised(&self, since: &str) -> String {
-        let (host, problem) = (self.owner, self.problem(&self.at));
-        match (self.alert.kind, self.subject) {
-            (AlertKind::Flapping, Subject::Host) => {
-                format!("{host} keeps raising and clearing the same alert since {since}")
+        let (headline, note) = (headline(self), self.note());
+        let causes =
+            if self.causes.is_empty() { String::new() } else { format!(" ({})", self.causes) };
+        let is_event = self.has_predicate() && matches!(self.predicate(), Predicate::Failed);
+        let time = match (self.alert.kind, self.subject) {
+            (kind, _) if is_event || kind == AlertKind::Restarted => {
+                return format!("{headline} at {since}{note}.");
             }
-            (AlertKind::Stopped, _) => format!("{host}: {problem} at {since}"),
-            (_, Subject::Service(_) | Subject::Item(..) | Subject::List(_)) => {
-                match self.predicate() {
-                    Predicate::Failed => format!("{host}: {problem} at {since}"),
-                    Predicate::State(_) => format!("{host}: {problem} (since {since})"),
-                }
-            }
-            (AlertKind::Silent, _) => format!("{host} sends {problem} since {since}"),
-            (AlertKind::Restarted, _) => format!("{host} {problem} at {since}"),
-            (_, Subject::Certificate(_)) => problem,
-            (_, Subject::CutOff) => format!("{host} is {problem} since {since}"),
-            _ => format!("{}{problem} since {since}", self.host()),
-        }
+            (_, Subject::Certificate(_)) => return format!("{headline}{note}."),
+            (AlertKind::Silent | AlertKind::Stopped, _) => "Last seen at",
+            (AlertKind::Missing, _) => "It has not been reported since",
+            _ => "The problem began at",
+        };
+        format!("{headline}{causes}{note}. {time} {since}.")
     }
 
-    fn recovered(&self) -> String {
-        let Self { alert, subject, owner: host, name, at, .. } = self;
-        match alert.kind {
-            // Don't say "back to normal": the value may be unchanged, and have become the usual
-            // one.
-            AlertKind::Unusual => format!("{host}: {name}{at} is no longer unusual"),
-            AlertKind::Level => {
-                format!("{host}: {name} is back to normal{at}")
+    /// The sentences for an alert that has recovered.
+    fn recovered(&self, since: &str, lasted: &str) -> String {
+        let (subject, all_clear, at) = (subject_with_host(self), all_clear(self), &self.at);
+        let (now, before) = match (self.alert.kind, self.subject) {
+            (AlertKind::Restarted, _) => return format!("{all_clear} at {since}."),
+            // The value may still be beyond its threshold. The note says why that does no harm.
+            (AlertKind::Level, _) if self.alert.note.is_some() && !at.is_empty() => (
+                format!("{subject} is{at}, but is no longer a problem{}", self.note()),
+                "The problem lasted",
+            ),
+            // Only a usage has a percentage. Any other value may also have been too low.
+            (AlertKind::Level, _) if !at.is_empty() => (
+                format!("{subject} is back{}", at.replacen("at", "to", 1)),
+                if self.alert.percentage.is_some() {
+                    "It was high for"
+                } else {
+                    "The problem lasted"
+                },
+            ),
+            (AlertKind::Filling | AlertKind::Unusual, _) if !at.is_empty() => {
+                (format!("{all_clear}, and is now{at}"), "The problem lasted")
             }
-            AlertKind::Flapping => format!("{host}: {name} is stable again"),
-            AlertKind::Filling => format!("{host}: {name}{at} is no longer filling fast"),
-            AlertKind::Missing => format!("{host}: {name} is no longer missing"),
-            AlertKind::Failed => match subject {
-                _ if is_warning(alert) => format!("{host}: {name} no longer needs attention"),
-                Subject::Service(_) => format!("{host}: {name} is no longer failed"),
-                Subject::List(_) => format!("{host}: {name} reports again"),
-                Subject::SharedName => format!("{host}: only one host uses this name"),
-                Subject::Channel(_) => format!("{name} arrive again"),
-                Subject::HubDisk => "the hub's disk has room again".to_owned(),
-                Subject::HubDatabase => "the hub's database is repaired".to_owned(),
-                Subject::HubPings => format!("{name} can be received again"),
-                Subject::Check(_) => format!("{name} is up again"),
-                Subject::Certificate(_) | Subject::HubCertificate => {
-                    format!("{name} no longer needs renewal")
-                }
-                Subject::CutOff => format!("{host} reaches its targets again"),
-                _ => format!("{host}: {name} is back to normal"),
-            },
-            AlertKind::Silent => format!("{host} sends samples again"),
-            AlertKind::Stopped => format!("{host}: the tracker runs again"),
-            AlertKind::Restarted => format!("{host} is up without another restart"),
-            AlertKind::Clock => format!("{host}: the clock is right again"),
-            AlertKind::Pipeline => {
-                alert.note.as_deref().unwrap_or("samples arrive again").to_owned()
-            }
-        }
+            (AlertKind::Silent | AlertKind::Stopped, _) => (all_clear, "It was offline for"),
+            (_, Subject::Check(_)) => (all_clear, "It was down for"),
+            _ => (all_clear, "The problem lasted"),
+        };
+        format!("{now}. {before} {lasted}.")
     }
 }
 
@@ -296,21 +287,25 @@ fn is_warning(alert: &Alert) -> bool {
         && matches!(Subject::of(alert), Subject::Service(_) | Subject::Item(..))
 }
 
-/// Explains the end of an alert that is not known to have recovered.
-fn why_ended(reason: EndReason, alert: &AlertMessage, name: &str) -> String {
+/// Whether `alert` is the end of a warning whose item has failed, and so gets a new alert.
+pub fn is_worsened_warning(alert: &AlertMessage) -> bool {
+    alert.end_reason() == Some(EndReason::Replaced) && is_warning(alert)
+}
+
+/// The words that continue the title of an alert that ended, but is not known to have recovered.
+fn why_ended(reason: EndReason, alert: &AlertMessage) -> &'static str {
     match reason {
-        EndReason::Replaced => "the problem goes on, replaced by another alert".to_owned(),
-        EndReason::HostRemoved => "no longer watched, as the host was removed".to_owned(),
+        EndReason::Replaced if !is_warning(alert) => ", and the problem continues",
+        EndReason::HostRemoved => ", because the host was removed",
         EndReason::RuleRemoved if alert.progress().paused => {
-            "paused, and not watched until it is resumed".to_owned()
+            ", and will not be monitored until it is resumed"
         }
         EndReason::RuleRemoved if alert.item.as_ref().is_some_and(|item| item.missing) => {
-            format!("{name} was dismissed")
+            ", because it was dismissed"
         }
-        EndReason::RuleRemoved => "no longer watched, as the rule was removed".to_owned(),
-        EndReason::Forgotten => "forgotten and no longer watched, its state is unknown".to_owned(),
-        EndReason::Gone => format!("{name} is gone, its state is unknown"),
-        _ => "its state is unknown".to_owned(),
+        EndReason::RuleRemoved => ", because its rule was removed",
+        EndReason::Forgotten | EndReason::Gone => ", so its state is unknown",
+        _ => "",
     }
 }
 
@@ -322,7 +317,7 @@ fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
     }
     causes.extend(details.full_in_ms.map(|ms| format!("full in {}", duration(ms))));
     causes.extend(details.growth_bytes_per_hour.map(|bytes| match bytes {
-        1.0.. => format!("grows by {} per hour", amount(bytes, "B")),
+        1.0.. => format!("growing by {} per hour", amount(bytes, "B")),
         _ => "not growing".to_owned(),
     }));
     let is_memory = matches!(alert.resource.as_deref(), Some("memory" | "swap"));

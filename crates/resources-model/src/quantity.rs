@@ -18,6 +18,12 @@ pub fn amount(value: f64, unit: &str) -> String {
     }
 }
 
+/// Formats a count with a noun whose plural ends in `s`: `1 host`, `2 hosts`.
+pub fn counted(count: impl ToString + Copy, noun: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {noun}{}", if count == "1" { "" } else { "s" })
+}
+
 /// Formats a size in bytes, such as `6.2 GiB`.
 pub fn size(bytes: u64) -> String {
     amount(bytes as f64, "B")

@@ -15,14 +15,15 @@ use resources_core::contract::{
     TraceParent,
 };
 use resources_core::text::without_direction_marks;
-use resources_model::alert_text::{duration, title};
+use resources_model::alert_text::{WORSE, duration, is_worsened_warning, title};
+use resources_model::quantity::counted;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
 pub(super) use self::listed::ListedAlert;
 use self::listed::{last_messages, leading};
 pub(super) use self::text::Clock;
-use self::text::{add_explanation, line_of, line_without_delay};
+use self::text::{add_explanation, delay_note, line_of};
 use super::summary::Summary;
 
 /// The version of a [`Notification`]'s JSON format.
@@ -185,7 +186,10 @@ impl Notification {
     /// The notification in one line: the text of its only alert, or else the title.
     pub(super) fn subject(&self) -> String {
         match (&*self.alerts, self.group.count) {
-            ([only], 1) if !self.test => line_of(&only.alert, &self.clock),
+            ([only], 1) if !self.test => {
+                let delay = delay_note(&self.alerts, &self.clock).map(|note| format!(" {note}"));
+                line_of(&only.alert, &self.clock) + &delay.unwrap_or_default()
+            }
             _ => self.title(),
         }
     }
@@ -195,10 +199,19 @@ impl Notification {
         let first = match (&self.summary, leading(&self.alerts)) {
             _ if self.test => return TEST_TITLE.to_owned(),
             (Some(summary), _) => return summary.title.clone(),
-            (None, None) => return format!("{} alerts", self.group.count),
+            (None, None) => return counted(self.group.count, "alert"),
             (None, Some(first)) => first,
         };
         let mut title = title(first);
+        // When an item with a warning fails, the warning ends and a new alert is raised.
+        let is_its_warning = |ListedAlert { alert, .. }: &ListedAlert| {
+            is_worsened_warning(alert)
+                && (&alert.host, &alert.resource) == (&first.host, &first.resource)
+        };
+        let is_new = first.state == AlertState::Raised && first.repeat.is_none();
+        if is_new && self.alerts.iter().any(is_its_warning) {
+            title.insert_str(0, WORSE);
+        }
         if let Some((end, _)) = title.char_indices().nth(MAX_TITLE_CHARACTERS) {
             title.replace_range(end.., "…");
         }
@@ -209,14 +222,13 @@ impl Notification {
         }
     }
 
-    /// The lines of each listed alert, and a line that counts the others. With `shows_delay`, the
-    /// line of an old alert says how late it is sent.
+    /// The lines of each listed alert, and a line that counts the others. With `shows_delay`, a
+    /// last line says how late they are sent.
     pub(super) fn lines(&self, shows_delay: bool) -> Vec<String> {
-        let line = if shows_delay { line_of } else { line_without_delay };
         let mut lines = self.summary.as_ref().map(|it| it.lines.clone()).unwrap_or_default();
         for ListedAlert { alert, unacknowledged_ms, .. } in &self.alerts {
             let test = if self.test { "This is a test, not a real alert: " } else { "" };
-            lines.push(test.to_owned() + &line(alert, &self.clock));
+            lines.push(test.to_owned() + &line_of(alert, &self.clock));
             lines.extend(
                 unacknowledged_ms
                     .map(|ms| format!("Nobody has acknowledged this for {}.", duration(ms))),
@@ -226,6 +238,7 @@ impl Notification {
             }
         }
         lines.extend(self.truncated.map(|truncated| format!("… and {truncated} more")));
+        lines.extend(delay_note(&self.alerts, &self.clock).filter(|_| shows_delay));
         lines
     }
 

@@ -10,6 +10,7 @@ use resources_core::contract::{Alert, AlertKind, AlertMessage, Removal};
 use resources_core::usual::HOUR_MS;
 use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::{duration, owner_name, recurring_title, title};
+use resources_model::quantity::counted;
 use resources_model::text::plain_line;
 use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
@@ -193,19 +194,30 @@ impl Ledger {
         let open: Vec<String> = open.into_iter().map(|alert| open_line(alert, now_ms)).collect();
         let recurring = self.recurring(&dormant);
         let period = if schedule.period == Period::Daily { "Daily" } else { "Weekly" };
-        let title = format!(
-            "{period} summary: {}, {} recurring",
-            counted(open.len(), "open problem"),
-            recurring.len()
-        );
+        let title = match (open.len(), recurring.len()) {
+            (0, 0) => "no open problems".to_owned(),
+            (open, 0) => counted(open, "open problem"),
+            (0, recurring) => counted(recurring, "recurring problem"),
+            (open, recurring) => {
+                format!("{}, {recurring} recurring", counted(open, "open problem"))
+            }
+        };
+        let title = format!("{period} summary: {title}");
 
-        let (hosts, checks) = (counted(input.hosts, "host"), counted(input.checks, "check"));
-        let mut lines = vec![format!("The last {} of {hosts} and {checks}.", duration(period_ms))];
+        let monitored = match (input.hosts, input.checks) {
+            (0, 0) => String::new(),
+            (hosts, 0) => format!(" for {}", counted(hosts, "host")),
+            (0, checks) => format!(" for {}", counted(checks, "check")),
+            (hosts, checks) => {
+                format!(" for {} and {}", counted(hosts, "host"), counted(checks, "check"))
+            }
+        };
+        let mut lines = vec![format!("This covers the last {}{monitored}.", duration(period_ms))];
         for (heading, entries) in [
             ("Open", open),
             ("Recurring", recurring),
             ("Uptime", self.uptime(period_ms)),
-            ("Disks that are filling", self.filling(input, period_ms)),
+            ("Disks that are filling up", self.filling(input, period_ms)),
             ("Certificates", certificates(input)),
         ] {
             add_section(&mut lines, heading, &entries);
@@ -221,7 +233,7 @@ impl Ledger {
             problem.episodes > 1 || dormant.iter().any(|alert| problem.is_of(alert))
         };
         let line = |problem: &Problem| {
-            let episodes = counted(problem.episodes as usize, "episode");
+            let episodes = counted(problem.episodes, "episode");
             format!("{} ({episodes})", recurring_title(&problem.alert))
         };
         self.problems.iter().filter(is_recurring).map(line).collect()
@@ -260,10 +272,9 @@ impl Ledger {
         let filling = input.disks.iter().filter_map(|(host, disk, used)| {
             let (.., before) = self.disks.iter().find(|it| (&it.0, &it.1) == (host, disk))?;
             let days = ((100.0 - used) / (used - before) * period_days).ceil().max(1.0);
-            let unit = if days > 1.0 { "days" } else { "day" };
-            let host = input.rules.title(host);
+            let (host, time) = (input.rules.title(host), counted(days, "day"));
             (used - before >= 0.1 && days <= FILLING_DAYS)
-                .then(|| (days, format!("{disk} on {host}: {used:.0}%, full within {days} {unit}")))
+                .then(|| (days, format!("{disk} on {host}: {used:.0}%, full within {time}")))
         });
         soonest_first(filling.collect())
     }
@@ -291,7 +302,7 @@ fn certificates(input: &SummaryInput) -> Vec<String> {
     let line = |(check, days): &(Box<str>, f64)| match days {
         2.0.. => (*days, format!("{check}: expires in {} days", days.floor())),
         0.0.. => (*days, format!("{check}: expires in {} h", (days * 24.0).floor())),
-        _ => (*days, format!("{check}: has expired")),
+        _ => (*days, format!("{check}: expired")),
     };
     soonest_first(input.certificates.iter().map(line).collect())
 }
@@ -299,8 +310,4 @@ fn certificates(input: &SummaryInput) -> Vec<String> {
 fn soonest_first(mut lines: Vec<(f64, String)>) -> Vec<String> {
     lines.sort_by(|one, other| one.0.total_cmp(&other.0).then_with(|| one.1.cmp(&other.1)));
     lines.into_iter().map(|(_, line)| line).collect()
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }

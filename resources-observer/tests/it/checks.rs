@@ -91,7 +91,9 @@ async fn a_dead_target_is_notified_at_once_and_cleared_after_a_restart() {
         (&raised["host"], &raised["resource"]),
         (&"resources.checks".into(), &"check:shop".into())
     );
-    assert!(raised["note"].as_str().expect("a note").starts_with("status 503 from hub, paris"));
+    assert!(
+        raised["note"].as_str().expect("a note").starts_with("status 503 (checked from hub, paris")
+    );
     assert!(down.to_string().contains("https://monitor.example/#/alerts/"), "{down}");
     assert!(now_ms() - raised["since_ms"].as_u64().expect("a time") < 25_000, "it was grouped");
 

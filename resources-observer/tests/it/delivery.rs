@@ -96,11 +96,7 @@ async fn a_gateway_gets_the_text_and_a_secret_in_its_query() {
     running.publish(&alert("a", "web", Raised)).await;
     let call = web.next().await;
     assert_eq!(call.method, "GET");
-    assert!(
-        call.query.starts_with("a=1&key=a%26b&text=web%3A+CPU+at+97%25+since"),
-        "{}",
-        call.query
-    );
+    assert!(call.query.starts_with("a=1&key=a%26b&text=CPU+on+web+is+at+97%25"), "{}", call.query);
     running.end().await;
 }
 
@@ -117,7 +113,10 @@ async fn a_full_mailbox_delays_no_later_mail_to_others() {
     for host in ["web", "db", "cache"] {
         running.publish(&alert(host, host, Raised)).await;
         let mail = mail.next().await;
-        assert!(mail.contains("RCPT TO:<ada@") && mail.contains(&format!("{host}: CPU")), "{mail}");
+        assert!(
+            mail.contains("RCPT TO:<ada@") && mail.contains(&format!("CPU on {host}")),
+            "{mail}"
+        );
     }
     running.end().await;
 }
@@ -155,7 +154,7 @@ async fn mail_that_is_refused_for_its_content_delays_no_later_mail() {
     running.publish(&alert("b", "web", Raised)).await;
     for _ in ["bob", "ada"] {
         let mail = mail.next().await;
-        assert!(mail.contains("web: CPU"), "{mail}");
+        assert!(mail.contains("CPU on web"), "{mail}");
     }
     running.end().await;
 }

@@ -187,7 +187,7 @@ async fn a_webhook_gets_the_alert_with_its_signature_and_trace() {
     let expected: String = expected.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
     assert_eq!(tag, expected);
     let text = chat.body()["text"].as_str().expect("text").to_owned();
-    assert!(text.starts_with("web: CPU at 97% since "), "{text}");
+    assert!(text.starts_with("CPU on web is at 97%. The problem began at "), "{text}");
     assert!(text.contains(" UTC\nhttps://monitor"), "{text}");
     running.end().await;
 }
@@ -431,11 +431,11 @@ async fn an_email_needs_tls_unless_the_settings_say_none() {
     for expected in [
         "MAIL FROM:<monitor@example.com>",
         "To: ops@example.com, ada@example.com",
-        "Subject: [resources] db: CPU at 97% since ",
+        "Subject: [resources] CPU on db is at 97%. ",
         "MIME-Version: 1.0",
         "Auto-Submitted: auto-generated",
         "@example.com>",
-        "\r\n\r\ndb: CPU at 97% since ",
+        "\r\n\r\nCPU on db is at 97%. ",
     ] {
         assert!(first.contains(expected), "{expected:?} is not in\n{first}");
     }
@@ -462,7 +462,7 @@ async fn a_refused_receiver_does_not_affect_the_others() {
         running.publish(&of(id, alert(id, "some", AlertState::Raised))).await;
         let mail = mail.next().await;
         assert!(mail.contains("RCPT TO:<ada@example.com>"), "{mail}");
-        assert!(mail.contains(&format!("some: {id} at 97%")), "{mail}");
+        assert!(mail.contains(&format!("{} on some is at 97%", id.to_uppercase())), "{mail}");
     }
     running.publish(&alert("c", "none", AlertState::Raised)).await;
     let mut rejected = running.rejected().await;

@@ -249,7 +249,7 @@ async fn a_test_says_what_was_sent_and_received_and_leaves_no_incident_open() {
         let channels = Channels::parse("r.toml", &file(&web, name, path, keys)).expect(name);
         let said = channels.test("it", &bus.publisher()).await.expect(name);
         assert!(
-            said.contains("answered 204") && said.contains("example-host: CPU at 97%"),
+            said.contains("answered 204") && said.contains("CPU on example-host is at 97%"),
             "{said}"
         );
         assert!(!said.contains("T0ken") && !said.contains("Us3r"), "{said}");

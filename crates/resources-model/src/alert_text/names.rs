@@ -27,12 +27,12 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
         Subject::List(List::CHECKS) => "the checker".to_owned(),
         Subject::List(kind) => format!("{} monitoring", spelled(kind)),
         Subject::CutOff => "its list of checks".to_owned(),
-        Subject::Certificate(_) => format!("the certificate of {}", owner_name(alert)),
+        Subject::Certificate(_) => format!("the certificate for {}", owner_name(alert)),
         Subject::Channel(name) => format!("notifications to {name}"),
         Subject::HubDisk => "the hub's disk".to_owned(),
-        Subject::HubDatabase => "a database of the hub".to_owned(),
+        Subject::HubDatabase => "one of the hub's databases".to_owned(),
         Subject::HubCertificate => "the hub's certificate".to_owned(),
-        Subject::HubPings => "pings of jobs".to_owned(),
+        Subject::HubPings => "job pings".to_owned(),
     }
 }
 
@@ -43,25 +43,67 @@ pub fn item_name(kind: &str, name: &str) -> String {
 }
 
 fn metric_name(resource: &str, sensor: Option<&str>) -> String {
-    let name = MetricName::of_resource(resource);
-    if let Some((item, column)) = name.item.zip(name.column) {
-        // Leave out the word "used", as in "disk /var at 93%". The value already shows that it is a
-        // usage.
-        return match column.strip_suffix("_used").unwrap_or(column) {
-            "used" | "value" => item_name(name.kind, item),
-            column => format!("{} of {}", spelled(column), item_name(name.kind, item)),
-        };
+    let MetricName { kind, item, column } = MetricName::of_resource(resource);
+    let quantity = quantity_name(kind, column).map(str::to_owned);
+    match (kind, item, column) {
+        ("pressure", Some("io"), Some(column)) => format!("I/O pressure ({column})"),
+        ("pressure", Some(item), Some(column)) => format!("{} pressure ({column})", spelled(item)),
+        ("traffic", _, Some(column)) => format!("this month's traffic ({})", spelled(column)),
+        ("oom", _, Some("recent")) => "the number of recent OOM kills".to_owned(),
+        ("figure" | "service" | "event", Some(_), _) => resource[kind.len() + 1..].to_owned(),
+        (_, Some(item), Some(column)) => {
+            let item = match kind {
+                "network" => item.to_owned(),
+                "smart" => format!("drive {item}"),
+                "zpool" => format!("ZFS pool {item}"),
+                _ => item_name(kind, item),
+            };
+            // Leave out the word "used", as in "disk /var at 93%". The value already shows that it
+            // is a usage.
+            match column.strip_suffix("_used").unwrap_or(column) {
+                "used" | "value" => item,
+                column => format!("{} of {item}", quantity.unwrap_or_else(|| spelled(column))),
+            }
+        }
+        _ => match (quantity, item.or(sensor.filter(|_| kind == "temperature"))) {
+            (Some(quantity), Some(item)) => format!("{quantity} of {item}"),
+            (None, Some(item)) => item_name(kind, item),
+            (quantity, None) => quantity.unwrap_or_else(|| spelled(kind)),
+        },
     }
-    match (resource.split_once(':').unwrap_or((resource, "")), sensor) {
-        (("iowait", ""), _) => "I/O wait".to_owned(),
-        (("temperature", ""), Some(label)) => format!("temperature of {label}"),
-        ((name, ""), _) => spelled(name),
-        (("figure" | "service" | "event", name), _) => name.to_owned(),
-        (("disk_free", mount_point), _) => format!("free space of {mount_point}"),
-        (("network", interface), _) => format!("traffic of {interface}"),
-        ((kind @ ("inodes" | "temperature"), part), _) => format!("{kind} of {part}"),
-        ((kind, part), _) => item_name(kind, part),
-    }
+}
+
+/// A singular noun for what a built-in metric measures, where the metric's own name is not one.
+fn quantity_name(kind: &str, column: Option<&str>) -> Option<&'static str> {
+    Some(match (kind, column.unwrap_or_default()) {
+        ("cpu_iowait", _) => "I/O wait",
+        ("load_1m" | "load_5m" | "load_15m", _) => "load average",
+        ("temperature", _) => "temperature",
+        ("memory_free" | "memory_free_bytes", _) => "free memory",
+        ("memory_cached" | "memory_cached_bytes", _) => "file cache",
+        ("memory_used_bytes", _) => "memory usage",
+        ("swap_used_bytes", _) => "swap usage",
+        ("disk_free", _) | ("zpool", "free") => "free space",
+        ("disk_used", _) => "used space",
+        ("inodes" | "inodes_used", _) => "inode usage",
+        ("busy", _) => "busy time",
+        ("disk_reads", _) | ("device", "reads") => "read rate",
+        ("disk_writes", _) | ("device", "writes") => "write rate",
+        ("disk_read_bytes", _) | (_, "read_bytes") => "read throughput",
+        ("disk_written_bytes", _) | (_, "written_bytes") => "write throughput",
+        ("network" | "container", "received") => "incoming traffic",
+        ("network" | "container", "transmitted") => "outgoing traffic",
+        ("network", _) => "traffic",
+        ("container", "throttled") => "CPU throttling",
+        (_, "restarts") => "restart count",
+        (_, "oom_kills") => "OOM kill count",
+        (_, "errors" | "device_errors" | "data_errors" | "media_errors") => "error count",
+        ("smart", "reallocated") => "reallocated sector count",
+        ("smart", "pending") => "pending sector count",
+        ("check", "duration") => "response time",
+        ("check", "loss") => "packet loss",
+        _ => return None,
+    })
 }
 
 /// Spells an identifier for people: `oom_kills` becomes `OOM kills`.

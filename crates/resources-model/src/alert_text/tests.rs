@@ -6,14 +6,14 @@ use super::*;
 fn titles_and_sentences_use_the_display_name() {
     for (host, kind, resource, expected) in [
         ("nas", "silent", None, "iMac Büro is offline"),
-        ("nas", "level", Some("cpu"), "CPU on iMac Büro is at its threshold"),
+        ("nas", "level", Some("cpu"), "CPU on iMac Büro has crossed its threshold"),
         (Alert::CHECKS, "failed", Some("check:nas"), "iMac Büro is down"),
         (Alert::CHECKS, "failed", Some("check:job:nas"), "iMac Büro is down"),
         (
             Alert::CHECKS,
             "failed",
             Some("certificate:nas"),
-            "The certificate of iMac Büro needs renewal",
+            "The certificate for iMac Büro needs renewal",
         ),
         ("nas", "failed", Some("host-name"), "Two hosts use the name nas"),
     ] {
@@ -23,27 +23,32 @@ fn titles_and_sentences_use_the_display_name() {
         }))
         .unwrap();
         assert_eq!(title(&alert), expected);
+        assert_eq!(AlertText::of(&alert).predicate.as_deref(), expected.strip_prefix("iMac Büro "));
         let line = one_line(&alert, |_| String::new());
         assert_eq!(line.contains("nas"), expected.contains("nas"), "{line}");
     }
 }
 
 #[test]
-fn a_summary_has_the_wording_of_the_notification() {
+fn a_summary_names_the_subject_without_its_host() {
     for (host, kind, resource, summary) in [
         ("db", "level", "q:size:value", "Q size at 10.0 GiB"),
         ("db", "level", "figure:queue", "queue at 10.0 GiB"),
         ("db", "level", "gpu:0:memory", "Memory of GPU 0 at 10.0 GiB"),
-        ("db", "unusual", "disk_free:/", "Free space of / at 10.0 GiB is unusual"),
+        ("db", "level", "pressure:memory:some", "Memory pressure (some) at 10.0 GiB"),
+        ("db", "level", "network:eth0:received", "Incoming traffic of eth0 at 10.0 GiB"),
+        ("db", "level", "smart:A1:pending", "Pending sector count of drive A1 at 10.0 GiB"),
+        ("db", "level", "iowait", "I/O wait at 10.0 GiB"),
+        ("db", "unusual", "disk_free:/", "Free space of / is unusual at 10.0 GiB"),
         ("db", "flapping", "cpu_steal", "CPU steal keeps crossing its threshold"),
-        ("db", "missing", "event:backup", "No backup"),
+        ("db", "missing", "event:backup", "backup is overdue"),
         ("db", "failed", "service:nginx.service", "nginx.service failed"),
         ("db", "failed", "check:a:5432", "Check a:5432 failed"),
         ("db", "failed", "list:ups", "UPS monitoring has stopped reporting"),
         ("db", "failed", "host-name", "Two hosts use this name"),
         ("db", "failed", "cut-off", "Cut off"),
         (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
-        (Alert::PIPELINE, "failed", "hub-pings", "Pings of jobs cannot be received"),
+        (Alert::PIPELINE, "failed", "hub-pings", "Job pings cannot be received"),
         (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
         (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),
         (Alert::PIPELINE, "failed", "hub-certificate", "The hub's certificate needs renewal"),
@@ -54,12 +59,10 @@ fn a_summary_has_the_wording_of_the_notification() {
             "details": {"value": 10_u64 << 30, "unit": "B", "full_in_ms": 60_000},
         }))
         .unwrap();
-        assert_eq!(
-            AlertText::of(&alert),
-            AlertText { summary: summary.into(), cause: "why; full in 1 min".into() }
-        );
+        let text = AlertText::of(&alert);
+        assert_eq!((&*text.summary, &*text.cause), (summary, "why; full in 1 min"));
         let line = one_line(&alert, |_| String::new());
-        assert!(line.contains(&summary[1..]) && !line.contains("resources."), "{line}");
+        assert!(!line.contains("resources."), "{line}");
     }
 }
 
@@ -81,6 +84,8 @@ fn the_cause_does_not_repeat_the_problem() {
         }))
         .unwrap();
         assert_eq!(&*AlertText::of(&alert).cause, cause, "{problem:?}, {note}");
+        let line = one_line(&alert, |_| String::new());
+        assert_eq!(line.contains(&format!(": {note}")), cause == note, "{line}");
     }
 }
 
@@ -95,5 +100,5 @@ fn a_single_episode_is_not_counted() {
         .unwrap();
         one_line(&alert, |_| "03:12".to_owned())
     };
-    assert_eq!(line(2), format!("{} (2 times since 03:12)", line(1)));
+    assert_eq!(line(2), format!("{} This has happened 2 times since 03:12.", line(1)));
 }

@@ -1,7 +1,7 @@
 //! Builds the title of an alert: its subject and its problem, short enough for a lock screen.
 
 use super::names::capitalized;
-use super::{Phrases, Predicate, duration};
+use super::{Phrases, Predicate, WORSE, duration, is_worsened_warning};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{AlertKind, AlertMessage, EndReason};
 use crate::text::plain_line;
@@ -14,20 +14,22 @@ pub fn title(alert: &AlertMessage) -> String {
         (None, Some(ms)) if progress.is_worse() => {
             format!("{} ({} so far)", headline(&phrases), duration(ms))
         }
-        (None, None) if progress.recurrence.is_some() && !progress.is_worse() => {
-            recurring_title(alert)
+        (None, None) if progress.is_worse() => {
+            return plain_line(&format!("{WORSE}{}", capitalized(headline(&phrases), alert)));
         }
+        (None, None) if progress.recurrence.is_some() => recurring_title(alert),
         (None, _) => headline(&phrases),
         (Some(EndReason::Recovered), _) if progress.is_dormant() => {
             format!("{subject} is stable again")
         }
         (Some(EndReason::Recovered), _) => all_clear(&phrases),
         (Some(EndReason::Improved), _) => format!("{subject} still needs attention"),
-        (Some(EndReason::Replaced), _) => format!("{subject}: replaced by another alert"),
+        _ if is_worsened_warning(alert) => format!("{subject} has become worse"),
+        (Some(EndReason::Replaced), _) => format!("{subject} now has a different alert"),
         (Some(EndReason::Gone), _) => format!("{subject} is no longer reported"),
         (Some(_), _) if progress.paused => format!("{} is paused", phrases.owner),
-        (Some(EndReason::Unknown), _) => format!("{subject}: state unknown"),
-        (Some(_), _) => format!("{subject}: no longer watched"),
+        (Some(EndReason::Unknown), _) => format!("the state of {subject} is unknown"),
+        (Some(_), _) => format!("{subject} is no longer monitored"),
     };
     plain_line(&capitalized(title, alert))
 }
@@ -51,10 +53,10 @@ fn short_phrases(alert: &AlertMessage) -> Phrases<'_> {
 }
 
 /// The subject with its host, such as `disk /var on web1`, `web1` or `shop`.
-fn subject_with_host(phrases: &Phrases<'_>) -> String {
+pub(super) fn subject_with_host(phrases: &Phrases<'_>) -> String {
     let host = phrases.owner;
     match phrases.subject {
-        Subject::Host if phrases.alert.kind == AlertKind::Clock => format!("the clock of {host}"),
+        Subject::Host if phrases.alert.kind == AlertKind::Clock => format!("the clock on {host}"),
         Subject::Host | Subject::SharedName | Subject::CutOff => host.to_owned(),
         Subject::Pipeline => "monitoring".to_owned(),
         subject if subject.is_of_host() => format!("{} on {host}", phrases.name),
@@ -63,18 +65,19 @@ fn subject_with_host(phrases: &Phrases<'_>) -> String {
 }
 
 /// The title of a raised alert.
-fn headline(phrases: &Phrases<'_>) -> String {
+pub(super) fn headline(phrases: &Phrases<'_>) -> String {
     let Phrases { alert, name, at, .. } = phrases;
     let (host, subject) = (phrases.owner, subject_with_host(phrases));
     match (alert.kind, phrases.subject) {
-        (AlertKind::Level, _) if at.is_empty() => format!("{subject} is at its threshold"),
+        (AlertKind::Level, _) if at.is_empty() => format!("{subject} has crossed its threshold"),
         (AlertKind::Level, _) => format!("{subject} is{at}"),
         (AlertKind::Flapping, _) => format!("{subject} {}", recurring(phrases)),
-        (AlertKind::Filling, _) => format!("{subject} is filling up"),
+        (AlertKind::Filling, _) if at.is_empty() => format!("{subject} is filling up"),
+        (AlertKind::Filling, _) => format!("{subject} is{at} and filling up"),
         (AlertKind::Unusual, _) => format!("{subject} is unusual{at}"),
         (AlertKind::Missing, _) => format!("{subject} is overdue"),
         (AlertKind::Silent, _) => format!("{host} is offline"),
-        (AlertKind::Stopped, _) => format!("the tracker on {host} was stopped"),
+        (AlertKind::Stopped, _) => format!("{host} was shut down, or its tracker was stopped"),
         (AlertKind::Restarted, _) => format!("{host} restarted"),
         (AlertKind::Clock, _) => format!("{subject} is wrong"),
         (_, Subject::SharedName) => format!("two hosts use the name {host}"),
@@ -94,7 +97,7 @@ const fn recurring(phrases: &Phrases<'_>) -> &'static str {
         (AlertKind::Silent | AlertKind::Stopped, _) => "keeps going offline",
         (AlertKind::Restarted, _) => "keeps restarting",
         (AlertKind::Filling, _) => "keeps filling up",
-        (AlertKind::Missing, _) => "keeps being late",
+        (AlertKind::Missing, _) => "is repeatedly late",
         (_, Subject::Check(_)) => "keeps going down",
         (_, Subject::Service(_)) => "keeps failing",
         (_, Subject::Item(..)) => "keeps having problems",
@@ -103,19 +106,30 @@ const fn recurring(phrases: &Phrases<'_>) -> &'static str {
 }
 
 /// The title of an alert that has recovered.
-fn all_clear(phrases: &Phrases<'_>) -> String {
-    let subject = subject_with_host(phrases);
+pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
+    let (subject, note) = (subject_with_host(phrases), phrases.alert.note.as_deref());
     match (phrases.alert.kind, phrases.subject) {
         (AlertKind::Silent | AlertKind::Stopped, _) => format!("{subject} is back online"),
-        (AlertKind::Filling, _) => format!("{subject} is no longer filling fast"),
+        (AlertKind::Filling, _) => format!("{subject} is no longer filling up"),
+        // Don't say "back to normal": the value may be unchanged, and have become the usual one.
         (AlertKind::Unusual, _) => format!("{subject} is no longer unusual"),
+        (AlertKind::Level, _) if note.is_some() => format!("{subject} is no longer a problem"),
+        (AlertKind::Flapping, _) => format!("{subject} is stable again"),
+        (AlertKind::Restarted, _) => format!("{subject} has stayed up since it restarted"),
         (AlertKind::Missing, _) => format!("{subject} has arrived"),
-        (AlertKind::Clock, _) => format!("{subject} is right again"),
+        (AlertKind::Clock, _) => format!("{subject} is correct again"),
         (_, Subject::SharedName) => format!("only one host uses the name {subject}"),
-        (_, Subject::List(_)) => format!("{subject} reports again"),
-        (_, Subject::Metric(_) | Subject::Service(_) | Subject::Item(..)) => {
-            format!("{subject} is back to normal")
+        (_, Subject::List(_)) => format!("{subject} is reporting again"),
+        (_, Subject::CutOff) => format!("{subject} can reach its targets again"),
+        (_, Subject::Check(_)) => format!("{subject} is up again"),
+        (_, Subject::Certificate(_) | Subject::HubCertificate) => {
+            format!("{subject} no longer needs renewal")
         }
-        _ => phrases.recovered(),
+        (_, Subject::Pipeline) => note.unwrap_or("samples are arriving again").to_owned(),
+        (_, Subject::Channel(_)) => format!("{subject} are being delivered again"),
+        (_, Subject::HubDisk) => format!("{subject} has enough free space again"),
+        (_, Subject::HubDatabase) => "the hub's databases are working again".to_owned(),
+        (_, Subject::HubPings) => format!("{subject} can be received again"),
+        _ => format!("{subject} is back to normal"),
     }
 }

@@ -27,7 +27,7 @@ pub(super) fn length(ms: u64) -> String {
         minutes @ ..2_880 => (minutes / 60, "hour"),
         minutes => (minutes / 1_440, "day"),
     };
-    format!("{count} {unit}{}", if count == 1 { "" } else { "s" })
+    resources_model::quantity::counted(count, unit)
 }
 
 /// Describes the state of the whole page.

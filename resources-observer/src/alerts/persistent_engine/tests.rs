@@ -60,7 +60,7 @@ fn alerts_carry_the_display_name_of_their_host_or_check() {
     let titles =
         persistent.alerts.iter().map(|(alert, _)| resources_model::alert_text::title(alert));
     assert_eq!(titles.collect::<Vec<_>>(), ["Container db failed on Büro", "My Shop is down"]);
-    assert_eq!(persistent.alerts[1].0.note.as_deref(), Some("fails from Büro"));
+    assert_eq!(persistent.alerts[1].0.note.as_deref(), Some("failed (checked from Büro)"));
 }
 
 #[test]

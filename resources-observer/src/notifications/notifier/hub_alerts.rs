@@ -97,7 +97,7 @@ impl HubAlerts {
 
     /// Raises a `pipeline` alert, which says that no samples can arrive, when the broker has had a
     /// problem for `hold_ms` and the engine has not raised such an alert itself. `hold_ms` is
-    /// `None` if no alert may be raised. Clears the alert when the broker works again.
+    /// `None` if no alert may be raised. Clears the alert when the broker is working again.
     pub(super) fn evaluate_broker(
         &mut self,
         state: BrokerState,
@@ -151,9 +151,9 @@ impl HubAlerts {
         // The alert only clears when the free space is 10 % above the threshold. Otherwise it would
         // come and go with every temporary file.
         let lasts = disk.is_some_and(|disk| disk.free_bytes < disk.low_bytes() / 10 * 11);
-        let low = disk
-            .filter(Disk::is_low)
-            .map(|disk| remedy::join(&disk.to_string(), "make room on the observer's host"));
+        let low = disk.filter(Disk::is_low).map(|disk| {
+            remedy::join(&disk.to_string(), "free up disk space on the observer's host")
+        });
         self.evaluate(AlertMessage::HUB_DISK, low.as_deref().map(Cause::of), lasts, now_ms)
     }
 
@@ -270,7 +270,7 @@ impl HubAlerts {
         let mut end = AlertMessage::cleared(Alert { timestamp_ms: now_ms, ..raised }, reason);
         // The default text says that samples arrive again, which the notifier cannot know.
         if end.kind == AlertKind::Pipeline && reason.is_recovery() {
-            end.note = Some("the broker works again".into());
+            end.note = Some("the broker is working again".into());
         }
         end
     }

@@ -306,7 +306,7 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
         "{warning}"
     );
     assert!(notified(2_100, None).is_empty() && notified(500, None).is_empty());
-    assert!(notified(3_000, None).concat().contains("disk has room again"));
+    assert!(notified(3_000, None).concat().contains("disk has enough free space again"));
     let damage = notified(
         3_000,
         Some(FallbackReason::Damaged("state.sqlite: run `resources repair`".into())),

@@ -11,4 +11,9 @@ summary: string,
 /**
  * The likely cause, such as `ffmpeg 81%`; may be empty. It does not repeat the summary.
  */
-cause: string, };
+cause: string, 
+/**
+ * If the host or check itself is the problem, the words that follow its name in a title, such
+ * as `is down`.
+ */
+predicate?: string, };

@@ -4,6 +4,7 @@ import type { Alerting } from "./Alerting";
 import type { AlertsStatus } from "./AlertsStatus";
 import type { EndReason } from "./EndReason";
 import type { HostName } from "./HostName";
+import type { HostStatus } from "./HostStatus";
 import type { Silence } from "./Silence";
 import type { StorageProblem } from "./StorageProblem";
 
@@ -69,7 +70,10 @@ hosts?: Array<[HostName, number]>,
  * The hosts in `hosts` that have an active alert of kind `silent` or `stopped`.
  */
 silent?: Array<HostName>, 
-statuses?: Array<[HostName, import('./HostStatus').HostStatus]>,
+/**
+ * The status of the hosts in `hosts`. A host is left out if none of its alerts is failing now.
+ */
+statuses?: Array<[HostName, HostStatus]>, 
 /**
  * All paused hosts, about which no alert is raised. After a snapshot, this field is present if
  * any host is paused. Otherwise it is present if the paused hosts have changed.

@@ -17,12 +17,12 @@ const MAX_CAUSES_CHARS: usize = 240;
 /// The most characters for the locations of one cause.
 const MAX_LOCATIONS_CHARS: usize = 70;
 
-/// For example, `status 503 from hub, paris; passes from tokyo`.
+/// For example, `status 503 (checked from hub, paris); still up from tokyo`.
 pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     let failures = tally.votes.iter().filter(|(.., vote)| is_failure(*vote));
     let causes = by_cause(failures.map(|(location, reading, _)| (*reading, rules.title(location))));
     let causes = causes.iter().map(|(cause, locations)| {
-        format!("{cause} from {}", join_names(locations, ", ", MAX_LOCATIONS_CHARS))
+        format!("{cause} (checked from {})", join_names(locations, ", ", MAX_LOCATIONS_CHARS))
     });
     let causes = join_names(&causes.collect::<Vec<_>>(), "; ", MAX_CAUSES_CHARS);
     // Locations that have not run the check since the outage began are listed separately. Saying
@@ -40,7 +40,7 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     } else {
         MAX_LOCATIONS_CHARS / 3
     };
-    for (prefix, locations) in [("passes from", current), ("not yet rechecked from", stale)] {
+    for (prefix, locations) in [("still up from", current), ("not yet rechecked from", stale)] {
         if !locations.is_empty() {
             note += &format!("; {prefix} {}", join_names(&locations, ", ", max_chars));
         }
@@ -48,14 +48,18 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     note
 }
 
-/// For example, `all 12 checks fail: timed out (10), name not found (2)`.
+/// For example, `all 12 checks are failing (timed out: 10, name not found: 2)`.
 pub(super) fn describe_failures(failures: &[&Reading]) -> String {
     let causes = by_cause(failures.iter().map(|reading| (*reading, ())));
     let causes: Vec<String> = match &*causes {
         [(only, _)] => vec![only.clone()],
-        _ => causes.iter().map(|(cause, all)| format!("{cause} ({})", all.len())).collect(),
+        _ => causes.iter().map(|(cause, all)| format!("{cause}: {}", all.len())).collect(),
     };
-    format!("all {} checks fail: {}", failures.len(), join_names(&causes, ", ", MAX_CAUSES_CHARS))
+    format!(
+        "all {} checks are failing ({})",
+        failures.len(),
+        join_names(&causes, ", ", MAX_CAUSES_CHARS)
+    )
 }
 
 /// For example, `6 days left, 7% of its lifetime, as seen from hub`.
@@ -79,7 +83,7 @@ fn by_cause<'a, T>(failures: impl Iterator<Item = (&'a Reading, T)>) -> Vec<(Str
     let mut causes: BTreeMap<&str, Vec<T>> = BTreeMap::new();
     for (reading, about) in failures {
         let cause = reading.cause.as_deref().map(str::trim).filter(|cause| !cause.is_empty());
-        causes.entry(cause.unwrap_or("fails")).or_default().push(about);
+        causes.entry(cause.unwrap_or("failed")).or_default().push(about);
     }
     let short = |cause| shortened(&plain_line(cause), MAX_CAUSES_CHARS - MAX_LOCATIONS_CHARS - 20);
     let mut causes: Vec<_> = causes.into_iter().map(|(cause, all)| (short(cause), all)).collect();

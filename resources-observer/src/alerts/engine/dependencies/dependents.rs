@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::quantity::counted;
 
 use super::graph::{Graph, Node, Walk};
 use crate::alerts::engine::name_list::join_names;
@@ -97,8 +98,7 @@ fn with_dependents(graph: Graph<'_>, note: Option<&str>, found: &BTreeSet<Node<'
     let hosts = found.iter().filter(|node| matches!(node, Node::Host(_))).count();
     let counts = [(hosts, "host"), (found.len() - hosts, "check")].into_iter();
     let counts = counts.filter(|(count, _)| *count > 0);
-    let counts =
-        counts.map(|(count, it)| format!("{count} {it}{}", if count == 1 { "" } else { "s" }));
+    let counts = counts.map(|(count, it)| counted(count, it));
     let start = format!(
         "{}{} {} on it: ",
         note.map(|note| format!("{note}; ")).unwrap_or_default(),

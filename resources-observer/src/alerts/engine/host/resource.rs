@@ -59,7 +59,8 @@ impl Resource {
         let mut is_too_high = threshold_rule.is_exceeded_by_usage(was_too_high, usage);
         if is_too_high && threshold_rule.is_memory_plenty(was_too_high, &analysis.resources) {
             is_too_high = false;
-            rule.subject.note = self.too_high.alert.is_raised().then_some("memory is plenty again");
+            rule.subject.note =
+                self.too_high.alert.is_raised().then_some("enough memory is available again");
         }
         if is_too_high {
             rule.subject.severity =

@@ -262,7 +262,10 @@ impl Job {
                     "no ping for {MAX_UNKNOWN_RUNS} runs, though the hub was down during each"
                 ),
                 RunOutcome::Unfinished => {
-                    format!("started, but not finished after {}", duration(rule.longest_run_ms()))
+                    format!(
+                        "started, but has not finished after {}",
+                        duration(rule.longest_run_ms())
+                    )
                 }
                 _ => {
                     let (time, grace) =

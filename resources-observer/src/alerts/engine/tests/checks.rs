@@ -18,7 +18,7 @@ fn a_dead_target_is_one_alert_on_the_sample_that_completes_the_agreement() {
     let samples = world.step();
     world.receive(samples);
     assert_eq!(world.take(), ["+check:shop"]);
-    assert_eq!(world.note(), "status 503 from hub, paris; not yet rechecked from tokyo");
+    assert_eq!(world.note(), "status 503 (checked from hub, paris); not yet rechecked from tokyo");
     assert_eq!((world.published[0].host.as_str(), world.published[0].level), (Alert::CHECKS, None));
     assert_eq!(world.run(200), NONE);
     world.fail(ALL, "shop", "");
@@ -30,7 +30,7 @@ fn a_note_says_that_a_location_passes_once_it_has_checked_again() {
     let mut world = World::new("", THREE);
     world.fail("hub paris", "shop", "refused");
     assert_eq!(world.run(60), ["+check:shop"]);
-    assert_eq!(world.note(), "refused from hub, paris; passes from tokyo");
+    assert_eq!(world.note(), "refused (checked from hub, paris); still up from tokyo");
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn a_rule_sets_locations_holds_and_repeats() {
     assert_eq!(world.run(100), NONE);
     world.fail("tokyo", "shop", "timed out");
     assert_eq!((world.run(30), world.run(10)), (vec![], vec!["+check:shop".into()]));
-    assert_eq!(world.note(), "refused from hub, paris; timed out from tokyo");
+    assert_eq!(world.note(), "refused (checked from hub, paris); timed out (checked from tokyo)");
     assert_eq!(world.run(60), ["+check:shop"]);
     world.fail(ALL, "shop", "");
     assert_eq!((world.run(30), world.run(10)), (vec![], vec!["-check:shop".into()]));
@@ -210,7 +210,7 @@ fn a_location_that_is_cut_off_gets_one_alert_whatever_the_clocks_say() {
         world.fail("hub", "mail", "name not found");
         assert_eq!(world.run(3), NONE, "the others have not checked since");
         assert_eq!(world.run(4), ["+hub cut-off"], "{clock_ms}");
-        assert_eq!(world.note(), "all 2 checks fail: name not found (1), timed out (1)");
+        assert_eq!(world.note(), "all 2 checks are failing (name not found: 1, timed out: 1)");
         assert_eq!(world.run(400), NONE);
         world.at("hub").failing.clear();
         assert_eq!(world.run(13), ["-hub cut-off"]);

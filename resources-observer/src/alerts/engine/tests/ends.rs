@@ -223,7 +223,7 @@ fn a_full_swap_is_an_alert_only_while_memory_is_short_or_unknown() {
     stage.observe_all(800..900, &swap(75.0));
     assert_eq!(stage.take_resources(), fields::about("swap", true));
     stage.observe_all(900..1_000, &swap(30.0));
-    assert_eq!(stage.alerts[0].note.as_deref(), Some("memory is plenty again"));
+    assert_eq!(stage.alerts[0].note.as_deref(), Some("enough memory is available again"));
 
     for (rules, fields) in
         [("", usage(&[("swap", 100.0)])), ("default.swap.memory_above = 0", swap(30.0))]

@@ -141,7 +141,7 @@ fn a_run_that_hangs_alerts_although_another_one_succeeds() {
     hub.ping(Signal::Start, "two", "");
     hub.ping(Signal::Success, "two", "");
     hub.until(30);
-    assert_eq!(hub.notified(), ["started, but not finished after 20 s"]);
+    assert_eq!(hub.notified(), ["started, but has not finished after 20 s"]);
     assert_eq!(hub.runs(), "1 Unfinished, 2 Success 1s");
     hub.ping(Signal::Success, "one", "");
     assert_eq!(hub.runs(), "1 Success 30s, 2 Success 1s");

@@ -79,7 +79,8 @@ fn a_disk_that_was_full_in_an_earlier_episode_notifies_when_a_long_one_ends_full
         _ => 50.0,
     });
     let titles = stage.take_titles();
-    let last = ["Disk /var on web is at 91% (9 min so far)", "Disk /var on web is at 100%"];
+    let last =
+        ["Disk /var on web is at 91% (9 min so far)", "Getting worse: Disk /var on web is at 100%"];
     assert_eq!(titles[titles.len() - 2..], last);
 }
 

@@ -29,7 +29,8 @@ fn an_item_that_has_worked_alerts_after_ten_unknown_minutes_also_across_a_restar
         stage.send(1_500..1_600, &ups(ItemState::Ok));
         assert_eq!(
             stage.take_titles(),
-            ["has stopped reporting", "reports again"].map(|it| format!("{thing} on web {it}"))
+            ["has stopped reporting", "is reporting again"]
+                .map(|it| format!("{thing} on web {it}"))
         );
     }
 }
@@ -58,7 +59,7 @@ fn an_unknown_item_does_not_recover_when_the_state_is_lost() {
     stage.send(700..900, &ups(ItemState::Unknown));
     assert_eq!(stage.take_titles(), [""; 0]);
     stage.send(900..1_000, &ups(ItemState::Ok));
-    assert_eq!(stage.take_titles(), ["UPS rack on web reports again"]);
+    assert_eq!(stage.take_titles(), ["UPS rack on web is reporting again"]);
 }
 
 #[test]
@@ -80,7 +81,7 @@ fn an_unknown_item_keeps_its_alert_under_the_new_name_of_its_host() {
     assert_eq!(stage.alerts[0].id, stage.alerts[1].id);
     assert_eq!(
         stage.take_titles(),
-        ["UPS rack on web has stopped reporting", "UPS rack on nas reports again"]
+        ["UPS rack on web has stopped reporting", "UPS rack on nas is reporting again"]
     );
 }
 

@@ -1,6 +1,7 @@
 //! Tests of problems that change while their alert is open.
 
 use resources_core::contract::{Item, ItemState};
+use resources_model::alert_text::WORSE;
 
 use super::lists::list;
 use super::*;
@@ -21,7 +22,10 @@ fn only_a_new_highest_severity_notifies_and_other_texts_are_updates() {
             Some(problem)
         );
     }
-    assert_eq!(stage.take_titles(), ["UPS a on web is on battery", "UPS a on web is low"]);
+    assert_eq!(
+        stage.take_titles(),
+        ["UPS a on web is on battery", "Getting worse: UPS a on web is low"]
+    );
 }
 
 #[test]
@@ -54,7 +58,8 @@ fn a_disk_notifies_twice_more_on_its_way_to_full() {
     trends::fill(&mut stage, 0..12 * 60, |hours| (91.0 + hours).min(100.0));
     assert_eq!(
         stage.take_titles(),
-        [91, 96, 99].map(|used| format!("Disk /var on web is at {used}%"))
+        [("", 91), (WORSE, 96), (WORSE, 99)]
+            .map(|(worse, used)| format!("{worse}Disk /var on web is at {used}%"))
     );
 }
 
@@ -71,9 +76,13 @@ fn a_disk_that_was_cleaned_up_notifies_when_it_is_full_again_but_not_every_night
     let mut stage = Stage::new("default.filling.enabled = false");
     let is_full = |hours: f64| hours % 24.0 >= 23.0 && !(8.0..10.0).contains(&(hours / 24.0));
     trends::fill(&mut stage, 0..10 * 24 * 60, |hours| if is_full(hours) { 100.0 } else { 91.0 });
-    assert_eq!(stage.take_titles()[1..], ["Disk /var on web is at 100%"; 4]);
+    assert_eq!(stage.take_titles()[1..], ["Getting worse: Disk /var on web is at 100%"; 4]);
     trends::fill(&mut stage, 10 * 24 * 60..11 * 24 * 60, |_| 100.0);
-    assert_eq!(stage.take_titles(), ["Disk /var on web is at 100%"], "after two calm days");
+    assert_eq!(
+        stage.take_titles(),
+        ["Getting worse: Disk /var on web is at 100%"],
+        "after two calm days"
+    );
 }
 
 #[test]

@@ -46,31 +46,43 @@ fn the_generated_text_of_every_kind_of_alert_is_that_of_the_golden_file() {
 }
 
 #[test]
-fn a_late_line_says_so_and_has_the_date_on_another_day() {
-    let silent = || json!({"kind": "silent"});
+fn a_late_notification_says_so_once_and_has_the_date_on_another_day() {
+    let mut late = notification(&json!({"kind": "silent"}), 40 * MINUTE_MS);
+    let offline = "db-1 is offline. Last seen at 03:12.";
+    assert_eq!(late.subject(), format!("{offline} Sent 40 min late."));
+    late.alerts.push(late.alerts[0].clone());
+    assert_eq!(late.lines(true), [offline, offline, "Sent 40 min late."]);
+    late.alerts[1].alert.timestamp_ms += 39 * MINUTE_MS;
+    assert_eq!(late.lines(true)[2], "Sent up to 40 min late.");
     assert_eq!(
-        line(silent(), 40 * MINUTE_MS),
-        "db-1 sends no samples since 03:12 (sent 40 min late)"
+        line(json!({"kind": "silent"}), 24 * 60 * MINUTE_MS),
+        "db-1 is offline. Last seen at 03:12 on 1 Jan. Sent 24 h late."
     );
-    assert_eq!(
-        line(silent(), 24 * 60 * MINUTE_MS),
-        "db-1 sends no samples since 1 Jan 03:12 (sent 24 h late)"
-    );
+}
+
+#[test]
+fn the_title_says_that_a_warning_has_become_a_failure() {
+    let mut fields = json!({"id": "b", "kind": "failed", "resource": "pump:a"});
+    let mut failure = notification(&fields, 0);
+    (fields["id"], fields["level"], fields["reason"]) =
+        (json!("a"), json!("MEDIUM"), json!("replaced"));
+    failure.alerts.extend(notification(&fields, 0).alerts);
+    assert_eq!(failure.title(), "Getting worse: Pump a failed on db-1 (+1 more)");
 }
 
 #[test]
 fn one_alert_is_a_line_and_several_are_counted() {
     let dashboard_url: Url = "https://monitor.example.com/page/".parse().unwrap();
     let one = Notification::example("chat", 5, Some(&dashboard_url), false);
-    assert_eq!(one.subject(), "example-host: CPU at 97% since 00:00 UTC");
+    assert_eq!(one.subject(), "CPU on example-host is at 97%. The problem began at 00:00 UTC.");
     let url = "https://monitor.example.com/page/#/alerts/test-5";
     assert_eq!(one.dashboard_url.as_deref(), Some(url));
     let three = Notification::example("chat", 5, Some(&dashboard_url), true);
     assert_eq!(three.subject(), "CPU on example-host is at 97% (+2 more)");
     assert_eq!(
         three.text(),
-        "example-host: CPU at 97% since 00:00 UTC\n\
-         other-host sends samples again since 00:00 UTC, after 0 s\n… and 1 more\n\
+        "CPU on example-host is at 97%. The problem began at 00:00 UTC.\n\
+         other-host is back online. It was offline for 0 s.\n… and 1 more\n\
          https://monitor.example.com/page/#/alerts/test-5"
     );
     assert_eq!(three.truncated, Some(1));
@@ -86,15 +98,15 @@ fn an_end_without_a_recovery_says_why_and_claims_no_recovery() {
         line(fields, 0)
     };
     for (reason, why) in [
-        ("replaced", "the problem goes on, replaced by another alert"),
-        ("host_removed", "no longer watched, as the host was removed"),
-        ("rule_removed", "no longer watched, as the rule was removed"),
-        ("forgotten", "forgotten and no longer watched, its state is unknown"),
-        ("gone", "disk /var is gone, its state is unknown"),
-        ("of_a_newer_version", "its state is unknown"),
+        ("replaced", "now has a different alert, and the problem continues"),
+        ("host_removed", "is no longer monitored, because the host was removed"),
+        ("rule_removed", "is no longer monitored, because its rule was removed"),
+        ("forgotten", "is no longer monitored, so its state is unknown"),
+        ("gone", "is no longer reported, so its state is unknown"),
+        ("of_a_newer_version", "is unknown"),
     ] {
-        let rest = "the alert \"disk /var is filling\" ended at 03:17, after 5 min";
-        assert_eq!(end("filling", reason), format!("db-1: {why}; {rest}"));
+        let rest = "The alert \"Disk /var is filling up\" ended at 03:17, after 5 min.";
+        assert!(end("filling", reason).ends_with(&format!("/var on db-1 {why}. {rest}")));
         for kind in
             "level flapping unusual missing failed silent stopped restarted clock".split(' ')
         {
@@ -118,7 +130,7 @@ fn only_recoveries_have_the_outcome_recovered() {
     assert_eq!(Notification::of_ends(&[Recovered; 2]).outcome(), Outcome::Recovered);
     assert_eq!(
         Notification::of_ends(&[Forgotten]).title(),
-        "CPU on example-host: no longer watched"
+        "CPU on example-host is no longer monitored"
     );
     assert_ne!(Notification::of_ends(&[Replaced]).id, Notification::of_ends(&[Recovered]).id);
 }
@@ -126,16 +138,19 @@ fn only_recoveries_have_the_outcome_recovered() {
 #[test]
 fn small_values_keep_three_significant_digits() {
     let swap = line(json!({"resource": "swap", "percentage": 0.04321}), 0);
-    assert_eq!(swap, "db-1: swap at 0.0432% since 03:12");
+    assert_eq!(swap, "Swap on db-1 is at 0.0432%. The problem began at 03:12.");
     let errors = line(json!({"resource": "figure:errors", "details": {"value": 0.004}}), 0);
-    assert_eq!(errors, "db-1: errors at 0.004 since 03:12");
+    assert_eq!(errors, "errors on db-1 is at 0.004. The problem began at 03:12.");
 }
 
 #[test]
 fn a_pipeline_alert_with_a_cause_does_not_claim_that_no_samples_arrive() {
     let fields =
         json!({"host": Alert::PIPELINE, "kind": "pipeline", "note": "the broker is unreachable"});
-    assert_eq!(line(fields, 0), "no host can be watched since 03:12: the broker is unreachable");
+    assert_eq!(
+        line(fields, 0),
+        "Monitoring is down: the broker is unreachable. The problem began at 03:12."
+    );
     let fields = json!({"kind": "pipeline", "state": "cleared", "note": "the broker is back"});
-    assert_eq!(line(fields, 0), "the broker is back since 03:17, after 5 min");
+    assert_eq!(line(fields, 0), "The broker is back. The problem lasted 5 min.");
 }

@@ -337,7 +337,7 @@ fn a_broker_that_is_down_is_one_alert_with_its_cause() {
     stage.notifier.evaluate_broker(BrokerState::Unknown, Some(40), stage.now_ms);
     assert_eq!(stage.calls(), NONE);
     stage.notifier.evaluate_broker(BrokerState::Works, Some(40), stage.now_ms);
-    assert_eq!(stage.calls(), ["one pipeline Recovered (the broker works again)"]);
+    assert_eq!(stage.calls(), ["one pipeline Recovered (the broker is working again)"]);
 }
 
 #[test]

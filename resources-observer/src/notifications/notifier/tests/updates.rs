@@ -114,7 +114,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     };
     assert_eq!(notification.title(), "Daily summary: 1 open problem, 1 recurring");
     let expected = [
-        "The last 24 h of 2 hosts and 1 check.",
+        "This covers the last 24 h for 2 hosts and 1 check.",
         "Open:",
         "• Memory on 東京 DB is at 93% (22 h 54 min)",
         "Recurring:",
@@ -122,7 +122,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
         "Uptime:",
         "• unknown for 1 min, while monitoring was down",
         "• 東京 DB: 99.16%, down for 12 min",
-        "Disks that are filling:",
+        "Disks that are filling up:",
         "• /var on 東京 DB: 75%, full within 5 days",
         "Certificates:",
         "• shop: expires in 12 days",
@@ -154,7 +154,9 @@ fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage
     }
     then(&mut stage);
     stage.notifier.summarize(Some(&SummaryInput::default()), 0, DAY_MS);
-    stage.notifier.take_notifications()[0].1.notification.lines(true).pop().unwrap()
+    let summary = stage.notifier.take_notifications().remove(0).1.notification;
+    assert_eq!(summary.title(), "Daily summary: no open problems");
+    summary.lines(true).pop().unwrap()
 }
 
 #[test]

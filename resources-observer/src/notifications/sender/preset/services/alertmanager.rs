@@ -57,7 +57,7 @@ impl Service for Alertmanager {
         Some(Request::json(join_path(url, &["api", "v2", "alerts"]), &json!([body])))
     }
 
-    /// Leaves out the remark "sent … late". Alertmanager is sent each raised alert again every
+    /// Leaves out the remark "Sent … late". Alertmanager is sent each raised alert again every
     /// minute, so every older alert would get that remark.
     fn text(&self, notification: &Notification) -> String {
         notification.lines(false).join("\n")
