@@ -191,14 +191,14 @@ fn table_of_check<'a>(
         || name.chars().all(|c| c == '.')
     {
         return Err(format!(
-            "this is no name of a check; write 1 to {MAX_NAME_CHARS} letters, digits, _, - and ., such \
-             as [check.shop-api]"
+            "this is not a valid check name; write 1 to {MAX_NAME_CHARS} letters, digits, _, - \
+             and ., such as [check.shop-api]"
         ));
     }
     match value.get_ref() {
         DeValue::Table(table) => Ok(table),
         DeValue::Array(_) => Err(format!("write [check.{name}] with single brackets")),
-        _ => Err(format!("`{name}` belongs to no check; {EXAMPLE}")),
+        _ => Err(format!("`{name}` is not inside a check; {EXAMPLE}")),
     }
 }
 
@@ -207,16 +207,16 @@ fn misplaced(name: &str, value: &DeValue<'_>) -> String {
     match (name, value) {
         ("default", _) => "write [default] with single brackets, and its keys below it".to_owned(),
         ("check" | "checks", DeValue::Array(_)) => {
-            format!("checks are no list, each has a name; {EXAMPLE}")
+            format!("checks are not a list: each needs a name; {EXAMPLE}")
         }
         (_, DeValue::Table(_) | DeValue::Array(_)) => match nearest(name, ["check", "default"]) {
             Some("default") => format!("unknown table `{name}`; write [default]"),
             _ => format!("unknown table `{name}`; {EXAMPLE}"),
         },
         _ if catalog::find(name).is_some_and(|key| key.is_inherited) => {
-            format!("`{name}` belongs to no check; write [default] or [check.NAME] above it")
+            format!("`{name}` is not inside a check; write [default] or [check.NAME] above it")
         }
-        _ => format!("`{name}` belongs to no check; {EXAMPLE}"),
+        _ => format!("`{name}` is not inside a check; {EXAMPLE}"),
     }
 }
 
@@ -231,11 +231,11 @@ fn with_remedy(error: toml::de::Error) -> SpannedError {
     let mut error = SpannedError::from(error);
     let remedy = match SerdeErrorKind::of(&error.reason) {
         SerdeErrorKind::DuplicateKey => {
-            "; give each check its own name, and write each key once: several texts are a list, \
+            "; give each check its own name, and write each key once: several values go in a list, \
              such as [\"a\", \"b\"]"
         }
         SerdeErrorKind::InvalidEscape => {
-            "; write a text with backslashes in single quotes, such as '\\d+'"
+            "; write text that has backslashes in single quotes, such as '\\d+'"
         }
         _ => "",
     };

@@ -127,7 +127,7 @@ impl std::fmt::Display for Status {
             Self::Passed => formatter.write_str("passes"),
             Self::Degraded(cause) => write!(formatter, "passes, but: {cause}"),
             Self::Failed(cause) => write!(formatter, "fails: {cause}"),
-            Self::Unknown(cause) => write!(formatter, "cannot be made: {cause}"),
+            Self::Unknown(cause) => write!(formatter, "cannot run: {cause}"),
         }
     }
 }

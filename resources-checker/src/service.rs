@@ -75,7 +75,7 @@ impl Checker {
                     break Err(failure);
                 }
                 tracing::warn!(
-                    "the checker stood still, or the clock was set; all checks begin again"
+                    "the checker was suspended, or the clock was changed; restarting all checks"
                 );
             }
         };

@@ -55,6 +55,12 @@ pub(crate) fn time(timestamp_ms: Option<u64>) -> String {
     }
 }
 
+/// The subject of a sentence with its verb: `1 message was`, `2 messages were`.
+pub(crate) fn were(count: impl ToString + Copy, noun: &str) -> String {
+    let subject = resources_model::quantity::counted(count, noun);
+    format!("{subject} {}", if subject.starts_with("1 ") { "was" } else { "were" })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -84,7 +84,7 @@ quiet on hub sh -c "systemctl daemon-reload && systemctl restart $unit"
 wait_for 60 has_state hub api ok
 
 step 'finding what is wrong'
-quiet reports "^ok .*$unit runs"
+quiet reports "^ok .*$unit is running"
 cp "$machines/hub$file" "$machines/checks.toml"
 echo 'evry = "1s"' >>"$machines/hub$file"
 wait_for 60 reports "^wrong  *checker .*line $(wc -l <"$machines/hub$file")\b"
@@ -96,7 +96,7 @@ wait_for 60 reports '^wrong  *checker .*[Pp]ermission denied'
 on hub chmod 640 $file
 wait_for 60 eval '! reports "^wrong  *checker"'
 quiet on hub systemctl stop $unit
-quiet reports "$unit is enabled, but does not run"
+quiet reports "$unit is enabled, but is not running"
 quiet on hub test -e $results
 quiet on hub systemctl start $unit
 

@@ -129,8 +129,8 @@ printed '^web-01 *192.0.2.2$' || fail "web-01 is not listed: $(cat "$output")"
 
 step 'finding what is wrong'
 quiet on hub resources doctor
-printed 'resources-observer/health: is working' || fail 'doctor does not see the observer'
-[ "$BROKER" = nats ] || printed 'iB of disk space are left' ||
+printed 'resources-observer/health: is running' || fail 'doctor does not see the observer'
+[ "$BROKER" = nats ] || printed 'iB of disk space is left' ||
   fail 'doctor does not see the disk of the broker'
 ! on hub sudo -u nobody resources doctor >"$output" 2>&1 || fail 'doctor succeeds without rights'
 if ! printed 'as root' || [ "$(wc -l <"$output")" != 1 ]; then
@@ -138,9 +138,9 @@ if ! printed 'as root' || [ "$(wc -l <"$output")" != 1 ]; then
 fi
 quiet on hub systemctl enable resources-inspector
 on hub systemctl stop resources-inspector
-quiet reports 'resources-inspector is enabled, but does not run'
+quiet reports 'resources-inspector is enabled, but is not running'
 on hub systemctl start resources-inspector
-quiet reports 'resources-inspector runs'
+quiet reports 'resources-inspector is running'
 on hub systemctl stop resources-observer
 quiet reports 'resources-observer/health does not exist'
 on hub systemctl start resources-observer

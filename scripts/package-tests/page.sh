@@ -97,7 +97,7 @@ echo 'no TOML' >>"$machines/hub$settings/hosts/hosts.toml"
 wait_for 60 reports 'wrong .*hosts/hosts.toml'
 on hub cp /root/hosts.toml $settings/hosts/
 on hub systemctl stop resources-hub
-quiet reports 'wrong +hub +resources-hub is enabled, but does not run'
+quiet reports 'wrong +hub +resources-hub is enabled, but is not running'
 
 step 'rebooting'
 reboot hub

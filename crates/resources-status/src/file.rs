@@ -131,11 +131,12 @@ impl StatusFile {
 impl RawFile {
     fn check(self, directory: &Path) -> Result<Option<StatusFile>, SpannedError> {
         if let Some(extra) = self.show.get(MAX_STATUS_ENTRIES) {
-            let reason = format!("a page shows at most {MAX_STATUS_ENTRIES} entries; remove some");
+            let reason =
+                format!("a status page can show at most {MAX_STATUS_ENTRIES} entries; remove some");
             return Err(SpannedError::of(extra, reason));
         }
         if let Some(extra) = self.note.get(MAX_STATUS_NOTES) {
-            let reason = format!("a file has at most {MAX_STATUS_NOTES} notes; remove old ones");
+            let reason = format!("there can be at most {MAX_STATUS_NOTES} notes; remove old ones");
             return Err(SpannedError::of(extra, reason));
         }
         if let Some(extra) = self.withdrawn.get(MAX_REMEMBERED_INCIDENTS) {
@@ -195,7 +196,8 @@ fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, SpannedE
     let name = values::line("name", raw)?;
     let slug = slug(&name);
     if slug.is_empty() {
-        let reason = "the name has no letter or digit for the address of its badges; add one";
+        let reason =
+            "the name needs a letter or digit, which its badge URLs are made from; add one";
         return Err(SpannedError::of(raw, reason));
     }
     if let Some(other) = earlier.iter().find(|other| other.slug == slug) {

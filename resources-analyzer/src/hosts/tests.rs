@@ -19,7 +19,7 @@ fn each_error_names_its_line_and_what_is_allowed() {
     for (text, line, wanted) in [
         ("[host.a]\nlabel = {}", 2, "`labels`, `note`"),
         ("[host.a]\ndisplay_name = 'A'", 2, "belongs in the rules file"),
-        ("[host.a]\nlabels = { \"a b\" = \"c\" }", 2, "allowed are letters"),
+        ("[host.a]\nlabels = { \"a b\" = \"c\" }", 2, "use only letters"),
         ("[host.a]\nnote = \"a\\u0007\"", 2, "remove it"),
         ("[host.\"a b\"]", 1, "host name"),
         ("\n[host.db.example.com]", 2, "write [host.\"db.example.com\"]"),

@@ -50,7 +50,9 @@ fn parse_entry(entry: Value<'_>) -> Result<Vec<Field>, String> {
         path.ok_or("a condition needs a `path`, such as \"data.state\", or \"$\" for the body")?;
     let conditions = conditions(entries, &OPERATORS)?;
     if conditions.len() > 1 && conditions.contains(&Condition::Exists(false)) {
-        return Err("no field passes `exists = false` and another operator; remove one".to_owned());
+        return Err(
+            "`exists = false` cannot be combined with another operator; remove one".to_owned()
+        );
     }
     conditions.into_iter().map(|condition| Field::new(path, condition)).collect()
 }
@@ -110,6 +112,9 @@ fn expected(value: Value<'_>) -> Result<serde_json::Value, String> {
         DeValue::Boolean(switch) => Some((*switch).into()),
         _ => number(value).ok().map(Into::into),
     };
-    expected
-        .ok_or_else(|| "expect a text, a number, true or false; an element is \"items[0]\"".into())
+    expected.ok_or_else(|| {
+        "compare with text, a number, true or false; to select an element, use a \
+                        path such as \"items[0]\""
+            .into()
+    })
 }

@@ -30,7 +30,7 @@ impl Editable for ChecksFile {
         for (name, check) in checks {
             if has_check(&operator, name) {
                 let reason = format!(
-                    "the operator's file has a check called {name}, too; choose another name, or \
+                    "the checks file already has a check called {name}; choose another name, or \
                      remove one of them"
                 );
                 return Err(EditError::at(&[CHECK, name], reason));
@@ -40,8 +40,9 @@ impl Editable for ChecksFile {
             let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
             if let Some((key, _)) = files.find(|(key, _)| check.get(key.name).is_some()) {
                 let key = key.name;
-                let reason =
-                    format!("the dashboard cannot name a file; set `{key}` in the operator's file");
+                let reason = format!(
+                    "a file cannot be chosen in the dashboard; set `{key}` in the checks file"
+                );
                 return Err(EditError::at(&[CHECK, name, key], reason));
             }
         }

@@ -143,7 +143,7 @@ impl<'a> Keys<'a> {
             let fitting = schemes_of(key).filter(|schemes| !schemes.contains(&scheme))?;
             let fitting: Vec<_> = fitting.iter().map(|it| format!("{}://", it.name())).collect();
             Some(format!(
-                "`{key}` does not fit a url with {}://; remove it, or use {}",
+                "`{key}` does not apply to {}:// URLs; remove it, or use {}",
                 scheme.name(),
                 fitting.join(" or ")
             ))
@@ -222,9 +222,9 @@ impl<'a> Value<'a> {
 
     pub(super) fn text(self) -> Result<&'a str, String> {
         match self.toml().as_str() {
-            Some("") => Err("the text is empty; write one, or remove it".to_owned()),
+            Some("") => Err("the value is empty; enter one, or remove it".to_owned()),
             Some(text) => Ok(text),
-            None => Err("write a text in quotes".to_owned()),
+            None => Err("write text in quotes".to_owned()),
         }
     }
 
@@ -280,7 +280,7 @@ impl<'a> Value<'a> {
         // Reject a list of only plain strings. Its author probably meant several values, and not
         // one concatenated text.
         if self.items().all(|part| part.toml().is_str()) {
-            return Err("write one text; a list joins texts and secrets, as in \
+            return Err("write a single string; a list joins text and secrets, as in \
                         [\"Bearer \", { env = \"TOKEN\" }]"
                 .to_owned());
         }
@@ -309,9 +309,7 @@ impl<'a> Value<'a> {
                 let shown = if was_made_absolute { "at this relative path" } else { &path };
                 hidden(json!({ "file": path })).map_err(|error| error.replace(&path, shown))
             }
-            _ => {
-                Err("write a text in quotes, { env = \"NAME\" } or { file = \"PATH\" }".to_owned())
-            }
+            _ => Err("write text in quotes, { env = \"NAME\" } or { file = \"PATH\" }".to_owned()),
         }
     }
 

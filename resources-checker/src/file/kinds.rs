@@ -146,7 +146,7 @@ pub(super) fn probe(
             tls: (target.scheme == Scheme::Tls).then_some(tls),
             starttls: keys.read("starttls", |value| match target.url.port() {
                 Some(_) => one_of(value, &STARTTLS),
-                None => Err("the url needs a port, as in tls://mail.example.com:587".to_owned()),
+                None => Err("the URL needs a port, as in tls://mail.example.com:587".to_owned()),
             })?,
             send: keys.read("send", Value::payload)?,
             content: content(keys)?,
@@ -174,7 +174,7 @@ fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route
         && Family::of(fixed) != family
     {
         if keys.has("family") {
-            let reason = format!("{fixed} is no address of {family}; remove `family`");
+            let reason = format!("{fixed} is not an {family} address; remove `family`");
             return Err(keys.error("family", reason));
         }
         route.family = None;
@@ -207,7 +207,7 @@ fn tls(keys: &Keys<'_>, authority: Option<Arc<CaCertificates>>) -> Result<Tls, S
 fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, SpannedError> {
     let key = keys.read("client_key", |value| match keys.has("client_certificate") {
         true => pem(&value.path()?),
-        false => Err("a key needs its certificate; add `client_certificate`".to_owned()),
+        false => Err("a private key needs its certificate; add `client_certificate`".to_owned()),
     })?;
     keys.read("client_certificate", |value| {
         let certificates = pem(&value.path()?)?;
@@ -244,18 +244,23 @@ fn question(query_name: &str, keys: &Keys<'_>) -> Result<Dns, SpannedError> {
     let (name, record_type) = match (query_name.parse::<IpAddr>(), written_type) {
         (Ok(address), None | Some(RecordType::PTR)) => (Name::from(address), RecordType::PTR),
         (Ok(_), Some(_)) => {
-            return Err(keys.error("type", "an address has only the type PTR; ask for a name"));
+            return Err(
+                keys.error("type", "an IP address only has PTR records; look up a name instead")
+            );
         }
         (Err(_), _) => {
             let name = Name::from_ascii(format!("{query_name}."));
-            let name = name.map_err(|_| keys.error("url", "the name to ask for is not valid"))?;
+            let name = name.map_err(|_| keys.error("url", "the name to look up is not valid"))?;
             (name, written_type.unwrap_or(RecordType::A))
         }
     };
     let code = keys.read("rcode", |it| one_of(it, &dns::CODES))?.unwrap_or(ResponseCode::NoError);
     let answers = keys.read_all("answers", |it| dns::expected_record(record_type, it.text()?))?;
     if code != ResponseCode::NoError && answers.as_ref().is_some_and(|it| !it.is_empty()) {
-        return Err(keys.error("answers", "only NOERROR has answers; remove them, or `rcode`"));
+        return Err(keys.error(
+            "answers",
+            "only a NOERROR response has records; remove them, or remove `rcode`",
+        ));
     }
     Ok(Dns { name, record_type, code, answers: answers.map(|it| it.into_iter().collect()) })
 }

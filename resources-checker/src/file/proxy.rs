@@ -15,7 +15,7 @@ pub(super) fn parse(text: &str) -> Result<Option<Proxy>, String> {
         return Ok(None);
     }
     let invalid =
-        || format!("this is not the URL of a proxy; {FORMS}, and %-encode a user and a password");
+        || format!("this is not a valid proxy URL; {FORMS}, and %-encode a user and a password");
     let url = Url::parse(text).ok().filter(|_| !text.contains(char::is_control));
     let url = url.filter(|url| matches!(&url[Position::BeforePath..], "" | "/"));
     let url = url.filter(|_| text.contains("://")).ok_or_else(invalid)?;

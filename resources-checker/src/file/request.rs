@@ -41,7 +41,7 @@ pub(super) fn read(
     let mut headers = headers(keys)?;
     if let Some(credentials) = credentials(&url, keys)? {
         if headers.iter().any(|(name, _)| name == AUTHORIZATION) {
-            let reason = "the check has credentials and the header Authorization; remove one";
+            let reason = "the check has both credentials and an Authorization header; remove one";
             return Err(keys.error("headers", reason));
         }
         headers.push((AUTHORIZATION, credentials));
@@ -94,16 +94,18 @@ fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, SpannedErr
     for (name, value) in entries.unwrap_or_default() {
         let reject = |reason: &str| value.error("headers", reason);
         let name = HeaderName::try_from(name)
-            .map_err(|_| reject("the name of a header has no spaces or colons; remove them"))?;
+            .map_err(|_| reject("a header name cannot contain spaces or colons; remove them"))?;
         if [CONTENT_LENGTH, TRANSFER_ENCODING].contains(&name) {
-            return Err(reject(&format!("{name} follows from `body`; remove it")));
+            return Err(reject(&format!("{name} is set automatically from `body`; remove it")));
         }
         if headers.iter().any(|(other, _)| *other == name) {
-            return Err(reject(&format!("{name} is there twice; remove one")));
+            return Err(reject(&format!("{name} appears twice; remove one")));
         }
         let secret = value.secret().map_err(|reason| reject(&reason))?;
         let value = sensitive(&secret).ok_or_else(|| {
-            reject(&format!("the value of {name} has a line end or a control character; remove it"))
+            reject(&format!(
+                "the value of {name} contains a line break or a control character; remove it"
+            ))
         })?;
         headers.push((name, value));
     }
@@ -119,11 +121,15 @@ fn sensitive(text: &str) -> Option<HeaderValue> {
 /// Builds the header for basic authentication, from the URL or from `user` and `password`.
 fn credentials(url: &Url, keys: &Keys<'_>) -> Result<Option<HeaderValue>, SpannedError> {
     let either = |key, in_url: Option<&str>, written: Option<Vec<u8>>| match (in_url, written) {
-        (Some(_), Some(_)) => Err(keys.error(key, format!("the url has a {key}, too; remove one"))),
+        (Some(_), Some(_)) => {
+            Err(keys.error(key, format!("the URL already has a {key}; remove one")))
+        }
         (in_url, written) => Ok(in_url.map(|it| percent_decode_str(it).collect()).or(written)),
     };
     let user = keys.read("user", |value| match value.text()? {
-        user if user.contains(':') => Err("a user has no colon; use `password`".to_owned()),
+        user if user.contains(':') => {
+            Err("a user name cannot contain a colon; use `password`".to_owned())
+        }
         user => Ok(user.into()),
     })?;
     let password = keys.read("password", |value| Ok(value.secret()?.into()))?;

@@ -85,7 +85,9 @@ impl Target {
         // Check two things that the URL parser tolerates: it silently drops line breaks, and if the
         // host is missing it takes the path as the host.
         if text.contains(char::is_control) {
-            return Err("the URL has a line end or a control character; remove it".to_owned());
+            return Err(
+                "the URL contains a line break or a control character; remove it".to_owned()
+            );
         }
         let url = if rest.starts_with('/') { Err(ParseError::EmptyHost) } else { Url::parse(text) };
         let url = url.map_err(|error| describe_error(error, scheme))?;
@@ -99,7 +101,9 @@ impl Target {
         let port = match (scheme, url.port().or(scheme.usual_port())) {
             (Scheme::Ping, None) => 0,
             (Scheme::Ping, Some(_)) => {
-                return Err("ping has no port; remove it, or use tcp://host:port".to_owned());
+                return Err(
+                    "ping does not use a port; remove it, or use tcp://host:port".to_owned()
+                );
             }
             (_, None) => return Err("the port is missing; write tcp://host:port".to_owned()),
             (_, Some(0)) => return Err(describe_error(ParseError::InvalidPort, scheme)),
@@ -110,8 +114,9 @@ impl Target {
         let query_name = match scheme {
             Scheme::Http | Scheme::Https => String::new(),
             Scheme::Dns if has_more => {
-                return Err("write only dns://server/name; the kind of record is a key of its own"
-                    .to_owned());
+                return Err(
+                    "write only dns://server/name; the kind of record has its own key".to_owned()
+                );
             }
             Scheme::Dns => parse_query_name(path)?,
             _ if has_more || !path.is_empty() => {
@@ -168,14 +173,14 @@ fn is_name(name: &str) -> bool {
 
 fn parse_query_name(path: &str) -> Result<String, String> {
     if path.is_empty() {
-        return Err("the name to ask for is missing; write dns://server/name".to_owned());
+        return Err("the name to look up is missing; write dns://server/name".to_owned());
     }
     if let Ok(address) = path.parse::<std::net::IpAddr>() {
         return Ok(address.to_string());
     }
     match Host::parse(path) {
         Ok(Host::Domain(name)) if is_name(&name) => Ok(name.trim_end_matches('.').to_owned()),
-        _ => Err("the name to ask for is not valid; write dns://server/example.com".to_owned()),
+        _ => Err("the name to look up is not valid; write dns://server/example.com".to_owned()),
     }
 }
 

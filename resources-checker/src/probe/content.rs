@@ -96,8 +96,8 @@ impl Content {
         let json: Value = match serde_json::from_slice(without_mark(body)) {
             Ok(json) => json,
             Err(error) => {
-                let step = format!("the JSON breaks in line {} of the body", error.line());
-                return mismatch("body is no JSON", step, true);
+                let step = format!("the JSON is invalid at line {} of the body", error.line());
+                return mismatch("body is not JSON", step, true);
             }
         };
         self.fields.iter().find_map(|field| field.mismatch(&json))

@@ -194,7 +194,10 @@ pub(crate) fn expected_record(record_type: RecordType, text: &str) -> Result<Str
         _ => (has(0, 1).then(|| record.clone()), "host.example.com"),
     };
     valid.ok_or_else(|| {
-        format!("{text:?} is no record of type {record_type}; write one like \"{example}\", or set `type`")
+        format!(
+            "{text:?} is not a valid {record_type} record; write one like \"{example}\", or \
+                 set `type`"
+        )
     })
 }
 

@@ -29,7 +29,7 @@ pub(crate) struct Pattern(pub(super) Regex);
 impl Pattern {
     pub(crate) fn new(text: &str) -> Result<Self, String> {
         Regex::new(text).map(Self).map_err(|error| {
-            format!("{error}; correct the regular expression, or use `contains` for a plain text")
+            format!("{error}; correct the regular expression, or use `contains` for plain text")
         })
     }
 }

@@ -97,7 +97,7 @@ impl Http {
             };
             self.follow_redirect(&mut hop, status, next, trace)?;
         }
-        trace.step("if these redirects are no loop, raise `redirects`");
+        trace.step("if these redirects are not a loop, raise `redirects`");
         Err(failed("too many redirects"))
     }
 

@@ -48,7 +48,8 @@ impl Field {
         }
         let steps = steps(path).ok_or_else(|| {
             format!(
-                "{path:?} is no path; write one such as \"data.items[0].state\", without * or ?"
+                "{path:?} is not a valid path; write one such as \"data.items[0].state\", without \
+                 * or ?"
             )
         })?;
         Ok(Self { path: path.into(), steps: steps.into(), condition })

@@ -108,7 +108,7 @@ impl Tls {
             (None, Host::Ipv4(address)) => (*address).into(),
             (None, Host::Ipv6(address)) => (*address).into(),
             (None, Host::Domain(name)) => ServerName::try_from(name.clone())
-                .map_err(|_| unknown("the host is no valid name for TLS; set `server_name`"))?,
+                .map_err(|_| unknown("the host is not a valid name for TLS; set `server_name`"))?,
         };
         let handshake = Handshake { tls: self, route, starttls, protocol, name };
         // Box the handshake's large future, so that its memory is allocated only during the

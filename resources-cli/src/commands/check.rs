@@ -13,6 +13,7 @@ use resources_core::editing::{self, SettingsDir};
 use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, now_ms};
 use resources_core::text::number;
+use resources_model::quantity::counted;
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
@@ -160,13 +161,13 @@ fn explain(check: &Check, outcome: &Outcome, in_detail: bool) -> String {
     if let Some((left, days)) = value(Number::CertificateLeft).zip(value(Number::CertificateDays)) {
         let expiry = check.expiry(outcome, now_ms());
         let expires_soon = expiry.is_some_and(|it| it.margin(CERTIFICATE_LEFT_PERCENT) < 1.0);
-        let (share, days) = (number(left, 0), number(days.abs(), 0));
+        let (share, days) = (number(left, 0), counted(&number(days.abs(), 0), "day"));
         if left < 0.0 {
-            lines.push(format!("  the certificate expired {days} days ago"));
+            lines.push(format!("  the certificate expired {days} ago"));
         } else if expires_soon || in_detail {
             let advice = if expires_soon { "; renew it" } else { "" };
             lines.push(format!(
-                "  the certificate has {days} days left, {share} % of its lifetime{advice}"
+                "  the certificate has {days} left, {share}% of its lifetime{advice}"
             ));
         }
     }

@@ -97,7 +97,7 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
     };
     let findings = tokio::select! {
         findings = checks => findings?,
-        () = stop.cancelled() => return Err(failure!("stopped before every check was done")),
+        () = stop.cancelled() => return Err(failure!("stopped before all checks had finished")),
     };
     print(&if args.json { findings.json() } else { findings.lines() })?;
     match findings.count_wrong() {

@@ -14,6 +14,7 @@ use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::contract::Kind;
 use resources_core::service::{Failure, parse_duration};
+use resources_model::quantity::counted;
 use resources_observer::filter::Filter;
 use tokio_util::sync::CancellationToken;
 
@@ -131,7 +132,7 @@ pub(crate) async fn run(args: ListenArgs, stop: CancellationToken) -> Result<(),
             _ if !listening => Err(broker.unreachable(duration)),
             None => Ok(()),
             Some(count) => Err(failure!(
-                "{passed} of {count} messages came within {duration:?}"
+                "only {passed} of {} arrived within {duration:?}", counted(count, "message")
             )),
         },
         failure = broker.refused() => Err(failure),

@@ -16,6 +16,7 @@ use self::message_id::{MessageId, MessageSelector};
 use self::queue::RejectedQueue;
 use crate::broker::Broker;
 use crate::output::print;
+use crate::output::were;
 
 /// Show, requeue or delete rejected messages.
 ///
@@ -118,7 +119,7 @@ async fn show(queue: &mut RejectedQueue, selector: &MessageSelector) -> Result<(
     match messages.iter().zip(1..).find(|(message, number)| selector.matches(message, *number)) {
         Some((message, _)) => print(&table::whole(message)),
         None => Err(failure!(
-            "none of the {} rejected messages is {selector}; see `resources rejected list`",
+            "no rejected message is {selector} ({} in the queue); see `resources rejected list`",
             messages.len()
         )),
     }
@@ -135,7 +136,7 @@ async fn requeue(queue: &mut RejectedQueue, selection: &Selection) -> Result<(),
             Ok(()) => {
                 problems.push(format!(
                     "{id} was put back, but is still in the queue of rejected messages, too: the \
-                     link broke; the messages after it stay"
+                     connection was lost; the messages after it stay"
                 ));
                 // When the connection to the broker broke, all received messages returned to the
                 // queue, so no further one can be removed.
@@ -144,7 +145,7 @@ async fn requeue(queue: &mut RejectedQueue, selection: &Selection) -> Result<(),
             Err(reason) => problems.push(format!("{id} stays: {reason}")),
         }
     }
-    print(&format!("{} put back\n", messages_were(count)))?;
+    print(&format!("{} put back\n", were(count, "message")))?;
     all_done(&problems)
 }
 
@@ -156,10 +157,10 @@ async fn delete(queue: &mut RejectedQueue, selection: &Selection) -> Result<(), 
         if queue.remove(message).await {
             count += 1;
         } else {
-            problems.push(format!("{} stays: the link broke", MessageId::of(message)));
+            problems.push(format!("{} stays: the connection was lost", MessageId::of(message)));
         }
     }
-    print(&format!("{} dropped\n", messages_were(count)))?;
+    print(&format!("{} dropped\n", were(count, "message")))?;
     all_done(&problems)
 }
 
@@ -214,10 +215,6 @@ async fn publish_again(broker: &Broker, message: &Delivery) -> Result<(), String
         PublishError::Unroutable(topic) => broker.unroutable(&topic),
         error => error.to_string(),
     })
-}
-
-fn messages_were(count: u64) -> String {
-    if count == 1 { "1 message was".to_owned() } else { format!("{count} messages were") }
 }
 
 fn all_done(problems: &[String]) -> Result<(), Failure> {

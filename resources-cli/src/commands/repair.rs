@@ -8,6 +8,7 @@ use std::time::SystemTime;
 use clap::Args;
 use resources_core::service::{Failure, Unit};
 use resources_core::text::Word;
+use resources_model::quantity::counted;
 use resources_store::OpenError;
 use resources_store::repair::{DatabaseKind, Repaired};
 
@@ -71,7 +72,7 @@ pub(crate) fn run(args: &RepairArgs) -> Result<(), Failure> {
     }
     match left {
         0 => Ok(()),
-        _ => Err(failure!("{left} of {} files have problems", databases.len())),
+        _ => Err(failure!("found problems in {left} of {}", counted(databases.len(), "file"))),
     }
 }
 

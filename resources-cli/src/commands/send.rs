@@ -88,7 +88,8 @@ pub(crate) async fn run(args: SendArgs, stop: CancellationToken) -> Result<(), F
         () = tokio::time::sleep(timeout) => Err(match broker.problem() {
             Some(_) => broker.unreachable(timeout),
             None => failure!(
-                "the broker at {} did not confirm within {:?}; the message may have arrived or not",
+                "the broker at {} did not confirm within {:?}; the message may or may not have \
+                 arrived",
                 broker.url, timeout
             ),
         }),
@@ -126,7 +127,7 @@ fn check(key: &str, body: &str) -> Result<(), String> {
     let broken = text.as_deref().and_then(hints::broken_object);
     let Some(kind) = Kind::of_key(key) else {
         if let Some(broken) = broken {
-            tracing::warn!("{broken}; it is sent as a text");
+            tracing::warn!("{broken}; it is sent as text");
         }
         return Ok(());
     };

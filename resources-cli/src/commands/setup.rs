@@ -163,7 +163,7 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
             ));
         }
     };
-    let unit = unit.ok_or_else(|| failure!("systemd does not run here; run this when it does"))?;
+    let unit = unit.ok_or_else(|| failure!("systemd is not running here; run this once it is"))?;
     prepare::package().await?;
     // Starting the web server creates the directory for the users file.
     systemctl("start", &[WEB]).await?;
@@ -220,7 +220,7 @@ async fn check(dashboard: &DashboardAccess, args: &SetupArgs) -> Result<(), Fail
         && TcpStream::connect(("127.0.0.1", dashboard.port)).await.is_ok()
     {
         return Err(settings_failure!(
-            "another program has port {}; choose another one with --port",
+            "another program is using port {}; choose another one with --port",
             dashboard.port
         ));
     }
@@ -308,7 +308,7 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
     };
     timeout(START_TIMEOUT, listening)
         .await
-        .map_err(|_| failure!("the dashboard does not start; `journalctl -u {WEB}` says why"))
+        .map_err(|_| failure!("the dashboard did not start; `journalctl -u {WEB}` says why"))
 }
 
 fn summary(dashboard: &DashboardAccess, fingerprint: &str) -> String {

@@ -24,6 +24,7 @@ use self::lists::ListPlan;
 use self::progress::Progress;
 use crate::broker::{self, Broker};
 use crate::ledger::LedgerWriter;
+use crate::output::were;
 
 /// Simulate a fleet of hosts.
 ///
@@ -186,9 +187,10 @@ pub(crate) async fn run(args: SimulateArgs, stop: CancellationToken) -> Result<(
     outcome?;
     match (counts.buffered + counts.dropped, problem) {
         (0, _) => Ok(()),
-        (count, None) => Err(failure!("{count} measures were not confirmed")),
+        (count, None) => Err(failure!("{} not confirmed", were(count, "measure"))),
         (count, Some(reason)) => Err(failure!(
-            "{count} measures were not confirmed; the broker at {}: {reason}",
+            "{} not confirmed; the broker at {}: {reason}",
+            were(count, "measure"),
             broker.url
         )),
     }

@@ -12,6 +12,7 @@ use resources_accounts::{
     Users, check_name, parse_expiry,
 };
 use resources_core::service::{Failure, file_parser, now_ms};
+use resources_model::quantity::counted;
 use resources_web::{check_users_path, default_users};
 use tokio_util::sync::CancellationToken;
 use url::Url;
@@ -233,8 +234,8 @@ pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), F
                 ),
                 _ => String::new(),
             };
-            let plural = if browsers == 1 { "" } else { "s" };
-            print(&format!("{name} was signed out in {browsers} browser{plural}.{rest}\n"))
+            let browsers = counted(browsers, "browser");
+            print(&format!("{name} was signed out in {browsers}.{rest}\n"))
         }
         Action::Link { name, until, mut web, wall } => {
             let secret = Secret::random().map_err(Failure::failed)?;

@@ -242,7 +242,7 @@ impl LocalHub {
     pub(crate) fn lock_for_restore(self) -> Result<RestoreLocks, Failure> {
         match self.layout {
             HubLayout::Package if Unit::read("resources-web")?.is_none() => {
-                Err(failure!("systemd does not run here; run this when it does"))
+                Err(failure!("systemd is not running here; run this once it is"))
             }
             HubLayout::Compose => {
                 Ok(RestoreLocks { _databases: restore::lock_databases()?, volume: None })

@@ -91,7 +91,7 @@ async fn missing_and_duplicated_samples_are_shown_by_host() {
     let web = serve(|host, _| if host == "c" { Value::Null } else { history(12, &[[0, 9]]) }).await;
     let output = run(&["audit", "--web", &web, "--json", &ledger]).await;
     assert_eq!(output.status.code(), Some(1));
-    assert!(errors(&output).contains("10 are missing, 2 duplicated"), "{}", errors(&output));
+    assert!(errors(&output).contains("10 missing and 2 duplicated"), "{}", errors(&output));
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(report["exact"], false);
     assert_eq!(

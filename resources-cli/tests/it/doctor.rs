@@ -106,7 +106,7 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
     });
     broker.send(&["web.alert", &alert.to_string()]).await;
     diagnose_until(&broker, "the alert is shown", |_, report| {
-        finding(report, "alerts").1.contains("web sends no samples")
+        finding(report, "alerts").1.contains("web is offline")
     })
     .await;
     let silence = serde_json::json!({
@@ -115,7 +115,7 @@ async fn an_installation_is_checked_from_its_first_start_on(broker: Broker) {
     });
     broker.send(&["web.silence", &silence.to_string()]).await;
     let (_, text) = finding(&diagnose(&broker).await.1, "alerts");
-    assert!(text.contains("web sends no samples"), "a silence hides no alert: {text}");
+    assert!(text.contains("web is offline"), "a silence hides no alert: {text}");
 
     bus.close().await;
     diagnose_until(&broker, "no analyzer is left", |code, report| {
@@ -166,7 +166,7 @@ async fn a_named_listener_is_checked(broker: Broker) {
     let mut listener = bus.subscribe(source, NonZeroU16::MIN);
     assert!(listener.ready().await);
     let (status, text) = check().await;
-    assert!(status == "ok" && text.contains(" 1; events that wait: 0"), "{text}");
+    assert!(status == "ok" && text.contains(" 1; events waiting: 0"), "{text}");
     bus.close().await;
     broker.send(&["ring"]).await;
     eventually("no program listens, and one event waits", async || {
@@ -194,7 +194,7 @@ async fn a_queue_with_other_arguments_is_reported() {
     let checks = report["checks"].as_array().expect("checks");
     let different = checks.iter().any(|finding| {
         let text = finding["text"].as_str().unwrap_or_default();
-        text.contains(".measures`") && text.contains("declared with other arguments")
+        text.contains(".measures`") && text.contains("declared with different arguments")
     });
     assert!(different, "{report}");
 }
@@ -237,7 +237,7 @@ async fn an_analyzer_that_hangs_is_wrong(broker: Broker) {
         }
     });
     let report = diagnose_until(&broker, "measures are published", |_, report| {
-        report.to_string().contains("none was analysed")
+        report.to_string().contains("nothing was analysed")
     })
     .await;
     assert_eq!(finding(&report, "measures").0, "wrong");
@@ -295,7 +295,7 @@ async fn offline_hosts_and_shared_names_are_listed_and_a_missing_base_path_is_na
         status == "warning" && text.contains("db is offline") && text.contains("was stopped")
     })
     .await;
-    assert!(check("/monitor", "names").await.1.contains("two hosts send under the name web"));
+    assert!(check("/monitor", "names").await.1.contains("two hosts use the name web"));
     stop.cancel();
     in_time("the server stops", serving).await.expect("no panic").expect("no error");
     bus.close().await;

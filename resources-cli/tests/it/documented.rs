@@ -144,7 +144,7 @@ async fn try_page(stage: &Stage, name: &str, page: &str) {
     let dir = dir_with_files();
     for example in examples(page) {
         let Outcome { code, output } = in_time(example, stage.run(example, dir.path())).await;
-        // Exit code 1 can be correct, for example if nobody listens or no message was rejected.
+        // Exit code 1 can be correct, for example if nobody listens or no messages were rejected.
         assert!(matches!(code, None | Some(0 | 1)), "{name}: {example}\n{output}");
         let is_refused = ["status 400", "status 405"].iter().any(|one| output.contains(one));
         assert!(!is_refused, "{name}: {example}\n{output}");

@@ -98,7 +98,7 @@ async fn rejected_messages_are_listed_shown_put_back_and_dropped(broker: Broker)
     let back = in_time("it is back", measures.next()).await.expect("an open bus");
     assert_eq!(&*back.topic, "one.measure");
     let (_, text, _) = rejected(&broker, &["list"]).await;
-    assert_eq!(text, "no message was rejected\n");
+    assert_eq!(text, "no messages were rejected\n");
     bus.close().await;
 }
 

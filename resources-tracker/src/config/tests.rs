@@ -92,7 +92,7 @@ fn the_error_names_an_invalid_setting_and_its_allowed_values() {
         ("--host me --interval 0.1005", "--interval", "whole milliseconds"),
         ("--host a*b", "--host", "letters, digits"),
         ("--host me --label =web", "--label", "name"),
-        ("--host me --label rôle=web", "--label", "allowed are letters"),
+        ("--host me --label rôle=web", "--label", "use only letters"),
         ("--host me --label a=1,a=2", "--label", "twice"),
         ("--host me --send-every 61s", "--send-every", "at most 1m"),
         ("--host me --buffer 5", "--buffer", "128"),

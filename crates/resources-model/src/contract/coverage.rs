@@ -149,7 +149,7 @@ impl UnreadableCode {
         match self {
             Self::DbusAbsent => (
                 "failed services",
-                "are not reported: D-Bus does not run",
+                "are not reported: D-Bus is not running",
                 "install the package dbus and run `systemctl start dbus`",
             ),
             Self::DbusRefused => (

@@ -48,7 +48,8 @@ impl HostName {
             let foreign = |c: &char| !(c.is_ascii() && allowed(&(*c as u8)));
             let character = name.chars().find(foreign).unwrap_or_default();
             return invalid(format!(
-                "host name {name:?} holds {character:?}; allowed are letters, digits, '-', '_' and '.'"
+                "host name {name:?} contains {character:?}; use only letters, digits, '-', '_' \
+                 and '.'"
             ));
         }
         if name.starts_with('.') || name.ends_with('.') || name.contains("..") {

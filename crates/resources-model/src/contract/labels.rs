@@ -49,8 +49,8 @@ impl Labels {
                 && let Some(second) = second_label(value)
             {
                 return invalid(format!(
-                    "label {name} holds another one, {second}; separate labels with a comma, or write \
-                     {name}=\"{value}\" if that is the value"
+                    "label {name} contains another label, {second}; separate labels with a comma, \
+                     or write {name}=\"{value}\" if that is the value"
                 ));
             }
             if read.insert(name.into(), value.into()).is_some() {
@@ -125,8 +125,8 @@ fn check_name(name: &str) -> Result<(), LabelError> {
     match name.chars().find(|character| !is_allowed(*character)) {
         None => Ok(()),
         Some(character) => invalid(format!(
-            "label name {name:?} holds {character:?}; allowed are letters, digits, '-', '_', '.' and \
-             '/', as in role=web or the tag prod"
+            "label name {name:?} contains {character:?}; use only letters, digits, '-', '_', '.' \
+             and '/', as in role=web or the tag prod"
         )),
     }
 }
@@ -140,9 +140,9 @@ fn check_value(name: &str, value: &str) -> Result<(), LabelError> {
     }
     match value.chars().find(|character| !is_shown(*character)) {
         None => Ok(()),
-        Some(character) => {
-            invalid(format!("the value of label {name} holds {character:?}, which cannot be shown"))
-        }
+        Some(character) => invalid(format!(
+            "the value of label {name} contains {character:?}, which cannot be shown"
+        )),
     }
 }
 

@@ -76,7 +76,7 @@ impl TryFrom<Pair> for Thresholds {
 
 /// Why two numbers are not thresholds.
 #[derive(Debug, Clone, Copy, PartialEq, thiserror::Error)]
-#[error("thresholds must hold 0 ≤ medium ≤ high ≤ 100, not medium {medium} and high {high}")]
+#[error("thresholds must satisfy 0 ≤ medium ≤ high ≤ 100, not medium {medium} and high {high}")]
 pub struct ThresholdsError {
     medium: f64,
     high: f64,

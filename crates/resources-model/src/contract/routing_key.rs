@@ -145,7 +145,7 @@ impl Topic {
             "" => invalid("it is empty"),
             _ if text.len() > 255 => invalid("it has more than 255 bytes"),
             _ if text.contains(|c: char| c.is_whitespace() || c.is_control()) => {
-                invalid("it holds white space or control characters")
+                invalid("it contains white space or control characters")
             }
             _ if text.contains(['*', '#']) => invalid("'*' and '#' are for patterns"),
             _ if text.split('.').any(str::is_empty) => invalid("it has an empty word"),

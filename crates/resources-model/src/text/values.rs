@@ -78,7 +78,7 @@ pub fn parse_traffic(text: &str) -> Result<f64, String> {
         Some(number * factor(prefix)? * bits / 8.0).filter(|bytes| bytes.is_finite())
     });
     let examples = "bytes as in \"100MB/s\", or bits as in \"800Mbit/s\"";
-    bytes.ok_or_else(|| invalid_value(text, "traffic", examples))
+    bytes.ok_or_else(|| invalid_value(text, "traffic rate", examples))
 }
 
 /// The factor of a prefix in lower case: 1000 for `k`, 1024 for `ki`.
@@ -151,7 +151,7 @@ fn invalid_value(text: &str, thing: &str, examples: &str) -> String {
     if text.as_bytes().windows(3).any(is_in_number) {
         return format!("{text:?} has a comma; write decimals with a point, and thousands without");
     }
-    format!("{text:?} is no {thing}; write {examples}")
+    format!("{text:?} is not a valid {thing}; write {examples}")
 }
 
 #[cfg(test)]

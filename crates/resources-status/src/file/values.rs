@@ -33,7 +33,7 @@ pub(super) fn lines(key: &str, raw: &Text) -> Result<String, SpannedError> {
 
 fn bounded(key: &str, raw: &Text, text: &str, max: usize) -> Result<String, SpannedError> {
     let reason = match text.trim().chars().count() {
-        0 => format!("`{key}` is empty; write a text"),
+        0 => format!("`{key}` is empty; enter some text"),
         count if count > max => format!("`{key}` has {count} characters; write at most {max}"),
         _ => return Ok(text.trim().to_owned()),
     };
@@ -47,7 +47,7 @@ pub(super) fn texts(key: &str, raw: Option<&Spanned<Value>>) -> Result<Vec<Text>
     let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
     let text = |one: &Value| Some(Spanned::new(raw.span(), one.as_str()?.to_owned()));
     all.iter().map(text).collect::<Option<_>>().ok_or_else(|| {
-        SpannedError::of(raw, format!("`{key}` takes a text in quotes, or a list of such texts"))
+        SpannedError::of(raw, format!("`{key}` must be text in quotes, or a list of such strings"))
     })
 }
 
@@ -58,8 +58,8 @@ pub(super) fn check(raw: &Text) -> Result<Box<str>, SpannedError> {
     if (1..=64).contains(&bare_name.len()) && bare_name.chars().all(is_allowed) {
         return Ok(name.into());
     }
-    let reason = "this is no name of a check; write the NAME of one [check.NAME] in a checks file, \
-                  or job:NAME for a job";
+    let reason = "this is not a valid check name; write the NAME of one [check.NAME] in a checks \
+                  file, or job:NAME for a job";
     Err(SpannedError::of(raw, reason))
 }
 
@@ -88,8 +88,8 @@ pub(super) fn address(raw: &Text) -> Result<String, SpannedError> {
             && url.fragment().is_none()
     };
     let url = Url::parse(raw.get_ref().trim()).ok().filter(is_plain).ok_or_else(|| {
-        let reason = "`url` is no address for visitors; write one without credentials, `?` or `#`, \
-                      such as https://status.example.com/";
+        let reason = "`url` is not an address that visitors can use; write one without \
+                      credentials, `?` or `#`, such as https://status.example.com/";
         SpannedError::of(raw, reason)
     })?;
     Ok(format!("{}/", url.as_str().trim_end_matches('/')))
@@ -98,7 +98,10 @@ pub(super) fn address(raw: &Text) -> Result<String, SpannedError> {
 /// Parses the origin of a site that may embed the page in a frame.
 pub(super) fn site(raw: &Text) -> Result<String, SpannedError> {
     let invalid = |remedy: &str| {
-        SpannedError::of(raw, format!("{:?} is no site for frames; {remedy}", raw.get_ref()))
+        SpannedError::of(
+            raw,
+            format!("{:?} is not a valid site for embedding; {remedy}", raw.get_ref()),
+        )
     };
     let origin = OriginRule::parse(raw.get_ref()).map_err(|remedy| invalid(&remedy))?.to_string();
     // The host of a URL may contain `;`, `,` and `*`, which have a meaning in a content security
@@ -106,7 +109,7 @@ pub(super) fn site(raw: &Text) -> Result<String, SpannedError> {
     if origin.chars().all(|c| c.is_ascii_alphanumeric() || "-.:/".contains(c)) {
         return Ok(origin);
     }
-    Err(invalid("write each site by its whole name, such as https://www.example.com"))
+    Err(invalid("write each site's full address, such as https://www.example.com"))
 }
 
 /// Parses a TOML date-time, with or without quotes. A time without an offset is in `zone`.
@@ -126,7 +129,7 @@ pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, 
     };
     time.and_then(read).ok_or_else(|| {
         let reason = format!(
-            "`{key}` is no date with a time of day; write 2026-01-31 18:00, or with an offset \
+            "`{key}` is not a date and time; write 2026-01-31 18:00, or with an offset \
              2026-01-31T18:00:00+01:00"
         );
         SpannedError::of(raw, reason)

@@ -62,7 +62,7 @@ pub(super) async fn evaluate(
         }
         let unpacked = tokio::task::spawn_blocking(move || unpack(&body, is_gzip, is_cut, limit));
         let unpacked = unpacked.await.ok().flatten();
-        (body, is_cut) = unpacked.ok_or_else(|| failed(format!("body is no valid {coding}")))?;
+        (body, is_cut) = unpacked.ok_or_else(|| failed(format!("body is not valid {coding}")))?;
     }
     let body = charset::to_utf8(body, content_type, is_cut);
     content.examine(body, is_cut).await?.1.map_or(Ok(()), |mismatch| Err(mismatch.report(trace)))

@@ -139,9 +139,9 @@ const CERTIFICATES: &str = r#"set -e
     make client root "${p}256" extendedKeyUsage=clientAuth;  make overruled root "${p}256" ${ca}subjectAltName=DNS:a
     cat root.pem self.pem >trusted.pem"#;
 
-const CIPHERS: &str = "made: the checker does not support the server's ciphers";
+const CIPHERS: &str = "run: the checker does not support the server's ciphers";
 
-const GROUPS: &str = "made: the checker does not support the server's key exchange";
+const GROUPS: &str = "run: the checker does not support the server's key exchange";
 
 /// Each server's certificate, its options for `openssl s_server`, and part of the expected status.
 const SERVERS: &[(&str, &str, &str)] = &[
@@ -160,14 +160,14 @@ const SERVERS: &[(&str, &str, &str)] = &[
     ("rsa", "-tls1_2 -cipher ECDHE-RSA-AES128-SHA", CIPHERS),
     ("rsa", "-groups P-521", GROUPS),
     ("rsa", "-tls1_2 -groups P-521 -cipher ECDHE", GROUPS),
-    ("p521", "-tls1_2", "made: the checker does not support the server's key type"),
-    ("pss", "-tls1_2", "made: the checker does not support the server's key type"),
-    ("p521", "", "made: the checker cannot verify the server's key type"),
-    ("pss", "", "made: the checker cannot verify the server's key type"),
-    ("by521", "", "made: the checker cannot verify a signature"),
-    ("sha512", "", "made: the checker cannot verify a signature"),
-    ("policy", "", "made: the checker cannot verify a critical policy"),
-    ("deep", "", "made: the checker cannot verify a certificate without subjectAltName"),
+    ("p521", "-tls1_2", "run: the checker does not support the server's key type"),
+    ("pss", "-tls1_2", "run: the checker does not support the server's key type"),
+    ("p521", "", "run: the checker cannot verify the server's key type"),
+    ("pss", "", "run: the checker cannot verify the server's key type"),
+    ("by521", "", "run: the checker cannot verify a signature"),
+    ("sha512", "", "run: the checker cannot verify a signature"),
+    ("policy", "", "run: the checker cannot verify a critical policy"),
+    ("deep", "", "run: the checker cannot verify a certificate without subjectAltName"),
     ("rsa", "-Verify 1", "fails: client certificate required"),
     ("rsa", "-tls1_2 -Verify 1", "fails: client certificate required"),
     ("rsa", "-tls1_2 -cipher ECDHE-ECDSA-AES128-SHA", "fails: TLS handshake rejected"),

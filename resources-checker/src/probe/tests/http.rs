@@ -147,7 +147,7 @@ async fn texts_and_fields_of_the_body_are_evaluated() {
     ] {
         assert_cause(&*json, keys, cause).await;
     }
-    assert_cause(ok("<html>"), "json = { up = true }", "body is no JSON").await;
+    assert_cause(ok("<html>"), "json = { up = true }", "body is not JSON").await;
     assert_cause(ok("\u{feff}[1]"), "json = { '[0]' = 1 }", "").await;
 }
 
@@ -191,7 +191,7 @@ async fn a_compressed_body_cannot_hide_a_forbidden_text() {
     .await;
     let mut deflated = b"HTTP/1.1 200 OK\r\nContent-Encoding: deflate\r\n\r\n".to_vec();
     deflated.extend(&gzip(&long)[10..30]);
-    assert_cause(deflated, "lacks = 'x'", "body is no valid deflate").await;
+    assert_cause(deflated, "lacks = 'x'", "body is not valid deflate").await;
     let outcome =
         attempt(&Server::saying(response("br", "")).await.url("http"), "lacks = 'x'").await;
     assert!(matches!(outcome.status, Status::Unknown(_)), "{outcome:?}");

@@ -76,23 +76,19 @@ async fn a_proxy_gets_the_credentials_and_the_target_does_not() {
 
 #[tokio::test]
 async fn only_a_working_proxy_can_tell_that_a_target_is_down() {
-    const BROKEN: &str = "cannot be made: the proxy does not work";
+    const BROKEN: &str = "cannot run: the proxy does not work";
     for (url, response, expected) in [
         (
             "tcp://shop.test:1",
             "HTTP/1.1 502 Bad\r\n\r\n",
             "fails: the proxy cannot reach the target",
         ),
-        (
-            "tcp://shop.test:1",
-            "HTTP/1.1 403 No\r\n\r\n",
-            "cannot be made: the proxy does not allow",
-        ),
-        ("http://shop.test", "HTTP/1.1 407 No\r\n\r\n", "cannot be made: the proxy needs other"),
+        ("tcp://shop.test:1", "HTTP/1.1 403 No\r\n\r\n", "cannot run: the proxy does not allow"),
+        ("http://shop.test", "HTTP/1.1 407 No\r\n\r\n", "cannot run: the proxy needs other"),
         (
             "http://shop.test",
             "HTTP/1.1 403 No\r\nX-Squid-Error: A\r\n\r\n",
-            "cannot be made: the proxy does not allow",
+            "cannot run: the proxy does not allow",
         ),
         ("http://shop.test", "HTTP/1.1 403 No\r\n\r\n", "fails: status 403"),
         ("http://shop.test", "", BROKEN),
@@ -110,8 +106,8 @@ async fn only_a_working_proxy_can_tell_that_a_target_is_down() {
     let keys = format!("proxy = 'socks5h://u:hidden@{}'", closed.local_addr().unwrap());
     assert_status(&attempt("tcp://shop.test:1", &keys).await, BROKEN);
     let cases: [(&[&[u8]], _); 3] = [
-        (&[&[5, 255]], "cannot be made: the proxy needs other"),
-        (&[&[5, 0], &[5, 2, 0, 1, 0]], "cannot be made: the proxy does not allow"),
+        (&[&[5, 255]], "cannot run: the proxy needs other"),
+        (&[&[5, 0], &[5, 2, 0, 1, 0]], "cannot run: the proxy does not allow"),
         (&[&[5, 0], &[5, 5, 0, 1, 0]], "fails: refused"),
     ];
     for (replies, expected) in cases {
@@ -163,6 +159,6 @@ async fn a_connection_comes_from_the_source_and_a_missing_source_is_unknown() {
     assert_eq!(listener.accept().await.unwrap().1.ip().to_string(), "127.0.0.9");
     for url in [&url, "ping://127.0.0.1", "dns://127.0.0.1/a.test"] {
         let outcome = attempt(url, "source = '192.0.2.1'").await;
-        assert_status(&outcome, "cannot be made: this host does not have the address 192.0.2.1");
+        assert_status(&outcome, "cannot run: this host does not have the address 192.0.2.1");
     }
 }

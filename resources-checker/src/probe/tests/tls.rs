@@ -237,11 +237,11 @@ async fn a_client_certificate_goes_only_to_the_host_of_the_url_and_its_rejection
 #[tokio::test]
 async fn a_server_of_only_http2_is_unknown_and_a_broken_one_is_down() {
     for (protocols, response, expected) in [
-        (&["h2"][..], "", "cannot be made: the server speaks only HTTP/2"),
+        (&["h2"][..], "", "cannot run: the server speaks only HTTP/2"),
         (
             &["h2", "http/1.1"],
             "HTTP/1.1 505 No\r\n\r\n",
-            "cannot be made: the server speaks only HTTP/2",
+            "cannot run: the server speaks only HTTP/2",
         ),
         (&["h2", "http/1.1"], "", "fails: connection closed without a response"),
         (&["h2", "http/1.1"], "HTTP/1.1 426 WebSocket\r\n\r\n", "fails: status 426"),

@@ -1,5 +1,6 @@
 //! Formats the result of an audit as a table or as JSON.
 
+use resources_model::quantity::counted;
 use std::fmt::{Display, Write as _};
 
 use serde::Serialize;
@@ -39,13 +40,15 @@ impl Report {
     /// The error message for an audit that found missing or duplicated samples.
     pub(super) fn verdict(&self) -> String {
         let SampleCounts { expected, missing, duplicated, .. } = self.total;
-        format!("not exact: of {expected} samples {missing} are missing, {duplicated} duplicated")
+        format!(
+            "not exact: {missing} missing and {duplicated} duplicated, out of {expected} expected"
+        )
     }
 
     /// A table of the hosts that differ, followed by the total.
     pub(super) fn table(&self) -> String {
         let different = || self.hosts.iter().filter(|host| !host.counts.is_exact());
-        let total = format!("total of {} hosts", self.hosts.len());
+        let total = format!("total of {}", counted(self.hosts.len(), "host"));
         let width = different().take(MAX_LISTED).map(|line| line.host.len()).max().unwrap_or(0);
         let width = width.max(total.len());
         let mut text = String::new();
@@ -101,7 +104,7 @@ mod tests {
         assert_eq!(rows[2], ["sim-0003", "100", "100", "0", "1"]);
         assert_eq!(rows[3], ["total", "of", "3", "hosts", "300", "298", "2", "1"]);
         assert_eq!(rows.len(), 4);
-        assert!(report().verdict().contains("2 are missing, 1 duplicated"));
+        assert!(report().verdict().contains("2 missing and 1 duplicated"));
     }
 
     #[test]

@@ -93,12 +93,12 @@ fn report_newest(
         return;
     };
     let age = Duration::from_secs(now_ms.saturating_sub(last.timestamp_ms) / 1000);
-    let text = format!("the last one is {} old: {}", format_duration(age), describe(last));
+    let text = format!("the latest was {} ago: {}", format_duration(age), describe(last));
     let pipeline = alerts.iter().rev().find(|alert| alert.kind == AlertKind::Pipeline);
     if pipeline.is_some_and(|alert| alert.state == AlertState::Raised) {
         findings.warning(
             "alerts",
-            format!("the observer receives no samples from any host; {text}"),
+            format!("the observer is not receiving samples from any host; {text}"),
             "see the other checks",
         );
     } else {
@@ -177,10 +177,10 @@ pub(super) fn check_alerting_state(alerting: &Alerting, findings: &mut Findings)
 /// observer.
 fn report_off(has_run: bool, findings: &mut Findings) {
     if has_run {
-        let text = "is off: the observer's heartbeats have stopped, so no alert is raised";
+        let text = "is off: the observer's heartbeats have stopped, so no alerts are raised";
         findings.wrong(ALERTING_CHECK, text, START_OBSERVER);
     } else {
-        let text = "is off: no observer is sending heartbeats, so no alert is raised";
+        let text = "is off: no observer is sending heartbeats, so no alerts are raised";
         findings.warning(ALERTING_CHECK, text, START_OBSERVER);
     }
 }
@@ -202,7 +202,7 @@ fn report_on(targets: &[ChannelStatus], errors: &[ConfigError], findings: &mut F
         let advice = "check that notification channel, and test it in the dashboard or with \
                       `resources observer test-reaction`";
         if let Some(since_ms) = target.failing_since_ms {
-            let text = format!("{name} keeps failing since {}: {cause}", time(Some(since_ms)));
+            let text = format!("{name} has been failing since {}: {cause}", time(Some(since_ms)));
             findings.wrong("notification", text, advice);
         } else if has_just_failed {
             let text = format!("{name} failed at {}: {cause}", time(target.last_failure_ms));

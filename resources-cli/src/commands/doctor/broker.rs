@@ -1,4 +1,4 @@
-//! Checks the broker: whether it responds and accepts messages, its version, its exchanges and
+//! Checks the broker: whether it is reachable and accepts messages, its version, its exchanges and
 //! queues, and this user's permissions. It also runs the checks of `certificates`, `samples` and
 //! `alerts`, which need the same connection.
 //!
@@ -16,7 +16,7 @@ use resources_core::bus::inspect::{
 };
 use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;
-use resources_model::quantity::size;
+use resources_model::quantity::{counted, size};
 
 use self::terms::{BrokerTerms, cause_and_remedy};
 use super::findings::Findings;
@@ -24,6 +24,7 @@ use super::findings::Findings;
 use super::installation::is_local_hub;
 use super::samples::ReceivedMeasures;
 use super::{alerts, certificates, samples};
+use crate::output::were;
 
 /// At most this many analyses are read.
 const MAX_ANALYSES: usize = 2_000;
@@ -77,11 +78,11 @@ pub(super) async fn check(
             return;
         }
     };
-    findings.ok("broker", format!("{url} responds and accepts the credentials"));
+    findings.ok("broker", format!("{url} is reachable and accepts the credentials"));
     for (host, reason) in Inspector::unreachable_hosts(config).await {
         findings.warning(
             "broker",
-            format!("its host {host} does not respond: {reason}"),
+            format!("its host {host} is not responding: {reason}"),
             "start it: while one node is down, the loss of another can stop all messages",
         );
     }
@@ -315,7 +316,7 @@ fn backlog(parts: &[PartState]) -> Option<Backlog> {
     })
 }
 
-/// Checks that analyzers are running and that no message was rejected. The analyzers are skipped if
+/// Checks that analyzers are running and that nothing was rejected. The analyzers are skipped if
 /// the counts of their queue may be unreliable; `inspect` then reads those again later.
 fn check_queues(parts: &[PartState], terms: &BrokerTerms, findings: &mut Findings) {
     if let Some(backlog) = backlog(parts).filter(Backlog::is_certain) {
@@ -337,11 +338,11 @@ fn check_queues(parts: &[PartState], terms: &BrokerTerms, findings: &mut Finding
                 ),
             ),
             (Part::Rejected, Presence::There { messages: 0, .. }) => {
-                findings.ok(check, "no message was rejected");
+                findings.ok(check, "no messages were rejected");
             }
             (Part::Rejected, Presence::There { messages, .. }) => findings.warning(
                 check,
-                format!("{messages} messages were rejected"),
+                format!("{} rejected", were(*messages, "message")),
                 "see the reasons with `resources rejected list`",
             ),
             _ => {}
@@ -358,25 +359,27 @@ fn check_analyzers(
     findings: &mut Findings,
 ) {
     let BrokerTerms { queue, at_least, .. } = terms;
+    let analyzers = format!("{at_least}{}", counted(consumers, "analyzer"));
+    let waiting = if measures == 0 { String::new() } else { format!("; {measures} waiting") };
     match (measures, consumers) {
         (0, 0) if published > 0 => findings.wrong(
             "analyzers",
-            format!("{published} measures were published, and their {queue} shows none of them"),
+            format!("{} published, but the {queue} is empty", were(published, "measure")),
             terms.queue_stays_empty,
         ),
         (_, 0) => findings.wrong(
             "analyzers",
-            format!("no analyzer is receiving measures; {measures} are waiting"),
+            format!("no analyzer is receiving measures{waiting}"),
             "start resources-analyzer",
         ),
         (BACKLOG.., _) => findings.warning(
             "analyzers",
-            format!("{measures} measures are waiting for {at_least}{consumers} analyzers"),
+            format!("{measures} measures are waiting for {analyzers}"),
             "after an outage the backlog clears by itself; otherwise start another analyzer",
         ),
         _ => {
-            let receive = if consumers == 1 { "receives" } else { "receive" };
-            let text = format!("{at_least}{consumers} {receive} measures; {measures} wait");
+            let are = if consumers == 1 { "is" } else { "are" };
+            let text = format!("{analyzers} {are} receiving measures{waiting}");
             findings.ok("analyzers", text);
         }
     }
@@ -390,13 +393,13 @@ fn check_listeners(
     findings: &mut Findings,
 ) {
     let load = |consumers, messages| {
-        format!("listeners named `{listener}`: {at_least}{consumers}; events that wait: {messages}")
+        format!("listeners named `{listener}`: {at_least}{consumers}; events waiting: {messages}")
     };
     match presence {
         Presence::Missing => findings.wrong(
             "listeners",
             format!(
-                "`{listener}` has no {queue}, so no events wait for it: `{name}` does not exist"
+                "`{listener}` has no {queue}, so no events are kept for it: `{name}` does not exist"
             ),
             &format!("start the program with this name; it declares the {queue}"),
         ),
@@ -407,7 +410,9 @@ fn check_listeners(
         ),
         Presence::There { messages, consumers: 0, .. } => findings.wrong(
             "listeners",
-            format!("no program listens as `{listener}`; events that wait in `{name}`: {messages}"),
+            format!(
+                "no program is listening as `{listener}`; events waiting in `{name}`: {messages}"
+            ),
             &format!("start the program; if it is no longer used, delete the {queue}"),
         ),
         Presence::There { messages: messages @ BACKLOG.., consumers, .. } => findings.warning(
@@ -443,7 +448,7 @@ fn check_accepts_messages(
     findings: &mut Findings,
 ) {
     let BrokerTerms { flow_check: check, resources, blocks, capacity_advice, .. } = terms;
-    let left = |mb: u64| format!("{} of disk space are left", size(mb.saturating_mul(1_000_000)));
+    let left = |mb: u64| format!("{} of disk space is left", size(mb.saturating_mul(1_000_000)));
     match (flow, free_mb) {
         (Flow::Free, None) => findings.ok(
             check,

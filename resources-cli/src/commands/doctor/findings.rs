@@ -110,15 +110,9 @@ impl Findings {
     }
 }
 
-/// Formats a duration with its two largest units, such as `2days 3h`, or only in days from ten days
-/// on.
+/// Formats a duration as alerts do, such as `3 h 5 min`.
 pub(super) fn format_duration(time: Duration) -> String {
-    let days = time.as_secs() / 86_400;
-    if days >= 10 {
-        return format!("{days} days");
-    }
-    let text = humantime::format_duration(time).to_string();
-    text.split(' ').take(2).collect::<Vec<_>>().join(" ")
+    resources_model::alert_text::duration(time.as_secs().saturating_mul(1_000))
 }
 
 /// Names the first few `hosts`, and counts the rest.
@@ -142,7 +136,7 @@ mod tests {
     #[test]
     fn a_long_time_is_in_days() {
         assert_eq!(format_duration(Duration::from_secs(89 * 86_400 + 7_200)), "89 days");
-        assert_eq!(format_duration(Duration::from_secs(2 * 86_400 + 7_260)), "2days 2h");
+        assert_eq!(format_duration(Duration::from_secs(2 * 86_400 + 7_260)), "2 days");
     }
 
     #[test]

@@ -102,13 +102,13 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         findings.warning("hosts", text, advice);
     }
     if hosts.is_empty() {
-        findings.warning("hosts", "the web server knows no hosts", "start a tracker");
+        findings.warning("hosts", "no host has reported to the web server", "start a tracker");
         return;
     }
     let (absent, sending): (Vec<&Host>, Vec<&Host>) =
         hosts.iter().partition(|host| host.offline || host.is_late(*server_time_ms));
     if sending.is_empty() {
-        let text = format!("none of {} is reporting", hosts.len());
+        let text = format!("no host is reporting ({} known)", hosts.len());
         findings.warning(
             "hosts",
             text,
@@ -117,14 +117,18 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         return;
     }
     if absent.is_empty() {
-        findings.ok("hosts", format!("none of {} is offline or late", hosts.len()));
+        findings.ok("hosts", format!("{} online", all_are(hosts.len(), "host")));
     }
     for host in &absent {
         let seconds = server_time_ms.saturating_sub(host.received_ms) / 1_000;
         let time = format_duration(Duration::from_secs(seconds));
-        let state = if host.offline { "offline for" } else { "late, without a sample for" };
+        let state = if host.offline { "offline" } else { "late" };
         let (reason, advice) = reason(host, &sending, connections);
-        findings.warning("hosts", format!("{} is {state} {time}: {reason}", host.host), advice);
+        findings.warning(
+            "hosts",
+            format!("{} is {state}, last seen {time} ago: {reason}", host.host),
+            advice,
+        );
     }
     check_clocks_behind(&sending, findings);
     samples::report_unreadable(
@@ -133,14 +137,22 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
     );
 }
 
+/// `1 host is`, `all 3 hosts are`.
+fn all_are(count: usize, noun: &str) -> String {
+    if count == 1 { format!("1 {noun} is") } else { format!("all {count} {noun}s are") }
+}
+
 /// Explains why `host` sends no samples, as far as that is visible here, and gives advice.
 fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String, &'static str) {
     if host.stopping {
-        return ("its tracker was stopped".to_owned(), "start it if that was not intended");
+        return (
+            "it was shut down, or its tracker was stopped".to_owned(),
+            "start it if that was not intended",
+        );
     }
     let mut same = sending.iter().filter(|other| host.is_same_host(other));
     if let (Some(other), None) = (same.next(), same.next()) {
-        let text = format!("the same host seems to send as {} now", other.host);
+        let text = format!("it seems to be reporting as {} now", other.host);
         return (text, "if it was renamed, remove the old name with `resources host remove`");
     }
     match connections.get(&host.host) {
@@ -158,7 +170,7 @@ fn reason(host: &Host, sending: &[&Host], connections: &Connections) -> (String,
 fn reason_on_a_hub(address: Option<&str>) -> (String, &'static str) {
     match address {
         Some(address) => (
-            format!("its tracker is connected from {address}, but no sample arrives"),
+            format!("its tracker is connected from {address}, but no samples are arriving"),
             "see the log of resources-tracker there: the broker may refuse its host name",
         ),
         // A tracker that the broker refuses is connected only for moments, so it also ends up here.
@@ -179,8 +191,8 @@ fn check_clocks_behind(sending: &[&Host], findings: &mut Findings) {
     if usual_ms > BEHIND_MS {
         findings.warning(
             "clock",
-            format!("samples of most hosts arrive {} s late", usual_ms / 1_000),
-            "check whether analyzers keep up, and the clock of the web server's host",
+            format!("samples from most hosts arrive {} s late", usual_ms / 1_000),
+            "check that the analyzers are keeping up, and check the web server's clock",
         );
         return;
     }
@@ -189,7 +201,7 @@ fn check_clocks_behind(sending: &[&Host], findings: &mut Findings) {
         findings.warning(
             "clock",
             format!(
-                "{} is {} s behind the clock of the web server",
+                "{} is {} s behind the web server's clock",
                 host.host,
                 (host.delay_ms() - usual_ms) / 1_000
             ),
@@ -238,8 +250,10 @@ fn check_tracker_versions<'a>(
         );
     }
     if outdated.is_empty() && unknown.is_empty() && current > 0 {
-        findings
-            .ok(TRACKERS_CHECK, format!("none of {current} is older than the hub ({hub_version})"));
+        findings.ok(
+            TRACKERS_CHECK,
+            format!("{} up to date ({hub_version})", all_are(current, "tracker")),
+        );
     }
 }
 

@@ -71,7 +71,8 @@ impl Installation {
                 changed.push(source.display().to_string());
             }
             if !changed.is_empty() {
-                let text = format!("{name} started before a change of {}", changed.join(", "));
+                let text =
+                    format!("{name} was started before the last change to {}", changed.join(", "));
                 findings.warning("settings", text, &format!("run `systemctl restart {name}`"));
             }
             let exchange = running.variable("RESOURCES_EXCHANGE").unwrap_or(DEFAULT_EXCHANGE);
@@ -82,7 +83,7 @@ impl Installation {
                 findings.warning(
                     "settings",
                     format!(
-                        "{name} has another broker URL or RESOURCES_EXCHANGE than {first_name}"
+                        "{name} has a different broker URL or RESOURCES_EXCHANGE than {first_name}"
                     ),
                     "all services must use the same ones; the other checks use those of the latter",
                 );

@@ -14,9 +14,11 @@ use resources_core::contract::{
     Analysis, AnalysisMessage, Coverage, HostName, Kind, Measure, Unreadable,
 };
 use resources_core::service::now_ms;
+use resources_model::quantity::counted;
 use tokio::time::{Instant, timeout_at};
 
 use super::findings::{Findings, list_some};
+use crate::output::were;
 
 /// A host's clock counts as wrong if it is further ahead than this.
 const CLOCK_TOLERANCE_MS: u64 = 2_000;
@@ -60,7 +62,7 @@ pub(super) fn check_flow(analyses: &[AnalysisTimes], now_ms: u64, findings: &mut
     let Some(newest) = analyses.iter().max_by_key(|analysis| analysis.sampled_ms) else {
         findings.warning(
             "flow",
-            "the stream holds no analysis",
+            "the stream contains no analyses",
             "start a tracker and an analyzer, then run this again",
         );
         return;
@@ -69,8 +71,8 @@ pub(super) fn check_flow(analyses: &[AnalysisTimes], now_ms: u64, findings: &mut
     if age_ms > STOPPED_MS.max(3 * newest.interval_ms) {
         findings.warning(
             "flow",
-            format!("the newest analysis is {} s old, of {}", age_ms / 1000, newest.host),
-            "check that trackers run and reach the broker, and the clock of this host",
+            format!("the newest analysis is {} s old (from {})", age_ms / 1000, newest.host),
+            "check that trackers are running and can reach the broker, and check this host's clock",
         );
     } else {
         findings.ok("flow", format!("the newest analysis is {} ms old", age_ms));
@@ -90,11 +92,11 @@ fn check_clocks_ahead(analyses: &[AnalysisTimes], findings: &mut Findings) {
         findings.ok("clock", "no host is ahead of this host's clock");
         return;
     };
-    let text = format!(
-        "{} of the hosts are ahead of this host's clock, such as {host} by {} s",
-        ahead().count(),
-        ahead_ms / 1000
-    );
+    let others = match ahead().count() - 1 {
+        0 => String::new(),
+        count => format!(", like {}", counted(count, "other host")),
+    };
+    let text = format!("{host} is {} s ahead of this host's clock{others}", ahead_ms / 1000);
     let advice = if ahead().count() == hosts.len() {
         "most likely this host's clock is behind: check its time service"
     } else {
@@ -161,18 +163,18 @@ pub(super) fn check_analysed(
     let had_their_turn = &measures.samples[..last_analysed.unwrap_or(0)];
     let mut left_out = had_their_turn.iter().filter(|sample| !is_analysed(sample));
     if count == 0 {
-        findings.ok("measures", "no measure was published during the check");
+        findings.ok("measures", "no measures were published during the check");
     } else if let Some((host, _)) = left_out.next() {
         let others: BTreeSet<&String> =
             left_out.map(|(other, _)| other).filter(|other| *other != host).collect();
         let others = match others.len() {
             0 => String::new(),
-            count => format!(" and {count} other hosts"),
+            count => format!(" and {}", counted(count, "other host")),
         };
         findings.warning(
             "measures",
             format!(
-                "measures of {host}{others} were published but not analysed, although later \
+                "measures from {host}{others} were published but not analysed, although later \
                      ones were"
             ),
             "if this persists, see the logs of their trackers, whose measures the broker may \
@@ -183,7 +185,7 @@ pub(super) fn check_analysed(
     } else {
         findings.wrong(
             "measures",
-            format!("{count} were published, and none was analysed"),
+            format!("{} published, but nothing was analysed", were(count, "measure")),
             "read the log of the analyzers, or restart them",
         );
     }
@@ -191,7 +193,7 @@ pub(super) fn check_analysed(
 
 /// Reports that two hosts use the name `host`, unless that is already reported.
 pub(super) fn report_shared_name(host: &HostName, findings: &mut Findings) {
-    let text = format!("two hosts send under the name {host}, so their history is mixed");
+    let text = format!("two hosts use the name {host}, so their history is mixed");
     if !findings.has(|finding| finding.text == text) {
         let advice = "give one of them another name, with --host or RESOURCES_HOST of its tracker";
         findings.warning("names", text, advice);

@@ -33,13 +33,13 @@ pub(super) fn check_health_files(files: &[PathBuf], findings: &mut Findings) {
             findings.wrong(
                 "service",
                 format!("{name} does not exist, so its service is stopped"),
-                "start it; if it runs, it has another --health-file",
+                "start it; if it is running, it uses a different --health-file",
             );
         } else if let Err(error) = check_health(file) {
             let advice = "remove the cause, or see the log of this service";
             findings.wrong("service", format!("{name}: {error}"), advice);
         } else {
-            findings.ok("service", format!("{name}: is working, and connected to the broker"));
+            findings.ok("service", format!("{name}: is running and connected to the broker"));
         }
         settings::report_errors(&read_config_errors(file), findings);
     }
@@ -85,10 +85,10 @@ fn check_unit(service: &'static str, properties: &str, findings: &mut Findings) 
     let unit = format!("resources-{service}");
     let value = |name| properties.lines().find_map(|line| line.strip_prefix(name));
     match (value("UnitFileState="), value("SubState=")) {
-        (_, Some("running")) => findings.ok(service, format!("{unit} runs")),
+        (_, Some("running")) => findings.ok(service, format!("{unit} is running")),
         (Some("enabled"), Some(state)) => findings.wrong(
             service,
-            format!("{unit} is enabled, but does not run ({state})"),
+            format!("{unit} is enabled, but is not running ({state})"),
             &format!("see `journalctl -u {unit}`, then run `systemctl start {unit}`"),
         ),
         _ => {}
@@ -113,7 +113,7 @@ pub(super) async fn check_all_in_one(findings: &mut Findings) -> Option<ApiClien
     }
     for part in PARTS {
         match all_in_one::check(part).await {
-            Ok(()) => findings.ok("service", format!("{} runs", part.name)),
+            Ok(()) => findings.ok("service", format!("{} is running", part.name)),
             Err(why) => {
                 findings.wrong(
                     "service",

@@ -125,7 +125,8 @@ fn check_part(part: Part, found: &PartSettings, runs: Option<bool>, findings: &m
             Some(false) => {}
             Some(true) => findings.wrong(
                 EDITING_CHECK,
-                format!("{cannot}: {service} runs, but shares no directory with the web server"),
+                format!("{cannot}: {service} is running, but shares no directory with the web \
+                         server"),
                 &format!("both need the same {SETTINGS_DIR_VARIABLE}, and permission to write there; {REPAIR}"),
             ),
             None => findings.warning(

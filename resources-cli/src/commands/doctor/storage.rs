@@ -4,7 +4,7 @@
 use reqwest::StatusCode;
 use resources_core::contract::{Alert, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
-use resources_model::quantity::size;
+use resources_model::quantity::{counted, size};
 use resources_model::remedy;
 use resources_web::protocol::{
     AlertList, HistoryExtent, LeftOut, LeftOutReason, StorageProblem, StorageProblemKind,
@@ -122,9 +122,9 @@ fn check_history_state(response: Result<History, ApiError>, findings: &mut Findi
             let hosts = history.hosts.unwrap_or(0);
             let behind = match history.behind_ms {
                 Some(behind_ms) => format!("{behind_ms} ms behind"),
-                None => "nothing stored since its start".to_owned(),
+                None => "with nothing new since the server started".to_owned(),
             };
-            findings.ok("history", format!("is stored for {hosts} hosts, {behind}"));
+            findings.ok("history", format!("is stored for {}, {behind}", counted(hosts, "host")));
         }
         "on" => findings.warning(
             "history",
@@ -150,7 +150,7 @@ fn check_history_state(response: Result<History, ApiError>, findings: &mut Findi
 /// Reports a running migration, an exceeded size limit, and samples that history has left out.
 fn check_history_extent(extent: &HistoryExtent, findings: &mut Findings) {
     if let Some(percentage) = extent.migrated_percentage {
-        let text = format!("is being migrated to a new format in the background: {percentage} %");
+        let text = format!("is being migrated to a new format in the background: {percentage}%");
         findings.ok(HISTORY_CHECK, text);
     }
     if extent.is_above_limit {
@@ -187,7 +187,7 @@ fn check_history_extent(extent: &HistoryExtent, findings: &mut Findings) {
             .map(|one| describe_left_out(one))
             .collect::<Vec<_>>()
             .join(", ");
-        let more = if all.len() > MAX_NAMED { " and more of other hosts" } else { "" };
+        let more = if all.len() > MAX_NAMED { " and more from other hosts" } else { "" };
         findings.warning(HISTORY_CHECK, format!("left out {named}{more}: {cause}"), remedy);
     }
 }

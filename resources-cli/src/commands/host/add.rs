@@ -67,7 +67,7 @@ pub(super) async fn run(
     let interrupted = async {
         tokio::select! {
             () = sleep(COMMAND_VALIDITY) => {
-                let expired = || request.unfinished("an hour is over and no host is live");
+                let expired = || request.unfinished("no host went live within an hour");
                 (hub.report)(Progress::Expired).err().unwrap_or_else(expired)
             }
             failure = broker.refused() => failure,
@@ -176,7 +176,7 @@ async fn wait_for_sample(broker: &Broker, host: &HostName) -> Result<(), Failure
     let delivery = tokio::select! {
         delivery = analyses.next() => delivery,
         () = sleep(FIRST_SAMPLE_TIMEOUT) => {
-            tracing::warn!("{host} sends nothing; {LOG_ADVICE}");
+            tracing::warn!("{host} is not sending samples; {LOG_ADVICE}");
             analyses.next().await
         }
     };

@@ -36,7 +36,7 @@ const PREFETCH: NonZeroU16 = NonZeroU16::new(2_000).expect("it is not 0");
 /// The hostnames of the Compose containers in which this command runs. They are not the hub's name.
 const CONTAINERS: [&str; 2] = ["rabbitmq", "nats"];
 
-const OTHER_CLUSTER: &str = "take another name for the cluster";
+const OTHER_CLUSTER: &str = "choose another name for the cluster";
 
 /// The names of the hub and its hosts.
 #[derive(Debug, Default)]
@@ -71,7 +71,7 @@ impl NamesInUse {
         config: &BusConfig,
         credentials: &CredentialStore,
     ) -> Result<(), Failure> {
-        let unknown = |error| failure!("cannot see which hosts send: {error}");
+        let unknown = |error| failure!("cannot see which hosts are reporting: {error}");
         // First look at the stream without subscribing, because a subscription would create a
         // missing stream. If there is no stream, no host has sent anything.
         let glimpse = credentials.between_reloads(async {
@@ -82,7 +82,7 @@ impl NamesInUse {
         });
         let glimpse = glimpse.await.map_err(unknown)?;
         if let Glimpse::Denied(reason) = glimpse {
-            tracing::info!("cannot see which hosts send: {reason}");
+            tracing::info!("cannot see which hosts are reporting: {reason}");
             return Ok(());
         }
         let bus = Bus::open(config.clone());

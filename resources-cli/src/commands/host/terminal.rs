@@ -40,7 +40,9 @@ pub(super) fn show(progress: Progress<'_>) -> Result<(), Failure> {
                 note.unwrap_or_default()
             ))
         }
-        Progress::Upgraded { host, version } => print(&format!("{host} sends with {version}\n")),
+        Progress::Upgraded { host, version } => {
+            print(&format!("{host} is now running {version}\n"))
+        }
         Progress::Waiting(_) => print("waiting … "),
         Progress::Live(host) => print(&format!("{host} is live\n")),
         // The log or the final error reports these events.

@@ -13,7 +13,7 @@ const MAX_BODY_CHARACTERS: usize = 4_000;
 /// One line for each message: number, id, time, size, key and reason.
 pub(super) fn list(messages: &[Delivery], more: bool) -> String {
     if messages.is_empty() {
-        return "no message was rejected\n".to_owned();
+        return "no messages were rejected\n".to_owned();
     }
     let key_width = messages.iter().map(|message| message.topic.len()).max().unwrap_or(0).max(3);
     let mut text = format!(
@@ -57,5 +57,5 @@ pub(super) fn whole(message: &Delivery) -> String {
 }
 
 fn reason(message: &Delivery) -> String {
-    printable(message.rejection.as_deref().unwrap_or("no reason is given"))
+    printable(message.rejection.as_deref().unwrap_or("no reason was given"))
 }

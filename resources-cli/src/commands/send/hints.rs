@@ -35,21 +35,23 @@ fn remedy(before: &str, rest: &str) -> Option<&'static str> {
     let last = before.trim_end();
     let follows_number = last.ends_with(is_digit);
     Some(match rest.chars().next()? {
-        '.' if !follows_number => "a number has a digit before its point; write 0.5 for .5",
+        '.' if !follows_number => {
+            "a number needs a digit before its decimal point; write 0.5 for .5"
+        }
         '0'..='9' if before.strip_suffix(',').is_some_and(|it| it.ends_with(is_digit)) => {
-            "a number has a point, not a comma; LC_ALL=C makes programs print it so"
+            "a number needs a decimal point, not a comma; set LC_ALL=C to make programs print one"
         }
         '+' | '0'..='9' if rest.starts_with('+') || before.ends_with('0') => {
-            "a number begins without + and without further zeros"
+            "a number cannot begin with + or extra zeros"
         }
         ',' | '}' if last.ends_with(':') => "a value is missing; is a shell variable empty?",
-        '}' | ']' if last.ends_with(',') => "leave the last comma out",
-        _ if begins(&["nan", "inf"]) => "a number is finite; leave an unknown value out",
+        '}' | ']' if last.ends_with(',') => "remove the trailing comma",
+        _ if begins(&["nan", "inf"]) => "a number must be finite; leave an unknown value out",
         _ if begins(&["true", "false", "none", "null"]) => {
             "write true, false and null in lower case"
         }
         '"' if !last.ends_with([':', ',', '{', '[']) => "a comma or a colon is missing",
-        c if follows_number && (c == '%' || c.is_alphabetic()) => "a number has no unit",
+        c if follows_number && (c == '%' || c.is_alphabetic()) => "a number cannot have a unit",
         c if c.is_alphabetic() || "'“„\\".contains(c) => "names and strings need double quotes",
         _ => return None,
     })
@@ -63,7 +65,7 @@ pub(super) fn misspelt_fields<T: DeserializeOwned>(body: &str) -> Vec<String> {
         let absent = known.iter().filter(|known| !given.contains_key(**known));
         let alike = absent.map(|known| (strsim::jaro_winkler(&name.to_lowercase(), known), known));
         let (_, meant) = alike.filter(|it| it.0 >= ALIKE).max_by(|a, b| a.0.total_cmp(&b.0))?;
-        Some(format!("the field {name:?} is unknown, a similar one is {meant:?}"))
+        Some(format!("the field {name:?} is unknown; did you mean {meant:?}?"))
     };
     given.keys().filter(|name| !known.contains(&name.as_str())).filter_map(misspelt).collect()
 }
@@ -84,14 +86,14 @@ mod tests {
             (".5", "write 0.5"),
             ("-.5", "write 0.5"),
             ("1,5", "not a comma"),
-            ("+5", "without +"),
-            ("08", "further zeros"),
+            ("+5", "begin with +"),
+            ("08", "extra zeros"),
             ("", "shell variable"),
-            ("1,", "last comma"),
+            ("1,", "trailing comma"),
             ("nan", "finite"),
             ("-Infinity", "finite"),
             ("True", "true, false"),
-            ("80%", "no unit"),
+            ("80%", "have a unit"),
             ("1 \"b\": 2", "comma or a colon"),
             ("text", "double quotes"),
             ("“ä”", "double quotes"),
@@ -106,7 +108,7 @@ mod tests {
     #[test]
     fn a_misspelt_field_is_named_with_the_one_that_was_meant() {
         let hints = misspelt_fields::<Measure>(r#"{"figure": [], "host": "a", "gpu": 1}"#);
-        assert_eq!(hints, [r#"the field "figure" is unknown, a similar one is "figures""#]);
+        assert_eq!(hints, [r#"the field "figure" is unknown; did you mean "figures"?"#]);
     }
 
     proptest! {

@@ -28,7 +28,7 @@ fn messages_of_known_kinds_are_checked() {
         ("web.measure", "{cpu_percentage: 80}", "need double quotes"),
         ("web.measure", "{'cpu_percentage': 80}", "need double quotes"),
         ("web.measure", r#"{"cpu_percentage": 80,}"#, "trailing comma"),
-        ("web.measure", r#"{"figure": []}"#, r#"a similar one is "figures""#),
+        ("web.measure", r#"{"figure": []}"#, r#"did you mean "figures""#),
         ("web.measure", r#"{"cpu_percentage": .5}"#, "write 0.5"),
         ("web.measure", "80", "not a JSON object"),
         ("web.measure", "@measure.json", "send web.measure - < measure.json"),

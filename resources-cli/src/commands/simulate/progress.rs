@@ -4,6 +4,7 @@ use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
 
 use resources_core::text::number;
+use resources_model::quantity::counted;
 use resources_tracker::{Outbox, OutboxCounts};
 use tokio::time::{Instant, Interval, MissedTickBehavior};
 
@@ -56,8 +57,9 @@ impl Progress {
         let rate = rate(confirmed, elapsed);
         let start = if self.terminal { "\n" } else { "" };
         write(&format!(
-            "{start}sampled {sampled} measures of {hosts} hosts in {:.1} s, {confirmed} confirmed \
-             ({rate}/s)\n",
+            "{start}sampled {} of {} in {:.1} s, {confirmed} confirmed ({rate}/s)\n",
+            counted(sampled, "measure"),
+            counted(hosts, "host"),
             elapsed.as_secs_f64(),
         ));
     }

@@ -93,7 +93,7 @@ fn check_unused(mut directories: impl Iterator<Item = PathBuf>) -> Result<(), Fa
     let has_files = |directory: &PathBuf| list(directory).is_ok_and(|files| !files.is_empty());
     directories.find(has_files).map_or(Ok(()), |directory| {
         Err(settings_failure!(
-            "{} has files that are not of a hub; mount a new, empty directory at {PATH}",
+            "{} has files that do not belong to a hub; mount a new, empty directory at {PATH}",
             directory.display()
         ))
     })

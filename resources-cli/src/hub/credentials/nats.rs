@@ -85,7 +85,7 @@ impl Accounts {
             return Ok(());
         }
         Err(failure!(
-            "{url} is another server than that of {}; run this beside it",
+            "{url} is not the server of {}; run this on that server's host",
             self.dir.join(SYSTEM_URL).display()
         ))
     }

@@ -113,6 +113,6 @@ async fn connection(stream: impl AsyncRead + AsyncWrite + Unpin, handler: Arc<Ht
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(REQUEST_TIMEOUT).keep_alive(false);
     if let Err(error) = http.serve_connection(TokioIo::new(stream), respond).await {
-        tracing::debug!(%error, "a machine broke off");
+        tracing::debug!(%error, "a host disconnected");
     }
 }

@@ -42,7 +42,7 @@ resources-checker)
   export STATE_DIRECTORY="/var/lib/$name"
   settings checker.env
   ;;
-*) echo "resources: $name is no program of Resources" >&2 && exit 2 ;;
+*) echo "resources: $name is not a Resources program" >&2 && exit 2 ;;
 esac
 
 # A program that fails at each start must not fill the disk.

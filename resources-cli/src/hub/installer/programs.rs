@@ -50,7 +50,7 @@ impl Programs {
     pub(crate) fn check(tracker: &Path, needs_checker: bool) -> Result<(), String> {
         let path = tracker.canonicalize().ok().filter(|path| path.is_file()).ok_or_else(|| {
             format!(
-                "{} is no file; name the tracker for other hosts with --tracker",
+                "{} is not a file; name the tracker for other hosts with --tracker",
                 tracker.display()
             )
         })?;

@@ -215,7 +215,7 @@ async fn a_credential_that_cannot_work_is_not_made() {
     };
     refused(&[], "elsewhere/tls", "elsewhere/nats/system-url").await;
     let other = Nats::start();
-    refused(&["--broker-url", &other.url()], "tls", "is another server").await;
+    refused(&["--broker-url", &other.url()], "tls", "is not the server of").await;
     // The services' account exports no subject with this prefix.
     refused(&["--exchange", "other"], "tls", "did not reload its configuration").await;
     edit(hub.path("nats/accounts.conf"), r#"include "trackers.conf""#, "");

@@ -235,7 +235,7 @@ async fn one_install_command_is_valid_at_a_time_and_an_invalid_request_gets_none
 
     assert_eq!(routes.post("/offers", json!({"host": Alert::PIPELINE})).await.0, 201);
     let refused = routes.until("name_refused").await;
-    assert!(refused["problem"].to_string().contains("take another name"), "{refused}");
+    assert!(refused["problem"].to_string().contains("choose another name"), "{refused}");
     stop.cancel();
 }
 

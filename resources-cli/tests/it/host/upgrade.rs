@@ -70,7 +70,7 @@ async fn one_command_upgrades_several_hosts_directly_or_through_the_relay() {
             assert!(output.status.success(), "{output:?}");
             let program = fs::read_to_string(test_host.path("usr/local/bin/resources-tracker"));
             assert_eq!(program.expect("a file"), tracker_of(&version));
-            while upgrade.line().await != format!("{host} sends with {version}") {}
+            while upgrade.line().await != format!("{host} is now running {version}") {}
         }
         assert!(upgrade.terminate().await.0.success());
     }

@@ -65,7 +65,7 @@ impl TryFrom<String> for Address {
     fn try_from(text: String) -> Result<Self, String> {
         text.parse().map(Self).map_err(|error| {
             let example = "write ops@example.com or \"Operations <ops@example.com>\"";
-            format!("{text:?} is no address ({error}); {example}")
+            format!("{text:?} is not a valid address ({error}); {example}")
         })
     }
 }
@@ -117,15 +117,18 @@ impl Email {
         let name = server.get_ref().clone();
         if !is_host(&name) {
             let allowed =
-                "server is a name such as \"smtp.example.com\"; write its port as port = 587";
+                "server must be a name such as \"smtp.example.com\"; write its port as port = 587";
             return Err(SpannedError::of(&server, allowed));
         }
         if to.get_ref().is_empty() {
-            let allowed = "to names at least one receiver: to = [\"ops@example.com\"]";
+            let allowed = "to needs at least one recipient: to = [\"ops@example.com\"]";
             return Err(SpannedError::of(&to, allowed));
         }
         if let Some(hello) = hello.as_ref().filter(|hello| !is_host(hello.get_ref())) {
-            return Err(SpannedError::of(hello, "hello is a name such as \"monitor.example.com\""));
+            return Err(SpannedError::of(
+                hello,
+                "hello must be a name such as \"monitor.example.com\"",
+            ));
         }
         let timeout = timeout.map_or(TIMEOUT, DurationWithin::duration);
         // Port 465 defaults to implicit TLS. With STARTTLS both sides would hang there: the server
@@ -287,7 +290,7 @@ fn account(
             Ok(Account::Password { user: name(user), password: password.into_inner() })
         }
         (Some(one), None, None) | (None, Some(one), None) => {
-            Err(SpannedError::of(&one, "user and password go together"))
+            Err(SpannedError::of(&one, "set both user and password, or neither"))
         }
     }
 }

@@ -179,7 +179,7 @@ impl Endpoint {
         } else {
             FailureKind::BrokenConnection
         };
-        SendError::temporary(kind, format!("{server} cannot be called: {}", http::cause(error)))
+        SendError::temporary(kind, format!("{server} cannot be reached: {}", http::cause(error)))
     }
 }
 

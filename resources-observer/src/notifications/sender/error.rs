@@ -134,7 +134,7 @@ impl FailureKind {
             }
             Self::Connect(failure) | Self::MailTls(failure) => failure.short_reason(),
             Self::BrokenConnection => {
-                "the connection broke, or the response is no HTTP; check the address"
+                "the connection broke, or the response is not HTTP; check the address"
             }
             Self::Timeout => "the server did not respond in time; check the address and the port",
             Self::Redirect => {
@@ -204,12 +204,12 @@ impl ConnectFailure {
 
     const fn short_reason(self) -> &'static str {
         match self {
-            Self::Dns => "the server's name is not known; check the address",
+            Self::Dns => "the server's name was not found; check the address",
             Self::Refused => "the connection was refused; check the address and the port",
             Self::Certificate => {
                 "the hub does not trust the server's certificate; check the name in the address"
             }
-            Self::Tls => "TLS failed; check that the server has it on this port",
+            Self::Tls => "TLS failed; check that the server uses TLS on this port",
             Self::Other => "the hub cannot connect to the server; check the address and the port",
         }
     }

@@ -133,7 +133,7 @@ fn cannot_start(path: &str, error: &ProgramError) -> String {
     let hint = if program == path {
         ""
     } else {
-        "; write each argument as a text of its own: [\"/usr/local/bin/page\", \"-v\"]"
+        "; write each argument as a separate string: [\"/usr/local/bin/page\", \"-v\"]"
     };
     format!("cannot start {program}: {cause}{hint}")
 }

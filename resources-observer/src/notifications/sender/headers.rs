@@ -59,7 +59,7 @@ impl TryFrom<String> for SettableHeader {
             Ok(name) => Ok(Self(name)),
             // The error does not repeat the name, as people mistakenly write a whole header with
             // its secret, such as `"Authorization: Bearer …"`, as the name.
-            Err(_) => Err("this is no name of a header; write headers.NAME = \"…\"".to_owned()),
+            Err(_) => Err("this is not a valid header name; write headers.NAME = \"…\"".to_owned()),
         }
     }
 }
@@ -73,7 +73,7 @@ impl TryFrom<Hidden> for SecretHeader {
 
     fn try_from(value: Hidden) -> Result<Self, Self::Error> {
         let mut value = HeaderValue::try_from(value.reveal())
-            .map_err(|_| "a header cannot hold a line end or another control character")?;
+            .map_err(|_| "a header cannot contain a line break or another control character")?;
         value.set_sensitive(true);
         Ok(Self(value))
     }

@@ -72,7 +72,7 @@ fn topic(key: &str) -> Result<Topic, String> {
     match Kind::ALL.into_iter().find(|kind| kind.as_str() == topic.last_word()) {
         None => Ok(topic),
         Some(kind) => {
-            Err(format!("key: what ends in .{kind} is for Resources itself; end it otherwise"))
+            Err(format!("key: the ending .{kind} is reserved for Resources; choose another"))
         }
     }
 }

@@ -164,7 +164,8 @@ impl Template {
                 && let Err(error) = serde_json::from_str::<serde::de::IgnoredAny>(&text)
             {
                 return Err(format!(
-                    "the template makes no JSON ({error}); {{{{ text }}}} writes its own quotes"
+                    "the template does not produce valid JSON ({error}); {{{{ text }}}} writes \
+                     its own quotes"
                 )
                 .into());
             }

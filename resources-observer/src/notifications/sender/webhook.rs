@@ -148,7 +148,7 @@ fn content_type_of(
     if !has_template {
         return Err(SpannedError::of(
             &given,
-            "content_type goes with a template; without it is JSON",
+            "content_type needs a template; without one, the body is JSON",
         ));
     }
     let text = given.get_ref().to_ascii_lowercase();

@@ -28,7 +28,7 @@ fn the_newest_alert_is_shown_with_its_age() {
         alert("web", "silent", "cleared", 93_784_000),
     ]);
     assert_eq!(status, Status::Ok);
-    assert!(text.starts_with("the last one is 1day 2h old: web sends samples again"), "{text}");
+    assert!(text.starts_with("the latest was 26 h 3 min ago: web is back online"), "{text}");
     assert_eq!(newest_finding(&[]).0, Status::Ok);
 }
 
@@ -37,7 +37,7 @@ fn an_alert_that_ends_without_a_recovery_shows_the_reason() {
     let mut ended = alert("nas", "silent", "cleared", 1_000);
     (ended.reason, ended.note) = (Some(EndReason::HostRemoved), Some("by Ada".into()));
     let text = describe(&ended);
-    assert!(text.contains("the host was removed") && text.ends_with("by Ada"), "{text}");
+    assert!(text.contains("the host was removed") && text.ends_with("by Ada."), "{text}");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_channel_that_keeps_failing_is_wrong_and_one_that_delivers_again_is_ok() {
     };
     let targets = [target(1, Some(1_000)), target(1, None), target(3_000, None)];
     let expected = [
-        (Status::Wrong, "phone (ntfy) keeps failing since 1970-01-01T00:00:01Z: 401".into()),
+        (Status::Wrong, "phone (ntfy) has been failing since 1970-01-01T00:00:01Z: 401".into()),
         (Status::Warning, "phone (ntfy) failed at 1970-01-01T00:00:02Z: 401".into()),
         (Status::Ok, "phone (ntfy) last delivered at 1970-01-01T00:00:03Z".into()),
     ];

@@ -34,12 +34,12 @@ pub(super) const RABBITMQ: BrokerTerms = BrokerTerms {
     topology: "exchanges and queues",
     queue: "queue",
     named_queue: "queue",
-    differs: "is declared with other arguments",
+    differs: "is declared with different arguments",
     permission_to_see: "write permission for it: rabbitmqctl set_permissions",
     at_least: "",
     flow_check: "alarm",
     resources: "memory and disk space",
-    blocks: "holds messages back",
+    blocks: "is blocking publishers",
     capacity_advice: "free memory or disk space on its host",
     queue_stays_empty: "start resources-analyzer; if one runs, the queue has no leader: start the \
                         nodes of the broker that are down",
@@ -49,7 +49,7 @@ pub(super) const NATS: BrokerTerms = BrokerTerms {
     topology: "streams",
     queue: "stream",
     named_queue: "consumer",
-    differs: "has other settings",
+    differs: "has different settings",
     permission_to_see: "that subject in their permissions",
     // NATS does not report how many programs read from one of its consumers.
     at_least: "at least ",

@@ -7,8 +7,8 @@ fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
     let now_ms = 1_800_000_000_000;
     for (expires_ms, status, words) in [
         (now_ms + 80 * DAY_MS, Status::Ok, "the broker's certificate is valid for 80 days"),
-        (now_ms + 3 * DAY_MS + 7_200_000, Status::Warning, "expires in 3days 2h"),
-        (now_ms - DAY_MS, Status::Wrong, "expired 1day ago"),
+        (now_ms + 3 * DAY_MS + 7_200_000, Status::Warning, "expires in 3 days"),
+        (now_ms - DAY_MS, Status::Wrong, "expired 24 h ago"),
     ] {
         let mut findings = Findings::default();
         check_expiry("the broker's certificate", expires_ms, now_ms, &mut findings);
@@ -38,7 +38,7 @@ fn each_reason_of_tls_has_its_advice() {
     for (reason, expected) in [
         (invalid("certificate expired: verification time 9 (UNIX)"), "renew the server's"),
         (invalid("UnknownIssuer"), "--broker-ca-file"),
-        (invalid("certificate not valid for name \"a\""), "a name in the URL"),
+        (invalid("certificate not valid for name \"a\""), "names in the URL"),
         (invalid("certificate not valid yet: 9"), "clock"),
         (invalid("BadEncoding"), "check the server's certificate"),
         (rustls::Error::NoCertificatesPresented.to_string(), "check the server's certificate"),

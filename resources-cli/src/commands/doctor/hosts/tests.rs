@@ -40,9 +40,9 @@ fn each_offline_host_is_listed_with_the_reason() {
     let (before, now) = (host("old-name", HOUR_MS, 10_000), host("new-name", 500, 13_600));
     let found = host_findings(&[now, host("lost", HOUR_MS, 50), before, stopped]);
     let expected = [
-        "lost is offline for 1h: the reason is unknown here",
-        "old-name is offline for 1h: the same host seems to send as new-name now",
-        "stopped is offline for 1h: its tracker was stopped",
+        "lost is offline, last seen 1 h ago: the reason is unknown here",
+        "old-name is offline, last seen 1 h ago: it seems to be reporting as new-name now",
+        "stopped is offline, last seen 1 h ago: it was shut down, or its tracker was stopped",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);
     assert!(found.iter().all(|(check, status, _)| (*check, *status) == ("hosts", Status::Warning)));
@@ -57,8 +57,9 @@ fn on_a_hub_the_reason_is_whether_the_tracker_is_connected() {
     ]);
     let found = findings_on_a_hub(&hosts, &connections);
     let expected = [
-        "off is offline for 1h: its tracker is not connected",
-        "refused is offline for 1h: its tracker is connected from 192.0.2.7, but no sample arrives",
+        "off is offline, last seen 1 h ago: its tracker is not connected",
+        "refused is offline, last seen 1 h ago: its tracker is connected from 192.0.2.7, but no \
+         samples are arriving",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);
 }
@@ -74,8 +75,8 @@ fn on_a_hub_a_credential_without_a_host_in_the_dashboard_is_listed() {
         found.into_iter().map(|(.., text)| text).collect::<Vec<_>>()
     };
     let new = "new was added, but is not in the dashboard: its tracker is not connected";
-    assert_eq!(texts(&[host("a", 500, 1)]), [new, "none of 1 is offline or late"]);
-    assert_eq!(texts(&[])[1..], [new, "the web server knows no hosts"]);
+    assert_eq!(texts(&[host("a", 500, 1)]), [new, "1 host is online"]);
+    assert_eq!(texts(&[])[1..], [new, "no host has reported to the web server"]);
 }
 
 #[test]
@@ -85,7 +86,7 @@ fn reporting_hosts_are_ok_and_none_at_all_suggests_a_common_cause() {
     assert_eq!(host_findings(&[host("a", 900, 1), by_hand])[0].1, Status::Ok);
     let found = host_findings(&[host("a", HOUR_MS, 1), host("b", HOUR_MS, 9)]);
     assert_eq!((found.len(), found[0].1), (1, Status::Warning));
-    assert!(found[0].2.contains("none of 2"), "{}", found[0].2);
+    assert!(found[0].2.contains("no host is reporting"), "{}", found[0].2);
     assert_eq!(host_findings(&[])[0].1, Status::Warning);
 }
 
@@ -95,8 +96,8 @@ fn a_host_is_offline_by_the_alert_of_the_observer_and_otherwise_only_late() {
     (alerted["silent"], overdue["silent"]) = (true.into(), false.into());
     let found = host_findings(&[host("a", 100, 1), alerted, overdue]);
     let expected = [
-        "alerted is offline for 2s: the reason is unknown here",
-        "overdue is late, without a sample for 1h: the reason is unknown here",
+        "alerted is offline, last seen 2 s ago: the reason is unknown here",
+        "overdue is late, last seen 1 h ago: the reason is unknown here",
     ];
     assert_eq!(found.iter().map(|(.., text)| &**text).collect::<Vec<_>>(), expected);
 }
@@ -116,9 +117,9 @@ fn a_clock_is_behind_when_only_that_host_seems_late() {
     let right = [host("a", 200, 1), host("b", 900, 2)];
     assert_eq!(clocks(&right), Vec::<String>::new());
     let one = [&right[..], &[late("c", 42_300)]].concat();
-    assert_eq!(clocks(&one), ["c is 42 s behind the clock of the web server"]);
+    assert_eq!(clocks(&one), ["c is 42 s behind the web server's clock"]);
     let all = [late("a", 42_300), late("b", 42_300)];
-    assert_eq!(clocks(&all), ["samples of most hosts arrive 42 s late"]);
+    assert_eq!(clocks(&all), ["samples from most hosts arrive 42 s late"]);
 }
 
 #[test]
@@ -146,5 +147,5 @@ fn outdated_trackers_are_a_warning_with_the_command_of_this_hub() {
     let unknown = lines(&[current.clone(), Value::Null]);
     assert!(unknown.contains("unknown on b;") && unknown.lines().count() == 1, "{unknown}");
     let with_script = lines(&[current, json!({"state": "absent"})]);
-    assert_eq!(with_script, "ok       trackers     none of 1 is older than the hub (0.3.0)\n");
+    assert_eq!(with_script, "ok       trackers     1 tracker is up to date (0.3.0)\n");
 }

@@ -46,7 +46,7 @@ fn samples_from_the_future_name_the_wrong_clock() {
         analysis("a", NOW_MS + 9_500),
     ]);
     assert_eq!((one[1].0, one[1].1), ("clock", Status::Wrong));
-    assert!(one[1].2.contains("1 of the hosts") && one[1].2.contains("those hosts"));
+    assert!(one[1].2.starts_with("a is 9 s ahead") && one[1].2.contains("those hosts"));
     let all = flow_findings(&[analysis("a", NOW_MS + 9_000), analysis("b", NOW_MS + 9_000)]);
     assert!(all[1].2.contains("this host's clock is behind"), "{}", all[1].2);
 }

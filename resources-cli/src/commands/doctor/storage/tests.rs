@@ -73,7 +73,7 @@ fn how_far_history_is_behind_is_shown_only_when_it_is_known() {
     let lagging = text(r#"{"state":"lagging","reason":"disk full","behind_ms":7000}"#);
     assert!(lagging.contains("7 s behind: disk full"), "{lagging}");
     let on = text(r#"{"state":"on","hosts":3,"behind_ms":null}"#);
-    assert!(on.contains("nothing stored since its start"), "{on}");
+    assert!(on.contains("with nothing new since the server started"), "{on}");
 }
 
 fn lines(extent: &HistoryExtent) -> String {
@@ -102,7 +102,7 @@ fn a_migration_is_ok_and_a_history_above_its_limit_is_a_warning() {
     };
     assert_eq!(
         lines(&extent),
-        "ok       history      is being migrated to a new format in the background: 40 %\n\
+        "ok       history      is being migrated to a new format in the background: 40%\n\
          warning  history      exceeds its size limit of 19.1 MiB, and the data is too new to delete; \
          raise --history-max-size, or store fewer hosts or metrics\n"
     );
@@ -119,7 +119,7 @@ fn each_reason_for_omitted_samples_is_one_warning_with_its_hosts() {
     let text = lines(&HistoryExtent { left_out, ..HistoryExtent::default() });
     let [hosts, time, values] = text.lines().collect::<Vec<_>>()[..] else { panic!("{text}") };
     assert!(hosts.starts_with("warning  history      left out 1 sample of h1, 2 "), "{hosts}");
-    assert!(hosts.contains("h5 and more of other hosts: "), "{hosts}");
+    assert!(hosts.contains("h5 and more from other hosts: "), "{hosts}");
     assert!(hosts.ends_with("; raise --max-hosts"), "{hosts}");
     assert!(time.contains("2 samples of old: their time"), "{time}");
     assert!(values.contains("figure:x and 2 more of db: a sample"), "{values}");

@@ -30,7 +30,7 @@ impl AddRequest {
 
     fn other_name_or_replace(&self) -> String {
         let replace = self.remedy("add --replace", "choose to replace it");
-        format!("take another name, or {replace} if it is that host")
+        format!("choose another name, or {replace} if it is that host")
     }
 
     /// Checks that the name would not be shared by two hosts. The error includes advice.
@@ -51,14 +51,14 @@ impl AddRequest {
         if let Some(user) = names.conflict(host).filter(|_| !is_own || names.is_hub(host)) {
             let remove = self.remedy("run `resources host remove`", "use Remove");
             return Err(format!(
-                "{user}; take another name, or {remove} first for a host that is gone"
+                "{user}; choose another name, or {remove} first for a host that is gone"
             ));
         }
         if !self.is_live && names.has_credentials(host) {
             let merge = self.remedy("run this again with --merge", "choose to merge them");
             return Err(format!(
                 "{host} was added before; if it is {previous_name}, which has its new name already, \
-                 {merge}; if not, take another name or remove {host} first"
+                 {merge}; if not, choose another name or remove {host} first"
             ));
         }
         if self.is_live

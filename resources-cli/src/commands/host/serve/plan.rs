@@ -105,7 +105,7 @@ fn check_names(request: &AddRequest) -> Result<(), HostRequestError> {
         (None, Some(_)) => Err(invalid("host", "the new name is missing; give one")),
         (None, None) if *replaces => Err(invalid("host", "give the name of the host to replace")),
         (Some(_), Some(_)) if host == previous_name => {
-            Err(invalid("host", "the new name is the old one; take another"))
+            Err(invalid("host", "the new name is the same as the old one; choose another"))
         }
         (_, Some(_)) if *replaces => {
             Err(invalid("replace", "a rename replaces no host; remove that host first"))

@@ -65,7 +65,7 @@ pub(super) async fn run(arguments: &[&str]) -> Result<String, Failure> {
         .map_err(|error| failed(error.to_string()))?;
     let output = timeout(TIMEOUT, child.wait_with_output())
         .await
-        .map_err(|_| failed(format!("it does not end within {TIMEOUT:?}")))?
+        .map_err(|_| failed(format!("it did not finish within {TIMEOUT:?}")))?
         .map_err(|error| failed(error.to_string()))?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());

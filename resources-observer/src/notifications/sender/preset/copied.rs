@@ -49,7 +49,7 @@ impl TryFrom<Hidden> for Token {
         let mut words = secret.reveal().split_whitespace().skip_while(is_before);
         match (words.next(), words.next()) {
             (Some(token), None) if token.bytes().all(is_plain) => Ok(Self(token.into())),
-            _ => Err("a token or key is one word, without blanks or quotes; copy it again"),
+            _ => Err("a token or key cannot contain spaces or quotes; copy it again"),
         }
     }
 }

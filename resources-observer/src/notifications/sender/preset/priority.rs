@@ -69,7 +69,7 @@ impl Priority {
         let Some(scale) = scale else {
             return Err(SpannedError::of(
                 &given,
-                "messages of this service have no priority; remove it",
+                "this service does not support priorities; remove it",
             ));
         };
         match scale.number(given.get_ref()) {

@@ -76,7 +76,9 @@ pub(super) fn render(
             .spawn_scoped(scope, || run(environment, source, escape, context))
             .map_err(|error| failed(format!("no thread can be started for it: {error}").into()))?
             .join()
-            .map_err(|_| failed("the template engine failed on it; write it otherwise".into()))?
+            .map_err(|_| {
+                failed("the template engine failed on it; try writing it differently".into())
+            })?
     })
 }
 

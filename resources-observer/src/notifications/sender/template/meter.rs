@@ -61,7 +61,7 @@ fn refused(cause: &'static str) -> Error {
 }
 
 pub(super) fn too_much() -> Error {
-    refused("it makes more than 1 MiB of text; make it shorter").with_source(OverBudget)
+    refused("it produces more than 1 MiB of text; make it shorter").with_source(OverBudget)
 }
 
 pub(super) fn too_long() -> Error {

@@ -216,7 +216,7 @@ fn a_template_that_cannot_work_is_refused() {
     for (source, escaping, expected) in [
         ("a\n{% if %}", Escaping::Plain, "in its line 2"),
         ("{{ txet }}", Escaping::Plain, "names txet, but there is only alerts, group"),
-        ("{\"text\": \"{{ text }}\"}", Escaping::Json, "no JSON"),
+        ("{\"text\": \"{{ text }}\"}", Escaping::Json, "valid JSON"),
         ("\n{{ text | no_such }}\n{{ 1 }}", Escaping::Plain, "line 2: filter no_such"),
         ("{% set n = namespace() %}{% set n.a = [n] %}{{ n }}", Escaping::Plain, "in itself"),
         (

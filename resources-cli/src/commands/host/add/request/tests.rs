@@ -86,7 +86,7 @@ fn a_name_in_use_is_refused_unless_it_is_the_same_host() {
     };
     assert!(add(Some(host("store-01")), false).check(&names).unwrap_err().contains("--replace"));
     assert!(add(None, false).choose_name("store-01", &names).unwrap_err().contains("--replace"));
-    assert!(renamed(false).check(&names).unwrap_err().contains("take another name"));
+    assert!(renamed(false).check(&names).unwrap_err().contains("choose another name"));
     assert_eq!(add(Some(host("store-01")), true).check(&names), Ok(()));
     assert_eq!(add(Some(host("Store-01")), false).check(&names), Ok(()));
 }

@@ -39,7 +39,7 @@ impl Service for Discord {
 
     fn url_error(&self, url: &Url) -> Option<&'static str> {
         url.path().starts_with("/channels/").then_some(
-            "url is the link of a channel; copy the URL of a webhook from its Integrations",
+            "url is a link to a channel; copy a webhook URL from the channel's Integrations",
         )
     }
 

@@ -60,7 +60,7 @@ impl Service for Ntfy {
         url.path()
             .trim_matches('/')
             .is_empty()
-            .then_some("url ends in the topic, as in \"https://ntfy.sh/TOPIC\"")
+            .then_some("url must end with the topic, as in \"https://ntfy.sh/TOPIC\"")
     }
 
     /// Waits 10 seconds after a 429. ntfy does not say how long to wait, but allows one more
