@@ -17,7 +17,7 @@ const QUERIES = {
   'gmail smtp settings': 'notifications#send-email',
   'send to signal or whatsapp': 'apprise',
   'who watches the monitor if the hub itself dies': 'notifications#get-notified',
-  'wrong time zone in alerts': 'notifications#common-problems',
+  'wrong time zone in alerts': 'notifications#set-the-time-zone',
   "I'm rebooting the db tonight and don't want to be paged": 'silences',
   'change the cpu alert to 95%': 'alerts#change',
   'laptop keeps triggering offline alerts': 'alerts#hosts-that',
