@@ -25,7 +25,7 @@
   <span role="status">
     {#if fleet.total > 1}<a href={firstScreen.link('table')}>{moreHosts(fleet.total)}</a>{/if}
   </span>
-  {#if visitor.seesAddHostCommand}<AddButton />{/if}
+  {#if visitor.seesAddHostCommand}<AddButton isShort />{/if}
 {/snippet}
 
 {#key host}

@@ -16,6 +16,7 @@
   import { OrderFreeze } from '../../lib/order-freeze.svelte';
   import { link } from '../../lib/route.svelte';
   import AlertBadge from './AlertBadge.svelte';
+  import AlertTitle from './AlertTitle.svelte';
 
   /** A narrow screen shows only the first of these alerts. */
   const MAX_SHOWN = 3;
@@ -51,9 +52,9 @@
       <a
         class="alert"
         href={link({ alert: alert.id })}
-        title="{messages.fullTitle(alert)}, {details}"
+        title="{messages.condition(alert)}, {details}"
       >
-        <span>{messages.fullTitle(alert)}</span>
+        <span><AlertTitle {alert} withHost /></span>
         <small>{details}</small>
         <AlertBadge {alert} />
       </a>

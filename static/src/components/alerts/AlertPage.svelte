@@ -14,7 +14,7 @@
   import type { AlertReport, Check } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
-  import { condition, subjectName } from '../../lib/messages/alerts';
+  import { subjectName } from '../../lib/messages/alerts';
   import { dayAndTime, EMPTY, ROW } from '../../lib/messages/alert-list';
   import { NO_SERVER } from '../../lib/messages/app';
   import { ALERT } from '../../lib/messages/diagnosis';
@@ -31,6 +31,7 @@
   import AlertBadge from './AlertBadge.svelte';
   import AlertCharts from './AlertCharts.svelte';
   import AlertFacts from './AlertFacts.svelte';
+  import AlertTitle from './AlertTitle.svelte';
   import RowActions from './RowActions.svelte';
 
   const { id }: { id: string } = $props();
@@ -82,7 +83,7 @@
     <header class="cluster">
       <div>
         <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
-          {condition(alert)}
+          <AlertTitle {alert} />
         </h2>
         <p class="cluster">
           <AlertBadge {alert} />

@@ -15,6 +15,7 @@
   import { link } from '../../lib/route.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import AlertBadge from './AlertBadge.svelte';
+  import AlertTitle from './AlertTitle.svelte';
   import RowActions from './RowActions.svelte';
 
   interface Props extends Omit<HTMLAttributes<HTMLDivElement>, 'children'> {
@@ -47,7 +48,6 @@
   const hasEnded = $derived(isOver || endMs !== undefined);
   const reason = $derived(hasEnded ? (alert.reason ?? alerts.reasonOf(alert.id)) : undefined);
   const recurrence = $derived(messages.recurrence(alert, nowMs));
-  const title = $derived(messages.title(alert));
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const details = $derived(
     joined([
@@ -75,7 +75,9 @@
       <AlertBadge {alert} {isOver} />
     </div>
     <div role={cell} class="what" data-heading={COLUMNS.condition}>
-      <a href={link({ alert: alert.id })} {tabindex} {title}>{title}</a>
+      <a href={link({ alert: alert.id })} {tabindex} title={messages.condition(alert)}
+        ><AlertTitle {alert} /></a
+      >
       {#if details}<small title={details}>{details}</small>{/if}
     </div>
     <div role={cell} class="where" data-heading={COLUMNS.subject}>
@@ -218,7 +220,8 @@
       color: var(--ink-soft);
     }
 
-    .when > ::before {
+    .when small::before,
+    .where:has(bdi) + .when time::before {
       margin-right: var(--gap-small);
       content: '·' / '';
     }

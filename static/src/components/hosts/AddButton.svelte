@@ -3,7 +3,8 @@
   import { ADD_HOST } from '../../lib/messages/app';
   import Icon from '../../ui/Icon.svelte';
 
-  const { isQuiet = false }: { isQuiet?: boolean } = $props();
+  /** `isShort` leaves only the icon on a phone. */
+  const { isQuiet = false, isShort = false }: { isQuiet?: boolean; isShort?: boolean } = $props();
 
   async function add() {
     await (await import('./dialogs')).openInstallDialog();
@@ -13,6 +14,13 @@
   }
 </script>
 
-<button type="button" class="screen-only" class:primary={!isQuiet} data-adds-machine onclick={add}>
-  <Icon name="add" />{ADD_HOST.heading}
+<button
+  type="button"
+  class="screen-only"
+  class:primary={!isQuiet}
+  aria-label={ADD_HOST.heading}
+  data-adds-machine
+  onclick={add}
+>
+  <Icon name="add" /><span class:not-on-phone={isShort}>{ADD_HOST.heading}</span>
 </button>

@@ -36,7 +36,7 @@
       <span><bdi>{hostTitle(host)}</bdi> <small>{TRACKERS.version(tracker)}</small></span>
       {#if tracker?.state === 'current'}
         <Badge tone="good">{TRACKERS.upgraded}</Badge>
-      {:else if alerts.offlineHosts.has(host)}
+      {:else if alerts.isOffline(host)}
         <Badge tone="unknown">{TRACKERS.offline}</Badge>
       {/if}
     </li>

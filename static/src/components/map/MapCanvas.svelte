@@ -43,11 +43,15 @@
     isSilenced: (index) => silencedHosts.has(index),
     tile: (index) => {
       const resource = leadingResource(fleet.store.columns, index);
+      const status = source.status(index);
+      // Low usage beside a problem would read as its cause.
+      const isUnrelated =
+        ['critical', 'warning'].includes(status) && !fleet.store.columns.level[index];
       return {
         name: tileName(fleet.store, index),
-        status: source.status(index),
+        status,
         resource,
-        percentage: fleet.store.columns[resource][index] ?? NaN,
+        percentage: isUnrelated ? NaN : (fleet.store.columns[resource][index] ?? NaN),
         isLate: source.isLate(index),
         alertSign: alertedHosts.has(index) ? ALERT_SIGN : '',
         isSilenced: source.isSilenced(index),

@@ -1,7 +1,6 @@
 <!-- This list on the wall display shows as many open alerts as fit, and counts the rest. -->
 <script lang="ts">
   import { statusOfAlert } from '../../lib/alerts/colour';
-  import { isDormant } from '../../lib/alerts/recurrence';
   import type { AlertEntry } from '../../lib/generated';
   import { asOf, condition, recurring, subjectName } from '../../lib/messages/alerts';
   import { lasting, more } from '../../lib/messages/wall';
@@ -24,7 +23,7 @@
     {@const time = asOf(alert, nowMs)}
     <li data-alert={alert.id} data-status={statusOfAlert(alert) ?? 'ok'}>
       <b><bdi>{subjectName(alert)}</bdi></b>
-      <p>{condition(alert)}</p>
+      <p>{alert.text?.predicate ?? condition(alert)}</p>
       <small>
         {recurring(alert, nowMs) || lasting(nowMs - alert.since_ms)}
         {#if time}· {time}{/if}

@@ -22,7 +22,7 @@ class Selection {
 
   readonly #typed: Filter = $derived(parseFilter(this.#text));
   /** In a list of alerts, a word that matches no host may be the name of a check. */
-  readonly #findsContainers = $derived(route.view === 'table' || route.view === 'map');
+  readonly #findsContainers = $derived(['table', 'map', 'wall'].includes(route.view));
 
   readonly filter: Filter = $derived(
     this.#findsContainers && fleet.membership > 0

@@ -44,10 +44,10 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Duplicate host name';
   if (resource === HUB_DISK) return 'The hub’s disk';
   if (resource === HUB_CERTIFICATE) return 'The hub’s certificate';
-  if (resource === HUB_PINGS) return 'Pings of jobs';
+  if (resource === HUB_PINGS) return 'Job pings';
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
-  if (family === CERTIFICATE) return `Certificate of ${checkTitle(part)}`;
+  if (family === CERTIFICATE) return `Certificate for ${checkTitle(part)}`;
   // `check:job:duration` can mean the job "duration", or the metric `duration` of a check named
   // "job". Only the kind of the alert tells which.
   if (family === CHECK && jobOf(part) && (kind ?? 'failed') === 'failed')
@@ -61,14 +61,6 @@ export function resourceName(resource: string, kind?: AlertKind): string {
 
 /** The server's summary of the problem: `Disk /var at 93%`. */
 export const condition = (alert: AlertEntry): string => alert.text?.summary ?? rule(alert);
-
-/** The title of an alert. It names a host or check that is itself the problem: `shop is down`. */
-export const title = (alert: AlertEntry): string =>
-  alert.text?.predicate ? `${subjectName(alert)} ${alert.text.predicate}` : condition(alert);
-
-/** The title, for a place that names no host or check beside it: `nas: Disk /var at 93%`. */
-export const fullTitle = (alert: AlertEntry): string =>
-  alert.text?.predicate ? title(alert) : `${subjectName(alert)}: ${condition(alert)}`;
 
 /** The cause of the problem as the server words it, such as `ffmpeg 81%`. It may be empty. */
 export const cause = (alert: AlertEntry): string => alert.text?.cause ?? '';
