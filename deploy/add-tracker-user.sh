@@ -26,9 +26,9 @@ refuse() { echo "$0: $*" >&2; exit 2; }
 # between them. Anything else could mean something in the patterns below.
 label='[A-Za-z0-9_-]+'
 [[ $host =~ ^$label(\.$label)*$ && ${#host} -le 200 ]] ||
-  refuse "'$host' is no host name: use 1-200 letters, digits, '-', '_' and '.'"
-[[ $exchange =~ ^[A-Za-z0-9_.:-]+$ ]] || refuse "'$exchange' is no name of an exchange"
-[[ $vhost =~ ^[A-Za-z0-9_./-]+$ ]] || refuse "'$vhost' is no name of a virtual host"
+  refuse "'$host' is not a valid host name: use 1-200 letters, digits, '-', '_' and '.'"
+[[ $exchange =~ ^[A-Za-z0-9_.:-]+$ ]] || refuse "'$exchange' is not a valid exchange name"
+[[ $vhost =~ ^[A-Za-z0-9_./-]+$ ]] || refuse "'$vhost' is not a valid virtual host name"
 [[ $broker =~ ^amqps?://[^/@]+$ ]] || refuse "'$broker' is not like amqps://broker.example.com:5671"
 
 user=tracker-$host

@@ -68,7 +68,7 @@ fn check_note(note: &Spanned<String>) -> Result<(), SpannedError> {
     }
     match text.chars().find(|it| it.is_control() && !matches!(it, '\n' | '\r' | '\t')) {
         Some(control) => {
-            Err(SpannedError::of(note, format!("the note holds {control:?}; remove it")))
+            Err(SpannedError::of(note, format!("the note contains {control:?}; remove it")))
         }
         None => Ok(()),
     }

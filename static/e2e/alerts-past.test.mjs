@@ -148,7 +148,7 @@ describe('past alerts', () => {
     }
     await marks('memory').first().focus();
     const tip = page.locator('[data-chart=memory] .tip');
-    await tip.getByText(/^No samples, .* – now$/).waitFor();
+    await tip.getByText(/^Offline, .* – now$/).waitFor();
     await stage.picture('alerts-marks');
     await observer.clear([id]);
     await tip.getByText(/– now$/).waitFor({ state: 'detached' });

@@ -85,7 +85,7 @@ describe('alerts', () => {
     const raised = await observer.raise(
       ['db-7', 'db-8', 'db-9'].map((host) => ({ host, kind: 'silent' })),
     );
-    for (const id of raised) await row(id).getByText('No samples').waitFor();
+    for (const id of raised) await row(id).getByText('is offline').waitFor();
     await someFrames();
     assert.equal(await rows().count(), raised.length);
   });
@@ -210,7 +210,7 @@ describe('alerts', () => {
     await until(async () => (await focusedName()).startsWith('Silence: Disk / at 93%'));
     await observer.clear([ids[1]]);
     await row(ids[1]).waitFor({ state: 'detached' });
-    await until(async () => (await focusedName()).startsWith('Silence: No samples'));
+    await until(async () => (await focusedName()).startsWith('Silence: Offline'));
     await page.keyboard.press('End');
     await until(async () => (await focusedName()).startsWith('Silence: The clock is wrong'));
     // Tab stops in one row only.

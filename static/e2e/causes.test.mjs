@@ -155,7 +155,7 @@ describe('a host with problems', () => {
       }));
       return route.fulfill({ json: { host: HOST, resource, hours } });
     });
-    await open();
+    await page.goto(`${server.url}#/hosts/${HOST}?tab=all&range=1h`);
     await menuHas(chart('memory'), 'usual range of memory');
     await until(async () => {
       const points = [30, 55].map((percentage) => ({ share: 0.1, percentage }));

@@ -130,7 +130,7 @@ describe('checks', () => {
   journey('leads from an alert to its check, whose maintenance can be planned', async () => {
     const { page } = stage;
     await open('/alerts');
-    await page.getByRole('link', { name: 'Check is down' }).click();
+    await page.getByRole('link', { name: 'shop is down' }).click();
     await shows(page.locator('[data-compared="nyc"]'), /42\sms/);
     await stage.picture('alert-of-check', { fullPage: true });
     await page.getByRole('link', { name: 'All charts at that time', exact: true }).click();

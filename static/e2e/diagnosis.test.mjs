@@ -168,7 +168,7 @@ describe('the view of an alert', () => {
     await stage.picture('alerts-recurring');
     await hub.open('viewer', '#/wall');
     await shows(/not failing now, 4 times since/);
-    await page.locator('[data-host=db-1][data-state=LOW]:not(.alerted)').waitFor();
+    await page.locator('[data-host=db-1][data-status=ok]').waitFor();
     await stage.picture('wall-recurring');
   });
 

@@ -113,8 +113,8 @@ describe('downloads', () => {
       ['web-1', 'Actions for web-1', 'all metrics', `web-1,backup:${FORMULA}:size,`],
       ['web-1', 'Options for these processes', 'these processes', `,web-1,7,${AS_TEXT},3,9`],
       ['Alerts', 'More alert actions', 'these alerts', `a,web-1,,clock,,,,,${AS_TEXT},`],
-      ['Checks', 'Download', 'these checks', 'shop,up,'],
-      ['Checks', 'Download', 'response times', 'web-1,check:shop:duration,'],
+      ['Checks', 'More actions', 'these checks', 'shop,up,'],
+      ['Checks', 'More actions', 'response times', 'web-1,check:shop:duration,'],
     ]) {
       await stage.page.goto(`${hub.url}#/?q=web-1`);
       const within = stage.page.getByRole(view === 'web-1' ? 'grid' : 'banner');

@@ -96,7 +96,7 @@ describe('going from view to view', () => {
       await (state.startsWith('/map') ? focusMap() : grid().focus());
       await page.keyboard.press('ArrowDown');
       await page.keyboard.press('Enter');
-      await page.getByRole('link', { name: 'Back to the hosts' }).click();
+      await page.getByRole('link', { name: 'Back to hosts' }).click();
       await until(async () => (await hash()).startsWith(`#${state}&selected=sim-00`));
     }
   });
@@ -110,7 +110,7 @@ describe('going from view to view', () => {
         list.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
       }
     });
-    await page.getByRole('link', { name: 'Back to the hosts' }).waitFor();
+    await page.getByRole('link', { name: 'Back to hosts' }).waitFor();
   });
 
   it('takes many steps of the range back with one press of the back button', async () => {

@@ -116,7 +116,7 @@ describe('host management', () => {
     await looksRight(hands, 'paused');
     await hub.open('link', FLEET);
     await row(host).getByText('Paused').waitFor();
-    assert.equal(await row(host).getAttribute('data-level'), 'UNKNOWN');
+    assert.equal(await row(host).getAttribute('data-status'), 'paused');
   });
 
   job(stage, 'renames a host with its settings', 4, async (hands) => {

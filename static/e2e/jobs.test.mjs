@@ -103,7 +103,7 @@ describe('jobs', () => {
     await stage.page.getByRole('link', { name: /Borg is down/ }).click();
     await control('heading', 'Last log lines').waitFor();
     await stage.picture('job-alert');
-    await control('link', 'Last runs of the job').click();
+    await control('link', 'Recent runs').click();
     await choose('Borg', 'Silence…');
     await button('Silence').click();
     await shows('Job Borg');

@@ -179,6 +179,7 @@ describe('notifications in the settings', () => {
     assert.equal(mail.filter((line) => line.startsWith('RCPT')).length, 2);
     await stage.picture('notification-form-390');
     await button('Cancel').click();
+    await button('Discard').click();
     assert.ok((await overflow(stage.page)) <= 0);
     await stage.picture('notifications-390');
   });
@@ -209,6 +210,7 @@ describe('notifications in the settings', () => {
     await button('Save').click();
     await isInvalid('Filter').waitFor();
     await button('Cancel').click();
+    await button('Discard').click();
 
     await button('Actions for edited').click();
     await button('Remove edited').click();

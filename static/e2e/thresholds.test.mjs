@@ -167,9 +167,9 @@ describe('thresholds and levels', () => {
   it('shows a host, its cell and its gauge in the colour of its alert', async () => {
     await hub.open('viewer');
     await row('db-1').locator('[data-cell="load"] [data-alert-level="HIGH"]').waitFor();
-    await row('db-1').and(stage.page.locator('[data-level="HIGH"]')).waitFor();
+    await row('db-1').and(stage.page.locator('[data-status="critical"]')).waitFor();
     await hub.open('viewer', '#/wall');
-    await stage.page.locator('[data-host="db-1"][data-state="HIGH"]').waitFor();
+    await stage.page.locator('[data-host="db-1"][data-status="critical"]').waitFor();
     await hub.open('viewer', '#/hosts/db-1');
     await stage.page.locator('[data-gauge="load"][data-level="HIGH"]').waitFor();
     await stage.picture('limits-gauge', { fullPage: true });

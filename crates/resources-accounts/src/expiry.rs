@@ -11,7 +11,7 @@ use resources_service::{now_ms, parse_duration};
 /// If `text` is none of these, or is not in the future.
 pub fn parse_expiry(text: &str) -> Result<u64, String> {
     let ends_ms = read(text, now_ms()).ok_or_else(|| {
-        format!("{text:?} is no time; write 2027-01-31, 2027-01-31T18:00:00Z or 30d")
+        format!("{text:?} is not a time; write 2027-01-31, 2027-01-31T18:00:00Z or 30d")
     })?;
     if ends_ms <= now_ms() {
         return Err(format!("{text} is over"));

@@ -44,7 +44,7 @@ fn fill(draft: &mut Draft, check: &Value) -> Result<(), String> {
     let seconds = |key: &str| check[key].as_u64().map(Duration::from_secs);
     if let Some(schedule) = text_of(check, "schedule") {
         if schedule.split_whitespace().count() != 5 {
-            return Err("its schedule is no cron expression; add the job by hand".into());
+            return Err("its schedule is not a cron expression; add the job by hand".into());
         }
         draft.set("cron", schedule.trim());
         draft.set("zone", text_of(check, "tz").unwrap_or("UTC"));

@@ -68,7 +68,9 @@ fn explain(error: &Error, lines: u64) -> String {
     if error.budget_breach().is_some() {
         return format!("{position}{TOO_LARGE}");
     }
-    format!("{position}this is no valid YAML; check indentation, quotes, anchors and repeated keys")
+    format!(
+        "{position}this is not valid YAML; check indentation, quotes, anchors and repeated keys"
+    )
 }
 
 /// Deserializes a node with the given structure, reading its scalars as strings.

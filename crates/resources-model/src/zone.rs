@@ -26,7 +26,9 @@ impl TryFrom<String> for Zone {
 
     fn try_from(name: String) -> Result<Self, String> {
         let zone = offset(&name).or_else(|| TimeZone::get(&name).ok()).ok_or_else(|| {
-            format!("{name:?} is no time zone; write UTC, +02:00 or a name such as Europe/Berlin")
+            format!(
+                "{name:?} is not a time zone; write UTC, +02:00 or a name such as Europe/Berlin"
+            )
         })?;
         Ok(Self { name: name.into(), zone })
     }

@@ -169,8 +169,8 @@ fn each_default_rule_is_named_by_its_key() {
 #[test]
 fn an_error_names_file_line_and_remedy() {
     for (text, line, wanted) in [
-        ("[default.cpu]\nraise = 50\nclear = 60", 3, "clear is at most raise"),
-        ("[default]\n\ncpu = { raise = 50, clear = 60 }", 3, "clear is at most raise"),
+        ("[default.cpu]\nraise = 50\nclear = 60", 3, "`clear` must not be above `raise`"),
+        ("[default]\n\ncpu = { raise = 50, clear = 60 }", 3, "`clear` must not be above `raise`"),
         ("[default.cpu]\nclear = 60", 2, "clear goes with raise"),
         ("[default.cpu]\nraise = 150", 2, "0 to 100"),
         ("[default.cpu]\nraise = \"hot\"", 2, "\"HIGH\""),
@@ -216,13 +216,13 @@ fn an_error_names_file_line_and_remedy() {
         ("[default.states.container]\nraise = 5", 2, "\"warning\""),
         ("[default.lists.backup]\nraise = 5", 2, "`hold`"),
         ("[default.unusual]\nmetrics = ['container:*:cpu']", 2, "without a pattern"),
-        ("[default.load]\nraise = 2\nclear = 3", 3, "clear is at most raise"),
+        ("[default.load]\nraise = 2\nclear = 3", 3, "`clear` must not be above `raise`"),
         ("[default.iowait]\nraise = 150", 2, "0 to 100"),
         ("[default.network]\nraise = 100", 2, "\"800Mbit/s\""),
         ("[default.network]\nraise = \"100Mb/s\"", 2, "\"800Mbit/s\""),
         ("[default.figures.\"a b\"]\nraise = 1", 1, "letters, digits"),
         ("[default.figures.a]\nraise = 1\nraise_below = 2", 2, "above the lower"),
-        ("[default.figures.a]\nraise_below = 5\nclear = 4", 3, "at least raise_below"),
+        ("[default.figures.a]\nraise_below = 5\nclear = 4", 3, "must not be below `raise_below`"),
         ("[default.figures.a]\nraise = nan", 2, "write a number"),
         ("[default.unusual]\nfigures = [\"disk\"]", 2, "figure:NAME"),
         ("[host.a.events.backup.done]\nevery = \"1h\"", 1, "events.\"backup.done\""),

@@ -118,7 +118,7 @@ impl ThresholdTable {
         let mut entry = self.plain_entry(&key, selector);
         entry.path = path.iter().map(ToString::to_string).collect();
         if let Some(above) = &self.memory_above {
-            check(entry.text() == "swap", above, "only swap has memory_above")?;
+            check(entry.text() == "swap", above, "`memory_above` applies only to swap")?;
             entry.keys.memory_above = above.get_ref().0.try_into().ok();
         }
         let (raise, raise_below) = (self.raise.as_ref(), self.raise_below.as_ref());
@@ -166,7 +166,11 @@ impl ThresholdTable {
             None if raise == Level::High => Level::Medium,
             None => Level::Low,
         };
-        check(clear < raise, at, format_args!("clear is a level below raise, {raise}"))?;
+        check(
+            clear < raise,
+            at,
+            format_args!("`clear` must be a level below `raise`, which is {raise}"),
+        )?;
         Ok(Threshold::Levels { raise, clear })
     }
 }
@@ -194,7 +198,7 @@ impl Reader<'_> {
         // By default the alert clears at `raise_below` itself, without a margin. With a margin,
         // `raise_below = 1` would never clear for a metric that is either 0 or 1.
         let clear = clear.map_or(Ok(raise), |clear| self.value(clear))?;
-        check(clear >= raise, at, "the value that clears is at least raise_below")?;
+        check(clear >= raise, at, "`clear` must not be below `raise_below`")?;
         let never = "no value is below 0, so the alert would never be raised: write a higher \
                      threshold";
         check(raise > 0.0 || self.may_be_negative(), at, never)?;
@@ -214,10 +218,10 @@ impl Reader<'_> {
         let none = "no value would clear the alert: write the upper thresholds above the lower \
                     ones";
         check(least < clear.min(raise), at, none)?;
-        check(clear <= raise, at, "clear is at most raise")?;
+        check(clear <= raise, at, "`clear` must not be above `raise`")?;
         if !self.may_be_negative() {
             let never = "no value is below 0, so the alert would never clear";
-            check(raise > 0.0, at, format_args!("{never}: raise it higher"))?;
+            check(raise > 0.0, at, format_args!("{never}: write a higher threshold"))?;
             check(clear > 0.0, at, format_args!("{never}: write clear = 1"))?;
         }
         Ok(Bound { raise, clear })

@@ -111,7 +111,7 @@ impl TryFrom<String> for EventName {
         let key = Topic::new(&format!("h.{name}"));
         let Ok(key) = key else {
             return Err(format!(
-                "{name:?} is no name of an event; write one such as \"backup.done\""
+                "{name:?} is not an event name; write one such as \"backup.done\""
             ));
         };
         match Kind::of_key(key.as_str()) {

@@ -41,7 +41,7 @@ impl TryFrom<toml::Value> for TimeOfDay {
         }
         let formats = ["%H:%M", "%H:%M:%S", "%I:%M%p", "%I%p"];
         let time = formats.iter().find_map(|format| Time::strptime(format, &compact).ok());
-        let time = time.ok_or_else(|| format!("{text:?} is no time of day; write 22:00"))?;
+        let time = time.ok_or_else(|| format!("{text:?} is not a time of day; write 22:00"))?;
         Ok(Self { time, is_end_of_day: false })
     }
 }
@@ -69,7 +69,7 @@ impl TryFrom<DaysText> for Days {
         let mut days = [false; 7];
         for text in texts.iter().flat_map(|text| text.split(',')) {
             let (first, last) = range(&text.trim().to_lowercase()).ok_or_else(|| {
-                format!("{text:?} is no day; write mon, tue, wed, thu, fri, sat, sun, or mon-fri")
+                format!("{text:?} is not a day of the week; write mon, tue, wed, thu, fri, sat, sun, or mon-fri")
             })?;
             (first..=first + (last + 7 - first) % 7).for_each(|day| days[day % 7] = true);
         }

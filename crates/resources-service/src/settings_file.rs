@@ -224,7 +224,7 @@ fn glob(pattern: &str) -> Result<Glob, String> {
     });
     match foreign {
         Some(foreign) => Err(format!(
-            "pattern {pattern:?} holds {foreign:?}, which no host name has; write names with * for any \
+            "pattern {pattern:?} contains {foreign:?}, which no host name has; write names with * for any \
              text, and several as a list: [\"db-*\", \"web-1\"]"
         )),
         None => {

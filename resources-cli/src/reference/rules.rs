@@ -26,8 +26,8 @@ pub(super) fn page() -> Page {
     channel_keys(&mut page);
     page.text("## Thresholds of the analyzer");
     page.text(
-        "A resource is MEDIUM or HIGH from these percentages. Levels set the colours in the \
-               dashboard.",
+        "A resource is MEDIUM or HIGH from these percentages. The dashboard shows the level as the \
+               host's usage.",
     );
     let resources =
         [Resource::Cpu, Resource::Memory, Resource::Swap, Resource::Disk("<mount_point>")];

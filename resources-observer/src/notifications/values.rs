@@ -45,7 +45,7 @@ impl TryFrom<Hidden> for HttpUrl {
         let url: Url = text
             .reveal()
             .parse()
-            .map_err(|error| format!("this is no URL ({error}); {example}"))?;
+            .map_err(|error| format!("this is not a URL ({error}); {example}"))?;
         if matches!(url.scheme(), "http" | "https") && url.has_host() {
             Ok(Self(url))
         } else {

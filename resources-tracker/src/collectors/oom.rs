@@ -77,7 +77,7 @@ pub(super) fn since_boot(host: &mut Host) -> Result<u32, ReadError> {
     // Kernels before 4.13 do not count kills.
     let (_, rest) = text.split_once("\noom_kill ").ok_or(ReadError::Absent)?;
     let total = rest.lines().next().and_then(|number| number.parse().ok());
-    total.ok_or_else(|| ReadError::Failed(format!("{path}: oom_kill is no count")))
+    total.ok_or_else(|| ReadError::Failed(format!("{path}: oom_kill is not a number")))
 }
 
 impl Oom {

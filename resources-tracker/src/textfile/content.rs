@@ -111,7 +111,7 @@ impl Content {
         };
         let period_text = period_text.unwrap_or_else(|| DEFAULT_PERIOD.to_owned());
         let period = parse_duration(&period_text).ok().filter(|period| period.as_secs() > 0);
-        let period = period.ok_or("`every` is no period of at least 1s; write 30s, 5m or 1d")?;
+        let period = period.ok_or("`every` is not a period of at least 1s; write 30s, 5m or 1d")?;
         list.every_ms = period.min(RESEND).as_millis() as u64;
         list.keep_items(List::MAX_ITEMS);
         list.validate().map_err(|error| error.to_string())?;

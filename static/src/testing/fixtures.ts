@@ -98,7 +98,7 @@ export const PROBLEMS = {
   cpu: threshold('cpu', 'CPU', 96),
   disk: threshold('disk:/', 'Disk /', 93),
   memory: threshold('memory', 'Memory', 84),
-  offline: { kind: 'silent', text: { summary: 'No samples', cause: '' } },
+  offline: { kind: 'silent', text: { summary: 'Offline', cause: '', predicate: 'is offline' } },
   clock: { kind: 'clock', text: { summary: 'The clock is wrong', cause: '' } },
 } satisfies Record<string, Problem>;
 

@@ -58,7 +58,7 @@ describe('the view of an alert', () => {
     });
     await open('#/alerts/a', { routes: routesFor({ ...resolved(failing), reason: 'improved' }) });
     expect(text(one('article dl [role=status]'))).toContain('Reduced to a warning');
-    expect(text()).toContain('No other alert began then.');
+    expect(text()).toContain('No other alert started in this range.');
   });
 
   it('says that an alert does not exist', async () => {

@@ -151,7 +151,7 @@ it("a server's errors name fields by their labels", async () => {
     ['display_name', '`display_name`: the name is empty', 'The name is empty.'],
     [
       'every',
-      '`every`: "display_name" is no duration; write 2s',
+      '`every`: "display_name" is not a duration; write 2s',
       '"display_name" is not a duration; enter 2s.',
     ],
     [

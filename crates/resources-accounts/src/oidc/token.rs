@@ -30,7 +30,7 @@ pub(super) struct Expected<'a> {
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum TokenError {
     #[error(
-        "is no JWT with a known kind of signature; at the provider, choose RS256 and turn off encryption"
+        "is not a JWT with a known kind of signature; at the provider, choose RS256 and turn off encryption"
     )]
     Malformed,
     #[error(

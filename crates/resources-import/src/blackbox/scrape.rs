@@ -59,7 +59,7 @@ impl Target {
         let rest = self.address.split_once("://").map_or(&*self.address, |(_, rest)| rest);
         let url = Url::parse(&format!("any://{}", in_url(rest))).ok();
         let Some((url, host)) = url.as_ref().and_then(|url| Some((url, url.host_str()?))) else {
-            return "a target that is no address".into();
+            return "a target that is not an address".into();
         };
         url.port().map_or(host.to_owned(), |port| format!("{host}:{port}"))
     }
@@ -244,7 +244,7 @@ fn groups_in(pattern: &Path) -> Result<Vec<Value>, String> {
         match yaml::parse(&text).map_err(in_file)? {
             Value::Array(more) => groups.extend(more),
             Value::Null => {}
-            _ => return Err(in_file("it is no list of groups".into())),
+            _ => return Err(in_file("it is not a list of groups".into())),
         }
     }
     Ok(groups)

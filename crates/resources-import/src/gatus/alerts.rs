@@ -53,7 +53,7 @@ pub(super) fn add(
         }
         let is_no_number = |text: String| text.parse::<u64>().is_err();
         if tables.iter_mut().any(|it| it.text("failure-threshold").is_some_and(is_no_number)) {
-            draft.note("its failure-threshold is no number; set `failures` by hand");
+            draft.note("its failure-threshold is not a number; set `failures` by hand");
         }
         if tables.iter_mut().any(|table| table.remove("minimum-reminder-interval")) {
             draft.differs("`minimum-reminder-interval`: set the rule `repeat` for reminders");

@@ -180,7 +180,7 @@ impl Expected {
 /// Parses a duration. A plain number is in milliseconds.
 fn time(value: &str) -> Result<Duration, &'static str> {
     let time = value.parse().map(Duration::from_millis).or_else(|_| parse_duration(value));
-    time.map_err(|_| "its value is no time")
+    time.map_err(|_| "its value is not a duration")
 }
 
 fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static str> {
@@ -189,7 +189,7 @@ fn field(draft: &mut Draft, condition: &Condition<'_>) -> Result<(), &'static st
         (Some(Function::Has), _) if condition.wants_any() => ("not", "null".into()),
         (Some(Function::Has), _) if condition.truth().is_some() => {
             draft.differs(
-                "`has() == false`: a field with null, or a body that is no JSON, now fails the check",
+                "`has() == false`: a field with null, or a body that is not JSON, now fails the check",
             );
             ("exists", false.into())
         }
@@ -231,7 +231,7 @@ fn comparison(
     condition: &Condition<'_>,
     mut values: Vec<Value>,
 ) -> Result<(&'static str, Value), &'static str> {
-    let number = || condition.value().and_then(Value::number).ok_or("its value is no number");
+    let number = || condition.value().and_then(Value::number).ok_or("its value is not a number");
     Ok(match (condition.operator, values.len()) {
         (Equal, 1) => ("equals", values.remove(0)),
         (Equal, _) => ("one_of", Value::List(values)),
@@ -246,7 +246,7 @@ fn comparison(
 
 /// The HTTP status codes that satisfy `condition`.
 fn accepted(condition: &Condition<'_>) -> Result<BTreeSet<u64>, &'static str> {
-    let number = |value: &str| value.parse::<u64>().map_err(|_| "its value is no whole number");
+    let number = |value: &str| value.parse::<u64>().map_err(|_| "its value is not a whole number");
     let equal: BTreeSet<u64> = match &condition.operand {
         Operand::OneOf(values) => values.iter().map(|it| number(it)).collect::<Result<_, _>>()?,
         Operand::Pattern(pattern) => {

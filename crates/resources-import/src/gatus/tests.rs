@@ -147,7 +147,7 @@ data:
 ");
     assert!(!converted.table("a").contains("verify") && !converted.table("a").contains("timeout"));
     converted.notes("a", "ignored, as in Gatus");
-    converted.notes("a", "failure-threshold is no number");
+    converted.notes("a", "failure-threshold is not a number");
     converted.notes("login", "left out");
 }
 

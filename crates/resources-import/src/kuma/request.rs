@@ -47,7 +47,7 @@ pub(super) fn fill(
     let mut has_authorization = false;
     if let Some(headers) = monitor.text("headers").filter(|text| !text.trim().is_empty()) {
         let headers = serde_json::from_str(&headers).ok().and_then(|it| fields::pairs(&it));
-        for (name, value) in headers.ok_or("its headers are no object of JSON")? {
+        for (name, value) in headers.ok_or("its headers are not a JSON object")? {
             has_authorization |= name.eq_ignore_ascii_case("Authorization");
             // Node.js also uses the `Host` header as the TLS server name.
             let host = value.split(':').next().filter(|_| name.eq_ignore_ascii_case("Host"));
@@ -186,7 +186,7 @@ fn query(draft: &mut Draft, monitor: &mut Fields) -> Result<(), &'static str> {
     if path != "$" && path.contains(|it: char| !it.is_alphanumeric() && !"_.[]".contains(it)) {
         return Err("the checker evaluates no JSONata, only a path and $count()");
     }
-    let number = || Value::number(expected.trim()).ok_or("its expected value is no number");
+    let number = || Value::number(expected.trim()).ok_or("its expected value is not a number");
     let text = || if counted.is_some() { number() } else { Ok(expected.as_str().into()) };
     // The path `$` means the whole response, which then need not be JSON. So it is matched as text.
     let is_whole = path == "$" && counted.is_none();

@@ -65,7 +65,7 @@ fn a_wrong_schedule_is_rejected_with_its_line_and_a_remedy() {
         ("at = '03:00'\ndays = 'mon'\nday_of_month = 1", 2, "keep one"),
         ("at = '03:00'\ndays = []", 2, "never due"),
         ("at = []", 3, "1 to 96"),
-        ("at = ['03:00', '25:00']", 3, "\"25:00\" is no time of day"),
+        ("at = ['03:00', '25:00']", 3, "\"25:00\" is not a time of day"),
         ("at = 3", 3, "in quotes"),
         ("at = '03:00'\nday_of_month = 32", 4, "1 to 31"),
         ("at = '03:00'\nzone = 'Berlin'", 4, "Europe/Berlin"),

@@ -33,7 +33,7 @@ async fn read(mut tcp: TcpStream, host: &str, access: &Access) -> io::Result<Gre
     let mut line = String::new();
     BufReader::new((&mut tcp).take(MAX_GREETING_BYTES)).read_line(&mut line).await?;
     let info = line.strip_prefix("INFO ").and_then(|json| serde_json::from_str(json).ok());
-    let info: ServerInfo = info.ok_or_else(|| io::Error::other("this is no NATS server"))?;
+    let info: ServerInfo = info.ok_or_else(|| io::Error::other("this is not a NATS server"))?;
     let product = Ok(Some(Product { name: "NATS".to_owned(), version: info.version }));
     if !access.url.tls && !info.tls_required {
         return Ok(Greeting { product, certificate: None });

@@ -170,7 +170,11 @@ fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
         (format!("{mail}hello = \"a b\""), 6, "monitor.example.com"),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/'"), 3, "end with the topic"),
         (format!("{preset}'slack'\nurl = 'https://a.example'\ntoken = 'a'"), 4, "takes `url`"),
-        (format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"), 4, "not support priorities"),
+        (
+            format!("{preset}'slack'\nurl = 'https://a.example'\npriority = 1"),
+            4,
+            "not support priorities",
+        ),
         (format!("{preset}'ntfy'\nurl = 'https://a.example/t'\npriority = 6"), 4, "1 to 5"),
         (format!("{preset}'jsm'\nkey = 'a'\npriority = 'high'"), 4, "\"P1\" to \"P5\""),
         (format!("{preset}'jsm'\nkey = 'a'\nprio = 1"), 4, "every preset takes `url`, `priority`"),
@@ -189,7 +193,11 @@ fn an_error_is_reported_with_its_file_and_line_and_what_is_allowed() {
         (format!("{mail}{oauth}'https://a.example'\npassword = 'a'"), 9, "oauth replaces password"),
         (format!("{mail}{oauth}'https://a.example'\ntls = 'none'"), 6, "over TLS only"),
         (format!("{preset}'telegram'\ntoken = 'a'"), 1, "`chat`"),
-        (format!("{preset}'gotify'\nurl = 'https://a.example'\ntoken = 'a b'"), 4, "spaces or quotes"),
+        (
+            format!("{preset}'gotify'\nurl = 'https://a.example'\ntoken = 'a b'"),
+            4,
+            "spaces or quotes",
+        ),
         (format!("{preset}'matrix'\nroom = '#ops:a.example'"), 3, "the id of the room"),
         (format!("{preset}'pagerduty'\nkey = 'a'\nper_alert = false"), 4, "remove per_alert"),
     ] {

@@ -30,7 +30,7 @@ describe('a request for alerts', () => {
     expect(sent[0]?.address).toBe(`${API}alerts?state=cleared&host=web+1&limit=50`);
   });
 
-  it('fails with a response that is no JSON', async () => {
+  it('fails with a response that is not JSON', async () => {
     response = () => new Response('<html>');
     await expect(readAlerts({ state: 'all' })).rejects.toMatchObject({
       message: 'something unexpected',

@@ -71,7 +71,7 @@ describe('an alert about checks', () => {
 
   it.each([
     ['check:shop', 'Check shop: down or failed'],
-    ['certificate:shop', 'Certificate of shop: down or failed'],
+    ['certificate:shop', 'Certificate for shop: down or failed'],
   ])('about %s names the check, and leads to it', (resource, rule) => {
     const alert = failed(CHECKS_HOST, resource);
     expect(alertMessages.subjectName(alert)).toBe('shop');

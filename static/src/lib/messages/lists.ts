@@ -29,6 +29,7 @@ export function itemValue({ value, unit }: { value: number; unit: string }): str
   if (unit === 's' && value >= 120) return format.seconds(value);
   if (unit === 'ms') return format.milliseconds(value);
   if (unit === '%') return format.percentage(value);
+  if (unit === 'B' || unit === 'B/s') return format.alike([value], unit)(value);
   const isRounded = unit === 'd' && Math.abs(value) >= 0.05;
   return format.amount(isRounded ? Math.round(value * 10) / 10 : value, unit);
 }
@@ -56,7 +57,7 @@ export const PANEL = {
   noMatch: 'Nothing matches the search.',
   omitted: (count: number) =>
     `The state of ${format.count(count)} more is unknown, because there are too many to send.`,
-  old: 'This host sends no samples, so these are the last known values.',
+  old: 'This host is not reporting, so these are the last known values.',
   status: 'Status',
 } as const;
 

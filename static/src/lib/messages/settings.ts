@@ -77,7 +77,6 @@ export function forForm(
       labels.has(key) ? `; fill in ${named(key, key)}` : text,
     )
     .replace(keys, (text, quoted?: string, bare?: string) => named(text, quoted ?? bare ?? ''))
-    .replace(/^("[^"]*") is no (duration|time zone)/, '$1 is not a $2')
     .replace(/(^|; )write /g, '$1enter ')
     .replace(
       /(changed this in the meantime); reload it and try again$/,
