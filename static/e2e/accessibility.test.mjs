@@ -19,7 +19,7 @@ const SCREENS = [
 
 /** The address of each view, and an element that is there once the view is complete. */
 const VIEWS = {
-  table: ['#/', '[data-host] canvas'],
+  table: ['#/', '[data-host] [data-cell="cpu"]'],
   map: ['#/map', '[role="listbox"] canvas'],
   host: [`#/hosts/${HOST}`, '[data-chart] canvas'],
 };
@@ -109,7 +109,7 @@ describe('accessibility of the dashboard', () => {
     await page.getByRole('heading', { name: 'This view failed' }).waitFor();
     await stage.isAccessible('failed-view');
     await page.evaluate(() => (location.hash = '#/'));
-    await page.locator('[data-host] canvas').first().waitFor();
+    await page.locator('[data-host] [data-cell="cpu"]').first().waitFor();
     await stage.changes(() => document.querySelector('main')?.textContent);
   });
 

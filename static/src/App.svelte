@@ -112,8 +112,14 @@
 
   $effect(() => {
     const shownName = route.host ? hostTitle(route.host) : route.check && checkTitle(route.check);
-    if (visitor.mustSignIn) showInTab(0, true);
-    else showInTab(alerts.urgentCount, connection.isLive, shownName);
+    // Without the observer a count of zero would be a false all-clear.
+    const doubt = !connection.isLive
+      ? 'stale'
+      : connection.alerting.state === 'off'
+        ? 'off'
+        : undefined;
+    if (visitor.mustSignIn) showInTab(0);
+    else showInTab(alerts.urgentCount, doubt, shownName);
   });
 
   // The server closes the connection when the visitor must sign in or their permissions have

@@ -87,7 +87,7 @@ fn convert_text(text: &str, targets: Option<&Targets>) -> Result<Report, String>
         Err("this is an export of Uptime Kuma; use its database, kuma.db".into())
     } else {
         Err("this is not a configuration of Gatus (with `endpoints`) or blackbox_exporter (with \
-             `modules`), no list of healthchecks (with `checks`), and no database of Uptime Kuma \
+             `modules`), a list from healthchecks (with `checks`), or a database of Uptime Kuma \
              (kuma.db)"
             .into())
     }

@@ -55,7 +55,7 @@ pub(crate) fn of(text: &str) -> Result<Converted, String> {
 #[test]
 fn another_file_is_refused_with_what_to_name_instead() {
     for (text, expected) in [
-        ("", "no configuration of Gatus"),
+        ("", "not a configuration of Gatus"),
         ("[check.shop]\nurl = 'x'", "YAML"),
         ("scrape_configs: []", "--targets"),
         (r#"{"monitorList": []}"#, "kuma.db"),
@@ -155,7 +155,7 @@ fn the_checks_of_healthchecks_become_jobs() {
     for (subject, part) in [
         ("report", "stays paused"),
         ("report", "keywords"),
-        ("timer", "no cron"),
+        ("timer", "not a cron"),
         ("read-only", "not read-only"),
     ] {
         converted.notes(subject, part);

@@ -21,6 +21,9 @@ use crate::text::plain_line;
 /// The beginning of a title or a line that reports a problem that has become worse.
 pub const WORSE: &str = "Getting worse: ";
 
+/// A longer name of a subject is cut, so that a service's length limit does not cut the host.
+const MAX_NAME_CHARACTERS: usize = 200;
+
 /// The description of an alert, without its host and its times. The wording may change in any
 /// release.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -139,11 +142,16 @@ impl<'a> Phrases<'a> {
         let title = alert.item.as_ref().and_then(|item| item.title.as_deref());
         let value = details.value.map(|it| amount(it, details.unit.as_deref().unwrap_or_default()));
         let value = value.or_else(|| alert.percentage.map(whole_percentage));
+        let mut name =
+            title.map_or_else(|| name_of(alert, details.sensor.as_deref()), str::to_owned);
+        if let Some((end, _)) = name.char_indices().nth(MAX_NAME_CHARACTERS) {
+            name.replace_range(end.., "…");
+        }
         Self {
             alert,
             subject,
             owner: owner_name(alert),
-            name: title.map_or_else(|| name_of(alert, details.sensor.as_deref()), str::to_owned),
+            name,
             at: value.map(|value| format!(" at {value}")).unwrap_or_default(),
             causes: causes(alert, &details).join(", "),
         }
@@ -205,7 +213,7 @@ impl<'a> Phrases<'a> {
             }
             AlertKind::Flapping => format!("{name} keeps crossing its threshold"),
             AlertKind::Filling => format!("{name}{at} is filling up"),
-            AlertKind::Unusual => format!("{name} is unusual{at}"),
+            AlertKind::Unusual => format!("{name}{at} is unusual"),
             AlertKind::Missing => format!("{name} is overdue"),
             AlertKind::Failed if self.has_predicate() => format!("{name} {}", self.predicate()),
             AlertKind::Failed => match subject {
@@ -274,7 +282,9 @@ impl<'a> Phrases<'a> {
                 (format!("{all_clear}, and is now{at}"), "The problem lasted")
             }
             (AlertKind::Silent | AlertKind::Stopped, _) => (all_clear, "It was offline for"),
-            (_, Subject::Check(_)) => (all_clear, "It was down for"),
+            (_, Subject::Check(_)) if self.alert.level != Some(Level::Medium) => {
+                (all_clear, "It was down for")
+            }
             _ => (all_clear, "The problem lasted"),
         };
         format!("{now}. {before} {lasted}.")
@@ -295,15 +305,14 @@ pub fn is_worsened_warning(alert: &AlertMessage) -> bool {
 /// The words that continue the title of an alert that ended, but is not known to have recovered.
 fn why_ended(reason: EndReason, alert: &AlertMessage) -> &'static str {
     match reason {
-        EndReason::Replaced if !is_warning(alert) => ", and the problem continues",
-        EndReason::HostRemoved => ", because the host was removed",
+        EndReason::HostRemoved => " because the host was removed",
         EndReason::RuleRemoved if alert.progress().paused => {
             ", and will not be monitored until it is resumed"
         }
         EndReason::RuleRemoved if alert.item.as_ref().is_some_and(|item| item.missing) => {
-            ", because it was dismissed"
+            " because it was dismissed"
         }
-        EndReason::RuleRemoved => ", because its rule was removed",
+        EndReason::RuleRemoved => " because its rule was removed",
         EndReason::Forgotten | EndReason::Gone => ", so its state is unknown",
         _ => "",
     }

@@ -228,7 +228,7 @@ fn an_error_names_file_line_and_remedy() {
         ("[host.a.events.backup.done]\nevery = \"1h\"", 1, "events.\"backup.done\""),
         ("[host.a.events.\"backup.*\"]", 1, "\"backup.done\""),
         ("[host.a.events.measure]", 1, "for Resources itself"),
-        ("[default.cpu]\nmemory_above = 5", 2, "only swap"),
+        ("[default.cpu]\nmemory_above = 5", 2, "only to swap"),
         ("[default\n", 1, ""),
     ] {
         let error = Rules::parse("r.toml", text).expect_err(text).to_string();

@@ -223,9 +223,11 @@ impl Notification {
     }
 
     /// The lines of each listed alert, and a line that counts the others. With `shows_delay`, a
-    /// last line says how late they are sent.
+    /// first line says how late they are sent, where no length limit cuts it.
     pub(super) fn lines(&self, shows_delay: bool) -> Vec<String> {
-        let mut lines = self.summary.as_ref().map(|it| it.lines.clone()).unwrap_or_default();
+        let mut lines =
+            Vec::from_iter(delay_note(&self.alerts, &self.clock).filter(|_| shows_delay));
+        lines.extend(self.summary.iter().flat_map(|summary| summary.lines.clone()));
         for ListedAlert { alert, unacknowledged_ms, .. } in &self.alerts {
             let test = if self.test { "This is a test, not a real alert: " } else { "" };
             lines.push(test.to_owned() + &line_of(alert, &self.clock));
@@ -238,7 +240,6 @@ impl Notification {
             }
         }
         lines.extend(self.truncated.map(|truncated| format!("… and {truncated} more")));
-        lines.extend(delay_note(&self.alerts, &self.clock).filter(|_| shows_delay));
         lines
     }
 

@@ -188,7 +188,7 @@ async fn a_webhook_gets_the_alert_with_its_signature_and_trace() {
     assert_eq!(tag, expected);
     let text = chat.body()["text"].as_str().expect("text").to_owned();
     assert!(text.starts_with("CPU on web is at 97%. The problem began at "), "{text}");
-    assert!(text.contains(" UTC\nhttps://monitor"), "{text}");
+    assert!(text.contains(" UTC.\nhttps://monitor"), "{text}");
     running.end().await;
 }
 

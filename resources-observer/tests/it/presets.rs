@@ -230,7 +230,7 @@ async fn every_service_is_notified_of_a_whole_outage_and_of_its_end_within_its_r
                     Some((key, true)) => usize::from(open.insert(key)),
                     Some((key, false)) => usize::from(open.remove(&key)),
                     None => {
-                        understood.text.lines().filter(|line| line.starts_with("host-")).count()
+                        understood.text.lines().filter(|line| line.contains(" on host-")).count()
                     }
                 };
             }

@@ -31,7 +31,7 @@ fn invalid_rules_and_states_are_an_error_in_one_line() {
     let with =
         |arguments: &[&str], expected: &[&str]| refused(&[&quiet, arguments].concat(), expected);
     std::fs::write(&rules, "[default.cpu]\nraise = 80\nclear = 90\n").expect("a file");
-    with(&["--rules", &rules, "--state", "memory"], &[&rules, "line 3", "at most raise"]);
+    with(&["--rules", &rules, "--state", "memory"], &[&rules, "line 3", "must not be above"]);
     std::fs::write(&rules, "[default]\n[colour]\n").expect("a file");
     with(&["--rules", &rules, "--state", "memory"], &["line 2", "`colour`", "`group`"]);
     with(&["--rules", &path("none.toml"), "--state", "memory"], &["none.toml"]);

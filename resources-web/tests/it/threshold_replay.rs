@@ -84,7 +84,7 @@ async fn a_threshold_is_replayed_for_a_host_a_label_or_all() {
     for (query, remedy) in [
         ("raise=much", "a percentage"),
         ("raise=2GiB", "a percentage"),
-        ("raise=80&clear=90", "at most raise"),
+        ("raise=80&clear=90", "must not be above"),
         ("clear=80", "goes with raise"),
         ("raise=80&hold=soon", "soon"),
         ("resource=cpus", "such as cpu"),

@@ -1,6 +1,6 @@
 /** Shows the fleet's problems in the browser tab's title and icon. */
 
-import { title } from './messages/app';
+import { title, type Doubt } from './messages/app';
 
 const SIZE = 32;
 
@@ -9,10 +9,11 @@ let shown = '';
 
 /**
  * Shows the number of open alerts in the tab's title and icon. The title also names the host or
- * check whose page is open. Unless `isLive`, both show that the values are stale.
+ * check whose page is open. With a `doubt`, both show that the number may be wrong.
  */
-export function showInTab(openAlerts: number, isLive: boolean, shownName?: string): void {
-  const text = title(openAlerts, isLive, shownName);
+export function showInTab(openAlerts: number, doubt?: Doubt, shownName?: string): void {
+  const isLive = doubt === undefined;
+  const text = title(openAlerts, doubt, shownName);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
   const sign = iconText(openAlerts, isLive);

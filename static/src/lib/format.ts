@@ -59,7 +59,7 @@ function withUnit(value: number, symbol: string, digits: (scaled: number) => str
   if (value < 0) return `−${withUnit(-value, symbol, digits)}`;
   const [divisor, unit] = scaleOf(value, symbol);
   // Fractions of a byte are noise.
-  const text = SCALES.has(unit) ? fixed(value, 0) : digits(value / divisor);
+  const text = SCALES.has(unit) ? value.toFixed(0) : digits(value / divisor);
   return ['', '%', '/s'].includes(unit) ? text + unit : text + SPACE + unit;
 }
 

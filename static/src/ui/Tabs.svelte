@@ -27,8 +27,7 @@
 
   const current = $derived(tabs.findIndex(({ isCurrent }) => isCurrent));
 
-  function onscroll() {
-    const { scrollLeft, scrollWidth, clientWidth } = nav;
+  function measure({ scrollLeft, scrollWidth, clientWidth }: HTMLElement) {
     hidden = { before: scrollLeft > 1, after: scrollLeft + clientWidth < scrollWidth - 1 };
   }
 
@@ -39,12 +38,19 @@
   });
 
   $effect(() => {
-    if (tabs.length > 0 && width > 0) onscroll();
+    if (tabs.length > 0 && width > 0) measure(nav);
   });
 </script>
 
 <div>
-  <nav aria-label={label} bind:this={nav} bind:clientWidth={width} {onscroll}>
+  <nav
+    aria-label={label}
+    bind:this={nav}
+    bind:clientWidth={width}
+    onscroll={({ currentTarget }) => {
+      measure(currentTarget);
+    }}
+  >
     {#each tabs as { text, href, isCurrent, count, mark }, position (position)}
       <a {href} aria-current={isCurrent ? 'page' : undefined}>
         {text}

@@ -108,12 +108,12 @@ describe('the list of active alerts', () => {
   });
 
   it('names a problem in the terms of its subject, and shows what was resolved lately', async () => {
-    const failed = (resource: string, summary: string, cause: string) =>
-      ({ kind: 'failed', level: 'HIGH', resource, text: { summary, cause } }) as const;
+    const failed = (resource: string, summary: string, cause: string, more = {}) =>
+      ({ kind: 'failed', level: 'HIGH', resource, text: { summary, cause, ...more } }) as const;
     const down = alertOf(
       'down',
       'resources.checks',
-      failed('check:shop', 'Check is down', 'status 503'),
+      failed('check:shop', 'Check is down', 'status 503', { predicate: 'is down' }),
     );
     const unit = alertOf(
       'unit',
@@ -124,7 +124,7 @@ describe('the list of active alerts', () => {
     expect(text(row('unit'))).toMatch(/^Failed/);
     expect(names('gridcell', row('down')).slice(1, 4)).toEqual([
       'Down',
-      'Check is down status 503',
+      'shop is down status 503',
       'shop',
     ]);
     expect(names('combobox', one('main'))).toEqual([]);
@@ -133,7 +133,7 @@ describe('the list of active alerts', () => {
     server.update({ alerts: [unit] });
     await pass(3_000);
     expect(text(one('[data-resolved=down]'))).toContain('Recovered');
-    expect(names('link', one('[data-resolved=down]'))).toContain('Check is down');
+    expect(names('link', one('[data-resolved=down]'))).toContain('shop is down');
     expect(text(one('main'))).not.toContain('resources.');
   });
 

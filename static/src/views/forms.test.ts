@@ -37,7 +37,10 @@ async function openTab(tab: string, part: SettingsPart, page = {}, theirs?: Sett
         const { seen, edits } = body as { seen: number; edits: Edit[] };
         if (theirs) state = settingsOf({ page: theirs, revision: 2 });
         if (seen < state.revision)
-          return failure(409, 'eve changed this in the meantime; reload it and try again');
+          return failure(
+            409,
+            'eve changed this in the meantime; review their change, then save again',
+          );
         saved.push(...edits);
         return { id: 3, at_ms: NOW_MS, by: 'ada', edits: [] };
       });
@@ -106,7 +109,7 @@ describe("saving again after a conflict keeps the other user's change", () => {
     await click(button('Edit…'));
     await fill(field('Name'), 'Mine');
     await submit();
-    expect(text(dialog())).toContain('Save again to apply your changes on top of theirs.');
+    expect(text(dialog())).toContain('then save again.');
     await submit();
     expect(saved).toEqual([{ path: [kind, 'a'], value: { ...theirs, display_name: 'Mine' } }]);
   });

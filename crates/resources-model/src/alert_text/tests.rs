@@ -39,7 +39,7 @@ fn a_summary_names_the_subject_without_its_host() {
         ("db", "level", "network:eth0:received", "Incoming traffic of eth0 at 10.0 GiB"),
         ("db", "level", "smart:A1:pending", "Pending sector count of drive A1 at 10.0 GiB"),
         ("db", "level", "iowait", "I/O wait at 10.0 GiB"),
-        ("db", "unusual", "disk_free:/", "Free space of / is unusual at 10.0 GiB"),
+        ("db", "unusual", "disk_free:/", "Free space of / at 10.0 GiB is unusual"),
         ("db", "flapping", "cpu_steal", "CPU steal keeps crossing its threshold"),
         ("db", "missing", "event:backup", "backup is overdue"),
         ("db", "failed", "service:nginx.service", "nginx.service failed"),

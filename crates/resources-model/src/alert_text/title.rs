@@ -1,9 +1,9 @@
 //! Builds the title of an alert: its subject and its problem, short enough for a lock screen.
 
 use super::names::capitalized;
-use super::{Phrases, Predicate, WORSE, duration, is_worsened_warning};
+use super::{Phrases, Predicate, WORSE, duration};
 use crate::alert_subject::AlertSubject as Subject;
-use crate::contract::{AlertKind, AlertMessage, EndReason};
+use crate::contract::{AlertKind, AlertMessage, EndReason, Level};
 use crate::text::plain_line;
 
 /// The title of `alert`, such as `nightly-backup failed on web1`.
@@ -24,8 +24,9 @@ pub fn title(alert: &AlertMessage) -> String {
         }
         (Some(EndReason::Recovered), _) => all_clear(&phrases),
         (Some(EndReason::Improved), _) => format!("{subject} still needs attention"),
-        _ if is_worsened_warning(alert) => format!("{subject} has become worse"),
-        (Some(EndReason::Replaced), _) => format!("{subject} now has a different alert"),
+        (Some(EndReason::Replaced), _) => {
+            format!("{subject} still has a problem, now under another alert")
+        }
         (Some(EndReason::Gone), _) => format!("{subject} is no longer reported"),
         (Some(_), _) if progress.paused => format!("{} is paused", phrases.owner),
         (Some(EndReason::Unknown), _) => format!("the state of {subject} is unknown"),
@@ -74,7 +75,8 @@ pub(super) fn headline(phrases: &Phrases<'_>) -> String {
         (AlertKind::Flapping, _) => format!("{subject} {}", recurring(phrases)),
         (AlertKind::Filling, _) if at.is_empty() => format!("{subject} is filling up"),
         (AlertKind::Filling, _) => format!("{subject} is{at} and filling up"),
-        (AlertKind::Unusual, _) => format!("{subject} is unusual{at}"),
+        (AlertKind::Unusual, _) if at.is_empty() => format!("{subject} is unusual"),
+        (AlertKind::Unusual, _) => format!("{subject} is{at}, which is unusual"),
         (AlertKind::Missing, _) => format!("{subject} is overdue"),
         (AlertKind::Silent, _) => format!("{host} is offline"),
         (AlertKind::Stopped, _) => format!("{host} was shut down, or its tracker was stopped"),
@@ -121,7 +123,9 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (_, Subject::SharedName) => format!("only one host uses the name {subject}"),
         (_, Subject::List(_)) => format!("{subject} is reporting again"),
         (_, Subject::CutOff) => format!("{subject} can reach its targets again"),
-        (_, Subject::Check(_)) => format!("{subject} is up again"),
+        (_, Subject::Check(_)) if phrases.alert.level != Some(Level::Medium) => {
+            format!("{subject} is up again")
+        }
         (_, Subject::Certificate(_) | Subject::HubCertificate) => {
             format!("{subject} no longer needs renewal")
         }

@@ -164,7 +164,10 @@ impl Log {
             })?;
             Some(conflict(
                 &edit.path,
-                format!("{} changed this in the meantime; reload it and try again", later.by),
+                format!(
+                    "{} changed this in the meantime; review their change, then save again",
+                    later.by
+                ),
             ))
         });
         conflict.map_or(Ok(()), Err)

@@ -106,15 +106,23 @@
     text-overflow: ellipsis;
   }
 
-  /* The title alone decides an alert's width. The details are truncated to fit. */
+  /* The details do not decide an alert's width, so that a new value moves nothing. */
   small {
     width: 0;
-    min-width: max(100%, 9rem);
+    min-width: max(100%, 15rem);
   }
 
   @media (width <= 60rem) {
     .alert + .alert {
       display: none;
+    }
+
+    .alert {
+      flex: 1;
+    }
+
+    small {
+      min-width: 100%;
     }
   }
 </style>

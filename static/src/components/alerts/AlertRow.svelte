@@ -220,10 +220,13 @@
       color: var(--ink-soft);
     }
 
-    .when small::before,
     .where:has(bdi) + .when time::before {
       margin-right: var(--gap-small);
       content: '·' / '';
+    }
+
+    .when small {
+      flex-basis: 100%;
     }
 
     .what {

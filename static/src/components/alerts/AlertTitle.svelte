@@ -1,5 +1,6 @@
 <!-- An alert's title names the host or check if that is itself the problem: "shop is down". -->
 <script lang="ts">
+  import { checkOf } from '../../lib/alerts/kinds';
   import type { AlertEntry } from '../../lib/generated';
   import { condition, subjectName } from '../../lib/messages/alerts';
 
@@ -11,7 +12,7 @@
 
 {#if predicate}
   <bdi>{subjectName(alert)}</bdi> {predicate}
-{:else if withHost}
+{:else if withHost || checkOf(alert)}
   <bdi>{subjectName(alert)}</bdi>: {condition(alert)}
 {:else}
   {condition(alert)}

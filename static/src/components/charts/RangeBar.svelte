@@ -57,7 +57,9 @@
     >
   {/if}
   <Menu label={messages.timeRange(text)} class="">
-    {#snippet button()}<Icon name="clock" />{text}<Icon name="down" />{/snippet}
+    {#snippet button()}<span class="cluster not-on-phone"><Icon name="clock" /></span>{text}<Icon
+        name="down"
+      />{/snippet}
     {#snippet children(close: () => void)}
       <div class="presets" role="group" aria-label={messages.RANGES}>
         {#each LENGTHS as length (length)}

@@ -16,6 +16,7 @@
   import { metricName } from '../../lib/messages/metrics';
   import { failure, SETTINGS } from '../../lib/messages/settings';
   import { link } from '../../lib/route.svelte';
+  import AlertTitle from '../alerts/AlertTitle.svelte';
   import Panel from './Panel.svelte';
 
   interface Props {
@@ -99,9 +100,7 @@
       <ul class="others">
         {#each others as alert (alert.id)}
           <li>
-            <a href={link({ alert: alert.id })}
-              >{messages.subjectName(alert)}: {messages.condition(alert)}</a
-            >,
+            <a href={link({ alert: alert.id })}><AlertTitle {alert} withHost /></a>,
             {messages.recurring(alert, clock.serverNowMs) || moment(alert.since_ms)}
           </li>
         {/each}
@@ -122,6 +121,10 @@
     padding: 0;
     overflow-wrap: anywhere;
     list-style: none;
+  }
+
+  h4 {
+    font-size: var(--text);
   }
 
   .metrics {

@@ -63,7 +63,10 @@
   const tables = $derived(part.state ?? { own: {}, page: {} });
   const usualName = $derived(freeName(service.type, tables));
   const name = $derived(first?.name ?? (typedName.trim() || usualName));
-  const asksForZone = $derived(channelsOf(tables).length === 0 && zoneOf(tables) === '');
+  // Without the observer, the operator's schedules are unknown, and a zone might move them.
+  const asksForZone = $derived(
+    part.state?.is_present === true && channelsOf(tables).length === 0 && zoneOf(tables) === '',
+  );
   const zone = $derived(
     asksForZone ? (typedZone ?? proposedZone(tables, localZone())) : zoneOf(tables),
   );

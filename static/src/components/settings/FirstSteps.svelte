@@ -108,8 +108,14 @@
     background: color-mix(in srgb, var(--accent) 7%, var(--surface));
   }
 
+  @media (width <= 40rem) {
+    b {
+      flex-basis: 100%;
+    }
+  }
+
   button {
     position: absolute;
-    inset: var(--gap-small) 0.3rem auto auto;
+    inset: 0.35rem 0.3rem auto auto;
   }
 </style>

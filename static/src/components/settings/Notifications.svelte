@@ -14,6 +14,7 @@
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { isHidden } from '../../lib/settings/values';
   import EmptyState from '../../ui/EmptyState.svelte';
+  import FormFooter from '../../ui/FormFooter.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import ChannelForm from '../notifications/ChannelForm.svelte';
   import ChannelRow from '../notifications/ChannelRow.svelte';
@@ -41,6 +42,8 @@
 
   const storedZone = $derived(part.state ? zoneOf(part.state) : '');
   let zone = $derived(storedZone);
+
+  const hasChanges = () => zone.trim() !== storedZone;
 
   async function saveZone(text: string) {
     if (text.trim() === storedZone) return;
@@ -87,7 +90,7 @@
 </ul>
 {#if part.state && (channels.length > 0 || storedZone !== '')}
   <form
-    class="card"
+    class="card stack"
     onsubmit={(event) => {
       event.preventDefault();
       void saveZone(zone);
@@ -95,12 +98,15 @@
   >
     <fieldset class="form" disabled={!mayEdit}>
       <ZoneField tables={part.state} bind:value={zone} />
-      {#if zone.trim() !== storedZone}
-        <button type="submit" class="primary">{FORM.save}</button>
-      {:else if mayEdit && storedZone !== localZone()}
+      {#if mayEdit && !hasChanges() && storedZone !== localZone()}
         <button type="button" onclick={() => saveZone(localZone())}>{ZONE.use(localZone())}</button>
       {/if}
     </fieldset>
+    {#if hasChanges()}
+      <FormFooter {form} {hasChanges}
+        ><button type="submit" class="primary">{FORM.save}</button></FormFooter
+      >
+    {/if}
   </form>
 {/if}
 {#if otherAddress !== undefined && mayEdit}
@@ -114,7 +120,7 @@
     >
   </p>
 {/if}
-<FormProblem {form} />
+{#if !hasChanges()}<FormProblem {form} />{/if}
 {#if mayEdit && (edited !== undefined || route.query.show === 'new')}
   <ChannelForm {part} before={edited} dashboardUrl={here.href} {closed} />
 {/if}

@@ -68,7 +68,7 @@
 
   /* Without marks, the badge is centred beside the problems. */
   div:not(:has(small)) > :global(.badge) {
-    grid-row: 1 / 3;
+    grid-area: 1 / 1 / 3;
   }
 
   .problems {

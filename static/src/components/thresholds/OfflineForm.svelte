@@ -59,7 +59,6 @@
     <Field label={OFFLINE.host} path={['name']} required list={id} bind:value={typedHost} />
     <Suggestions {id} typed={typedHost} />
   {/if}
-  {#if !stored.isEnabled}<p class="soft">{OFFLINE.disabled}</p>{/if}
   {#if given !== undefined || stored.isOftenOff}
     <div>
       <label class="form-choice">
@@ -80,6 +79,9 @@
       {#each DELAYS as key (key)}
         <Field
           {...OFFLINE[key]}
+          {...!stored[key === 'delay' ? 'isEnabled' : 'isEnabledForShutdown'] && {
+            hint: OFFLINE.disabled,
+          }}
           path={pathOf(key)}
           bind:value={() => draft[key], (text: string) => (changed = { ...changed, [key]: text })}
         />

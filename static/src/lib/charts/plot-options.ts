@@ -142,7 +142,13 @@ export function plotOptions(
           (30_000 * widthPx) / (toMs - fromMs) < MINUTE_LABEL_PX
             ? MINUTE_LABEL_PX
             : SECOND_LABEL_PX,
-        values: (_, splits, _axis, _space, stepMs) => axisLabels(splits, stepMs),
+        // Leave out a label that the chart's right edge would cut.
+        values: (plot, splits, _axis, _space, stepMs) => {
+          const endPx = plot.bbox.width / devicePixelRatio + RIGHT_PX;
+          const halfPx = (stepMs < 60_000 ? SECOND_LABEL_PX : MINUTE_LABEL_PX) / 3;
+          const fitting = splits.filter((atMs) => plot.valToPos(atMs, 'x') + halfPx <= endPx);
+          return axisLabels(fitting, stepMs);
+        },
       },
       {
         stroke: ink,

@@ -125,6 +125,12 @@ export class Fleet {
     for (const listener of this.#listeners) listener(Uint32Array.from(indices));
   }
 
+  /** Sets whether the observer is known to run. */
+  setAlerting(isAlerting: boolean): void {
+    this.#changed ||= isAlerting !== this.#store.isAlerting;
+    this.#store.isAlerting = isAlerting;
+  }
+
   /** Sets the hosts whose alerts are paused. */
   setPausedHosts(hosts: ReadonlySet<string>): void {
     this.#changed ||= hosts !== this.#store.paused;

@@ -80,6 +80,7 @@ it.each<[string, Status[]]>([
   ['warning-item', ['warning', 'warning', 'critical', 'offline']],
   ['failed-item', ['warning', 'warning', 'critical', 'offline']],
   ['unrated', ['unknown', 'warning', 'critical', 'offline']],
+  ['unevaluated', ['unknown', 'warning', 'critical', 'offline']],
   ['cut-off', ['unknown', 'warning', 'critical', 'offline']],
   ['late', ['unknown', 'unknown', 'critical', 'offline']],
   ['paused', ['paused', 'paused', 'paused', 'offline']],
@@ -90,11 +91,12 @@ it.each<[string, Status[]]>([
       host: `${state}-item`,
       info: { items: { ...NO_ITEMS, [state]: 1 } },
     })),
-    { host: 'busy', level: 2 },
+    ...['busy', 'unevaluated'].map((name) => ({ host: name, level: 2 })),
     { host: 'unrated', level: NaN },
     { host: 'late', level: 2, receivedMs: -4_000 },
   );
   store.paused = new Set(['paused']);
+  store.isAlerting = host !== 'unevaluated';
   if (host === 'cut-off') store.lateCountsFromMs = Infinity;
   const statusWith = (alerted?: HostStatus) => {
     store.statuses = new Map(alerted && [[host, alerted]]);

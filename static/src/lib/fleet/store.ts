@@ -6,6 +6,7 @@
 
 import type { HostStatus, Info } from '../generated';
 import { DEFAULT_INTERVAL_MS, FIELD } from '../live/rows';
+import { levelOfNumber } from './levels';
 import { MetricValues } from './metric-values';
 import type { Status } from './status';
 
@@ -67,8 +68,8 @@ export interface Store {
    */
   freshness(index: number, serverNowMs: number): Freshness;
   /**
-   * The status that the server has decided from the host's alerts and failed items. The dashboard
-   * only withholds trust: a host whose values are too old or too few is unknown.
+   * Combines what the server has decided: the status from the host's alerts, and the number of its
+   * failed items. A host whose values are too old, too few or not evaluated is unknown.
    */
   status(index: number, serverNowMs: number): Status;
   /** Whether the observer considers a host offline, even a host that is not in the fleet. */
@@ -97,6 +98,8 @@ export class HostStore implements Store {
   statuses: ReadonlyMap<string, HostStatus> = new Map();
   /** The hosts whose alerts are paused. */
   paused: ReadonlySet<string> = new Set();
+  /** Whether the observer is known to run. */
+  isAlerting = true;
 
   get columns(): Columns {
     return this.#columns;
@@ -141,9 +144,10 @@ export class HostStore implements Store {
     if (this.freshness(index, serverNowMs) === 'late') return 'unknown';
     // A failed service or drive is a warning at once. Its alert, if any, makes the host critical.
     if (alerted !== undefined || items?.failed || items?.warning) return 'warning';
-    const isProven =
-      this.lateCountsFromMs !== Infinity && !Number.isNaN(this.#columns.level[index]);
-    return isProven ? 'ok' : 'unknown';
+    const level = levelOfNumber(this.#columns.level[index]);
+    // Without the observer, nothing says whether high usage is harmless.
+    const isEvaluated = level !== undefined && (level !== 'HIGH' || this.isAlerting);
+    return isEvaluated && this.lateCountsFromMs !== Infinity ? 'ok' : 'unknown';
   }
 
   isOffline(host: string): boolean {

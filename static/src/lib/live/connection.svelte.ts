@@ -349,6 +349,7 @@ export class Connection {
     if (batch.serverVersion !== undefined) this.serverVersion = batch.serverVersion;
     if (batch.alerts !== undefined) alerts.receive(batch.alerts);
     this.#fleet.setStatuses(alerts.statuses);
+    this.#fleet.setAlerting(alerts.known && alerts.alerting.state === 'on');
     this.#fleet.setPausedHosts(alerts.paused);
     const wasKnown = this.#fleet.known;
     this.#fleet.apply(batch);

@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import * as messages from './app';
 
 it('the title counts open alerts, and says when values are not live', () => {
-  expect(messages.title(0, true)).toBe('Resources');
-  expect(messages.title(2, true)).toBe('(2 alerts) Resources');
-  expect(messages.title(0, false)).toBe('(not live) Resources');
-  expect(messages.title(1, false, 'web-1')).toBe('(not live, 1 alert) web-1 · Resources');
+  expect(messages.title(0)).toBe('Resources');
+  expect(messages.title(2)).toBe('(2 alerts) Resources');
+  expect(messages.title(0, 'stale')).toBe('(not live) Resources');
+  expect(messages.title(0, 'off')).toBe('(alerting is off) Resources');
+  expect(messages.title(1, 'stale', 'web-1')).toBe('(not live, 1 alert) web-1 · Resources');
 });
 
 describe('the command that starts a tracker', () => {

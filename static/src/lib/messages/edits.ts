@@ -24,9 +24,9 @@ const NOUNS = new Map([
     display_name: 'display name',
     failures: 'number of failures before an alert',
     grace: 'grace time',
-    high: 'start of High usage',
+    high: 'High usage level',
     hold: 'alert delay',
-    medium: 'start of Medium usage',
+    medium: 'Medium usage level',
     page_url: 'dashboard URL for notifications',
     post_only: 'POST-only mode',
     raise: 'threshold',
@@ -141,12 +141,12 @@ function ruleChangesOf(hosts: string): Describe {
       const [metric, inner] = [pattern.replace('?', () => name), pattern.endsWith('?') ? 2 : 1];
       return [describeThreshold(metric, hosts, keys.slice(inner), before, after)];
     }
-    if (first === 'paused') return [`${after ? 'Paused' : 'Resumed'} the alerts of ${hosts}.`];
+    if (first === 'paused') return [`${after ? 'Paused' : 'Resumed'} alerts for ${hosts}.`];
     if (first === 'expected_offline')
       return [`${after ? 'Marked' : 'Stopped treating'} ${hosts} as often switched off.`];
     if (first === 'dismissed') {
       const item = `${partsOf(name)[1]} on ${hosts}`;
-      return [after ? `Dismissed ${item} as removed on purpose.` : `Stopped dismissing ${item}.`];
+      return [after ? `Dismissed ${item} as removed on purpose.` : `Resumed monitoring ${item}.`];
     }
     if (first === 'lists' && keys[2] === 'enabled') {
       const verb = after === false ? 'Stopped' : 'Resumed';

@@ -9,7 +9,7 @@ import { hosts, withoutStop } from './common';
 export const STATUS_EXPLANATIONS: Readonly<Partial<Record<Status, string>>> = {
   offline: 'Hosts that have stopped reporting',
   critical: 'Hosts on which something has failed, or is beyond its alert threshold',
-  unknown: 'Hosts whose last three samples are missing, or that report no CPU, memory or disk',
+  unknown: 'Hosts that are late, report no usage, or have high usage while alerting is off',
 };
 
 export const ALL = 'All';

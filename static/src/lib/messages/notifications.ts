@@ -35,7 +35,7 @@ export const NOTIFICATION_FORM = {
 
 export const ZONE = {
   label: 'Time zone',
-  unset: 'Not set',
+  unset: 'The hub’s TZ, or UTC',
   hint: (movesSchedules: boolean) =>
     `For the times in all notifications.${movesSchedules ? ' Changing it also moves the quiet hours, schedules and summaries that have no time zone of their own.' : ''}`,
   use: (zone: string) => `Use ${zone}`,

@@ -77,11 +77,7 @@ export function forForm(
       labels.has(key) ? `; fill in ${named(key, key)}` : text,
     )
     .replace(keys, (text, quoted?: string, bare?: string) => named(text, quoted ?? bare ?? ''))
-    .replace(/(^|; )write /g, '$1enter ')
-    .replace(
-      /(changed this in the meantime); reload it and try again$/,
-      '$1. Save again to apply your changes on top of theirs',
-    );
+    .replace(/(^|; )write /g, '$1enter ');
 }
 
 /** Why a request failed, as a sentence. */

@@ -74,20 +74,24 @@ export const OFFLINE = {
   open: 'Offline alert…',
   all: 'All hosts',
   heading: (host: string | undefined) =>
-    host === '' ? 'Offline alert of one host' : `Offline alert: ${host ?? 'all hosts'}`,
+    host === '' ? 'Offline alert for one host' : `Offline alert: ${host ?? 'all hosts'}`,
   host: 'Host',
   unknownHost: 'No host has this name',
   disabled: 'The rules file turns this alert off.',
   oftenOff: 'This host is often switched off',
   allOftenOff: 'All hosts are often switched off',
   oftenOffHint: 'For laptops and desktops. No offline alert is raised, and an open one ends.',
-  delay: { label: 'Alert after', hint: 'Such as 30s, 5m or 1h.' },
+  delay: { label: 'Alert after', hint: 'Such as 5m. Ten samples must also be missing.' },
   shutdownDelay: { label: 'After a shutdown', hint: 'Leave time for a reboot.' },
 } as const;
 
-export function offlineText({ isEnabled, isOftenOff, delay, shutdownDelay }: Offline): string {
-  if (isOftenOff) return 'Often switched off: no offline alert';
-  return isEnabled ? `After ${delay}, or ${shutdownDelay} after a shutdown` : 'Turned off';
+export function offlineText(offline: Offline): string {
+  if (offline.isOftenOff) return 'Often switched off: no offline alert';
+  const parts = [
+    offline.isEnabled && `at least ${offline.delay} after the last sample`,
+    offline.isEnabledForShutdown && `${offline.shutdownDelay} after a shutdown`,
+  ].filter(Boolean);
+  return parts.length > 0 ? `Alerts ${parts.join(', or ')}` : 'Turned off';
 }
 
 export const SCOPE = {

@@ -7,8 +7,8 @@ const group = (raise: number) => ({ labels: { role: 'db' }, rules: { cpu: { rais
 
 it.each([
   ['checks', 'check.shop.enabled', null, false, 'Paused the check shop.'],
-  ['rules', 'host.db.paused', true, null, 'Resumed the alerts of db.'],
-  ['rules', 'host.db.dismissed.smart:A1', true, null, 'Stopped dismissing A1 on db.'],
+  ['rules', 'host.db.paused', true, null, 'Resumed alerts for db.'],
+  ['rules', 'host.db.dismissed.smart:A1', true, null, 'Resumed monitoring A1 on db.'],
   [
     'rules',
     'host.nas',
@@ -23,7 +23,7 @@ it.each([
     'group',
     null,
     [{ hosts: 'db-*', disk: { high: 80 } }],
-    'Set the start of High usage for each disk on db-* to 80%.',
+    'Set the High usage level for each disk on db-* to 80%.',
   ],
   ['rules', 'time_zone', 'UTC', 'Asia/Tokyo', 'Changed the time zone from UTC to Asia/Tokyo.'],
   ['rules', 'host.pi.silent', null, { at_least: '5m' }, 'Set the offline alert delay of pi to 5m.'],

@@ -41,3 +41,8 @@ it('any metric can be a column, also one with a comma in its name', () => {
   expect(isSortKey('metric:uptime')).toBe(true);
   expect(fitting(['name', 'cpu', 'metric:uptime'], 17, 1)).toEqual(['name', 'metric:uptime']);
 });
+
+it('an older list with the status gets the usage too, unless the user removes it', () => {
+  expect(parseColumns('name,level,cpu')).toEqual(['name', 'level', 'usage', 'cpu']);
+  expect(parseColumns(formatColumns(['name', 'level']))).toEqual(['name', 'level']);
+});

@@ -126,6 +126,12 @@ export function firstDirection(key: SortKey): Direction {
 }
 
 /**
+ * In lists that older versions saved, `level` stands for status and usage together. A list that has
+ * the status alone therefore says so.
+ */
+const NO_USAGE = 'no-usage';
+
+/**
  * Parses the columns in a URL. The name always comes first. Without a known column, returns
  * `defaults`.
  */
@@ -134,6 +140,7 @@ export function parseColumns(
   defaults = DEFAULT_COLUMNS,
 ): readonly HostColumn[] {
   const named = (text ?? '').split(',').map((one) => one.replace(/%2C|%25/g, decodeURIComponent));
+  if (named.includes('level') && !named.includes(NO_USAGE)) named.push('usage');
   const chosen = inOrder(named);
   return text === undefined || chosen.length === 1 ? defaults : chosen;
 }
@@ -156,7 +163,8 @@ export function formatColumns(
   defaults = DEFAULT_COLUMNS,
 ): string | undefined {
   // Escape commas, which separate the columns but can also occur in a metric's name.
-  const text = inOrder(columns)
+  const isStatusAlone = columns.includes('level') && !columns.includes('usage');
+  const text = [...inOrder(columns), ...(isStatusAlone ? [NO_USAGE] : [])]
     .map((column) => column.replace(/[,%]/g, encodeURIComponent))
     .join(',');
   return text === defaults.join(',') ? undefined : text;

@@ -11,6 +11,7 @@ type Tables = Pick<PartSettings, 'own' | 'page'>;
 
 export interface Offline {
   readonly isEnabled: boolean;
+  readonly isEnabledForShutdown: boolean;
   readonly isOftenOff: boolean;
   readonly delay: string;
   /** The delay after a clean shutdown, which the tracker announces. */
@@ -19,12 +20,19 @@ export interface Offline {
 
 export const OFFLINE_PATHS: Readonly<Record<keyof Offline, Path>> = {
   isEnabled: ['silent', 'enabled'],
+  isEnabledForShutdown: ['stopped', 'enabled'],
   isOftenOff: ['expected_offline'],
   delay: ['silent', 'at_least'],
   shutdownDelay: ['stopped', 'hold'],
 };
 
-const DEFAULTS: Offline = { isEnabled: true, isOftenOff: false, delay: '15s', shutdownDelay: '1m' };
+const DEFAULTS: Offline = {
+  isEnabled: true,
+  isEnabledForShutdown: true,
+  isOftenOff: false,
+  delay: '15s',
+  shutdownDelay: '1m',
+};
 
 /** The path of the table for `host`, or for all hosts. */
 export const tablePath = (host?: string): Path => (host ? ['host', host] : ['default']);

@@ -51,9 +51,9 @@ fn a_late_notification_says_so_once_and_has_the_date_on_another_day() {
     let offline = "db-1 is offline. Last seen at 03:12.";
     assert_eq!(late.subject(), format!("{offline} Sent 40 min late."));
     late.alerts.push(late.alerts[0].clone());
-    assert_eq!(late.lines(true), [offline, offline, "Sent 40 min late."]);
+    assert_eq!(late.lines(true), ["Sent 40 min late.", offline, offline]);
     late.alerts[1].alert.timestamp_ms += 39 * MINUTE_MS;
-    assert_eq!(late.lines(true)[2], "Sent up to 40 min late.");
+    assert_eq!(late.lines(true)[0], "Sent up to 40 min late.");
     assert_eq!(
         line(json!({"kind": "silent"}), 24 * 60 * MINUTE_MS),
         "db-1 is offline. Last seen at 03:12 on 1 Jan. Sent 24 h late."
@@ -98,9 +98,9 @@ fn an_end_without_a_recovery_says_why_and_claims_no_recovery() {
         line(fields, 0)
     };
     for (reason, why) in [
-        ("replaced", "now has a different alert, and the problem continues"),
-        ("host_removed", "is no longer monitored, because the host was removed"),
-        ("rule_removed", "is no longer monitored, because its rule was removed"),
+        ("replaced", "still has a problem, now under another alert"),
+        ("host_removed", "is no longer monitored because the host was removed"),
+        ("rule_removed", "is no longer monitored because its rule was removed"),
         ("forgotten", "is no longer monitored, so its state is unknown"),
         ("gone", "is no longer reported, so its state is unknown"),
         ("of_a_newer_version", "is unknown"),
