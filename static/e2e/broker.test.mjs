@@ -71,6 +71,7 @@ describe('the page of a server without its broker', () => {
     const response = page.getByRole('dialog').getByRole('alert');
     await response.waitFor();
     assert.match(await response.textContent(), /broker/);
+    for (const name of ['Cancel', 'Discard']) await page.getByRole('button', { name }).click();
     await broker.startAgain();
     await open();
     await indicators.areGood();

@@ -131,7 +131,7 @@ describe('checks', () => {
     const { page } = stage;
     await open('/alerts');
     await page.getByRole('link', { name: 'shop is down' }).click();
-    await shows(page.locator('[data-compared="nyc"]'), /42(\.0)?\sms/);
+    await shows(page.locator('[data-compared="nyc"]'), /42\.4\sms/);
     await stage.picture('alert-of-check', { fullPage: true });
     await page.getByRole('link', { name: 'All charts at that time', exact: true }).click();
     await page.getByRole('heading', { name: 'shop', exact: true }).waitFor();
@@ -140,10 +140,10 @@ describe('checks', () => {
     // Ten minutes of data make one period, without the unknown time before it.
     assert.match(await page.locator('[data-period]').innerText(), /^\d\d(\.\d+)?%$/);
     assert.doesNotMatch(await page.locator('[data-uptime]').innerText(), /Unknown/);
-    await shows(page.locator('[data-compared="nyc"]'), /42(\.0)?\sms/);
+    await shows(page.locator('[data-compared="nyc"]'), /42\.4\sms/);
     await page.getByText('Response time by phase').click();
     await page.getByRole('combobox', { name: 'Location' }).selectOption('fra');
-    await shows(page.locator('[data-chart="phases"]'), /Phases from fra.*TLS\s*12\sms/s);
+    await shows(page.locator('[data-chart="phases"]'), /Phases from fra.*TLS\s*12\.0\sms/s);
     await stage.isAccessible('check');
 
     await open('/checks/api');

@@ -147,8 +147,8 @@ describe('downloads', () => {
       ],
       [
         'hosts/web-1?tab=other',
-        'Options for the table of temperatures',
-        'the table of temperatures',
+        'Options for the temperatures table',
+        'the temperatures table',
         'temperature:board,41,',
       ],
       ['checks/shop', undefined, 'Response time', ',42.0,'],

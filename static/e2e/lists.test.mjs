@@ -298,10 +298,10 @@ describe('lists', () => {
     await open(`/compare?hosts=${ONE},${TWO}&range=1h`);
     await page.getByRole('combobox', { name: 'Metric' }).selectOption('container:db:memory');
     await latest(ONE).getByText('GiB').waitFor();
-    await latest(TWO).getByText('512 MiB').waitFor();
+    await latest(TWO).getByText('512.0 MiB').waitFor();
     await publisher.measures([measure(TWO, [containers(db(GIB / 4))])]);
     // History may merge the new value with the previous one, so accept it in any cell of the row.
-    await page.locator(`[data-compared="${TWO}"]`).getByText('256 MiB').first().waitFor();
+    await page.locator(`[data-compared="${TWO}"]`).getByText('256.0 MiB').first().waitFor();
     await stage.picture('metric-compared');
     await page.getByRole('combobox', { name: 'Metric' }).selectOption('disk_free:/var');
     await page.getByText('History does not store disk_free:/var.').waitFor();

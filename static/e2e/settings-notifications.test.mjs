@@ -130,8 +130,8 @@ describe('notifications in the settings', () => {
       'host.hub.memory': { raise: 0.1, hold: '0s' },
     });
     const about = (pattern) => callsOf('/topic').find(({ body }) => pattern.test(body));
-    await until(() => about(/hub.*memory/i));
-    assert.ok(about(/hub.*memory/i).headers.click.startsWith(hub.url));
+    await until(() => about(/memory on hub/i));
+    assert.ok(about(/memory on hub/i).headers.click.startsWith(hub.url));
 
     await stage.page.reload();
     await row('ntfy').getByText('delivered').waitFor();
@@ -146,7 +146,7 @@ describe('notifications in the settings', () => {
     await stage.isAccessible('notifications');
 
     await set({ 'host.hub.paused': true });
-    await until(() => about(/paused, and not watched/));
+    await until(() => about(/paused, and will not be monitored/));
     await hub.open('viewer', '#/host/hub');
     await stage.page.locator('[data-rules-summary]').getByText('paused').waitFor();
   });
@@ -201,7 +201,7 @@ describe('notifications in the settings', () => {
     assert.deepEqual(callsOf('/locked-new'), []);
     await field('Application token').fill('two words');
     await button('Test').click();
-    await shows(/^A token or key is one word/);
+    await shows(/^A token or key cannot contain spaces/);
     await field('Application token').fill('new');
     await button('Test').click();
     await shows('Test failed: the server responded 401 Unauthorized; check the token or key.');

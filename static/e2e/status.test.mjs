@@ -59,7 +59,7 @@ describe('the status', () => {
     await history.getByText(/^[\d.]+\s[KM]iB$/).waitFor();
     await history.getByText(/^kept for 3\sd/).waitFor();
     await history.getByText('40% done').waitFor();
-    await history.getByText('3 samples of web-9').waitFor();
+    await history.getByText('3 samples from web-9').waitFor();
     await history.scrollIntoViewIfNeeded();
     await stage.picture('status-history');
     assert.ok((await overflow(page)) <= 0);
