@@ -84,6 +84,7 @@
     column-gap: var(--gap-small);
     align-items: center;
     min-width: 0;
+    overflow: hidden;
     line-height: 1.3;
     color: inherit;
     text-decoration: none;
@@ -109,7 +110,7 @@
   /* The details do not decide an alert's width, so that a new value moves nothing. */
   small {
     width: 0;
-    min-width: max(100%, 15rem);
+    min-width: max(100%, 14rem);
   }
 
   @media (width <= 60rem) {

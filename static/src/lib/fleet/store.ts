@@ -137,9 +137,10 @@ export class HostStore implements Store {
 
   status(index: number, serverNowMs: number): Status {
     const { host = '', items } = this.#infos[index] ?? {};
-    const alerted = this.statuses.get(host);
+    // This runs for every host twice a second, so skip the lookups in an empty map or set.
+    const alerted = this.statuses.size > 0 ? this.statuses.get(host) : undefined;
     if (alerted === 'offline') return alerted;
-    if (this.paused.has(host)) return 'paused';
+    if (this.paused.size > 0 && this.paused.has(host)) return 'paused';
     if (alerted === 'critical') return alerted;
     if (this.freshness(index, serverNowMs) === 'late') return 'unknown';
     // A failed service or drive is a warning at once. Its alert, if any, makes the host critical.

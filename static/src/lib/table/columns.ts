@@ -91,7 +91,7 @@ export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
   usage: { min: 5.2, share: 2 },
   cpu: { min: 4, share: 4.5 },
   chart: { min: 5, share: 5 },
-  memory: { min: 7.2, share: 5 },
+  memory: { min: 7.6, share: 5 },
   swap: { min: 4.5, share: 3 },
   disk: { min: 4, share: 4.5 },
   load: { min: 3, share: 1 },

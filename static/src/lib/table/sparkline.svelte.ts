@@ -20,12 +20,6 @@ const SPAN_INTERVALS = 24;
 /** The line has a gap between two points that are more than this many intervals apart. */
 const GAP_INTERVALS = 1.5;
 
-/**
- * The axis ends at the first of these percentages that the peak fits under, or else at 100 %, so
- * that the line of an idle host is not flat.
- */
-const TOPS = [20, 50];
-
 const LINE_WIDTH = 1.5;
 const DOT_RADIUS = 1.6;
 const MARGIN = 3;
@@ -94,16 +88,15 @@ function draw(
   // The series drops points that are close together, so the remaining ones can be
   // `CLOSEST_POINTS_MS` apart without a gap.
   const gapMs = Math.max(CLOSEST_POINTS_MS, GAP_INTERVALS * intervalMs);
-  const shown = runs(series, newestMs - spanMs, gapMs);
-  const fits = (top: number) => shown.every((run) => run.every((one) => one.percentage <= top));
-  const top = TOPS.find(fits) ?? 100;
-  const y = (percentage: number) => MARGIN + (1 - percentage / top) * (height - MARGIN - 1);
+  // On a square-root scale an idle host has a shape too, and all rows can still be compared.
+  const y = (percentage: number) =>
+    MARGIN + (1 - Math.sqrt(percentage / 100)) * (height - MARGIN - 1);
 
   context.lineWidth = LINE_WIDTH;
   context.lineJoin = 'round';
   context.strokeStyle = colours.line;
   context.fillStyle = colours.area;
-  for (const run of shown) {
+  for (const run of runs(series, newestMs - spanMs, gapMs)) {
     const [first, last] = [run[0], run.at(-1)];
     if (first === undefined || last === undefined) continue;
     if (run.length === 1) {
