@@ -77,7 +77,11 @@ function watchRequests(page) {
     until(async () => {
       const before = pending.size === 0 && seen.size;
       await page.waitForTimeout(QUIET_MS);
-      await page.evaluate(() => new Promise((resolve) => requestIdleCallback(() => resolve())));
+      // The timeout is for a page that draws nothing, where the callback may never come.
+      await page.evaluate(
+        (timeout) => new Promise((resolve) => requestIdleCallback(() => resolve(), { timeout })),
+        QUIET_MS,
+      );
       return before === seen.size;
     });
 }

@@ -242,7 +242,7 @@ export function replayDetails(replay: ThresholdReplay, leftOut: LeftOutHosts): s
     max && hosts_with_data > 1 && `Most often on ${hostTitle(max.host)} (${times(max.alerts)}).`,
     lowest !== undefined &&
       highest !== undefined &&
-      `Values ranged from ${format.amount(lowest, unit)} to ${format.amount(highest, unit)}.`,
+      `Values ranged from ${[lowest, highest].map(format.alike([lowest, highest], unit)).join(' to ')}.`,
     brief_peaks > 0 && `It was exceeded ${times(brief_peaks)} too briefly for an alert.`,
     `Based on ${hosts(hosts_with_data)}.`,
     replay.is_coarse && 'The count is an estimate, as it is partly based on averages.',
