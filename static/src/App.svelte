@@ -113,13 +113,13 @@
   $effect(() => {
     const shownName = route.host ? hostTitle(route.host) : route.check && checkTitle(route.check);
     // Without the observer a count of zero would be a false all-clear.
-    const doubt = !connection.isLive
+    const caveat = !connection.isLive
       ? 'stale'
       : connection.alerting.state === 'off'
         ? 'off'
         : undefined;
     if (visitor.mustSignIn) showInTab(0);
-    else showInTab(alerts.urgentCount, doubt, shownName);
+    else showInTab(alerts.urgentCount, caveat, shownName);
   });
 
   // The server closes the connection when the visitor must sign in or their permissions have

@@ -1,6 +1,6 @@
 /** Shows the fleet's problems in the browser tab's title and icon. */
 
-import { title, type Doubt } from './messages/app';
+import { title, type Caveat } from './messages/app';
 
 const SIZE = 32;
 
@@ -9,11 +9,11 @@ let shown = '';
 
 /**
  * Shows the number of open alerts in the tab's title and icon. The title also names the host or
- * check whose page is open. With a `doubt`, both show that the number may be wrong.
+ * check whose page is open. With a `caveat`, both show that the number may be wrong.
  */
-export function showInTab(openAlerts: number, doubt?: Doubt, shownName?: string): void {
-  const isLive = doubt === undefined;
-  const text = title(openAlerts, doubt, shownName);
+export function showInTab(openAlerts: number, caveat?: Caveat, shownName?: string): void {
+  const isLive = caveat === undefined;
+  const text = title(openAlerts, caveat, shownName);
   if (document.title !== text) document.title = text;
   const icon = document.querySelector<HTMLLinkElement>('link[rel="icon"]');
   const sign = iconText(openAlerts, isLive);

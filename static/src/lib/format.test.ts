@@ -40,7 +40,7 @@ describe('usedOfTotal', () => {
     [300 * 1024 ** 2, 512 * 1024 ** 2, '300 / 512 MiB'],
     [99.96 * GIB, 1_000 * GIB, '100 / 1,000 GiB'],
     [12 * 1024 ** 2, 2_048 * GIB, '<0.1 / 2.0 TiB'],
-    [1, 1_000, '1.0 / 1,000 B'],
+    [1, 1_000, '1.0 / 1000 B'],
   ])('%d of %d', (used, total, text) => {
     expect(plain(format.usedOfTotal(used, total))).toBe(text);
   });
@@ -91,7 +91,7 @@ describe('bytes and rates', () => {
   it('are in a unit that keeps them short', () => {
     expect([0, 1_023, 1_536, 16 * GIB].map((value) => plain(format.bytes(value)))).toEqual([
       '0 B',
-      '1,023 B',
+      '1023 B',
       '1.5 KiB',
       '16.0 GiB',
     ]);

@@ -58,8 +58,8 @@ function withUnit(value: number, symbol: string, digits: (scaled: number) => str
   if (!Number.isFinite(value)) return NONE;
   if (value < 0) return `−${withUnit(-value, symbol, digits)}`;
   const [divisor, unit] = scaleOf(value, symbol);
-  // Fractions of a byte are noise.
-  const text = SCALES.has(unit) ? value.toFixed(0) : digits(value / divisor);
+  // Fractions of a byte are noise. Like the server's texts, `1023 B` has no separator.
+  const text = SCALES.has(unit) ? fixed(value, 0).replace(',', '') : digits(value / divisor);
   return ['', '%', '/s'].includes(unit) ? text + unit : text + SPACE + unit;
 }
 

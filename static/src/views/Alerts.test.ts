@@ -147,7 +147,7 @@ describe('the list of active alerts', () => {
     expect(names('heading')).toContain('No resolved alerts');
     await click(link('Silences'));
     expect(names('heading')).toContain('Nothing is silenced');
-    expect(document.title).not.toMatch(/alert/);
+    expect(document.title).toBe('(alerting is off) Resources');
   });
 
   it('is marked as incomplete while the server cannot store alerts', async () => {

@@ -4,15 +4,15 @@ import { isLoopback } from '../address';
 import * as format from '../format';
 import { alerts } from './alerts';
 
-const DOUBTS = { stale: 'not live', off: 'alerting is off' } as const;
+const CAVEATS = { stale: 'not live', off: 'alerting is off' } as const;
 
 /** Why the number of open alerts may be wrong. */
-export type Doubt = keyof typeof DOUBTS;
+export type Caveat = keyof typeof CAVEATS;
 
 /** The title of the browser tab: `(not live, 2 alerts) nas · Resources`. */
-export function title(openAlerts: number, doubt?: Doubt, shownName?: string): string {
+export function title(openAlerts: number, caveat?: Caveat, shownName?: string): string {
   const subject = shownName === undefined ? 'Resources' : `${shownName} · Resources`;
-  const parts = [doubt && DOUBTS[doubt], openAlerts > 0 && alerts(openAlerts)].filter(Boolean);
+  const parts = [caveat && CAVEATS[caveat], openAlerts > 0 && alerts(openAlerts)].filter(Boolean);
   return parts.length > 0 ? `(${parts.join(', ')}) ${subject}` : subject;
 }
 
