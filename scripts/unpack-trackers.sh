@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Unpacks the tracker archives of a release for a hub to hand out: `unpack-trackers.sh ARCHIVES DESTINATION`.
+# There may be none, as a release does not depend on the experimental trackers.
 set -euo pipefail
-shopt -s failglob
 
 mkdir -p "${2:?usage: $0 ARCHIVES DESTINATION}"
 for archive in "$1"/resources-tracker-*; do

@@ -74,7 +74,7 @@ jobs:
         env:
           RUSTFLAGS: --cfg fuzzing
 
-  # A release needs these trackers, and `make test` compiles none of their code.
+  # `make test` compiles none of the code for these systems.
   systems:
     strategy:
       fail-fast: false

@@ -1,11 +1,11 @@
 name: release
 
-# Builds packages, archives and images of a tag such as v1.2.3, and attaches them to its release. The
-# images of hubs also go to the repository's container registry. After the first release, check
-# in the settings of those packages that they are public.
+# Builds packages, archives and images of a tag such as v1.2.3, and publishes them. A manual run does
+# the same, but publishes nothing. CONTRIBUTING.md describes both, under "Make a release".
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -15,8 +15,54 @@ env:
   PUSHED_TARGETS: services broker nats all-in-one tracker
 
 jobs:
+  # Linux jobs depend only on this job, and never on an experimental one: `needs` would also wait for
+  # a job that gets no runner, which `timeout-minutes` does not limit.
+  prepare:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      actions: read
+      contents: read
+    outputs:
+      version: ${{ steps.version.outputs.version }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: version
+        name: Read the version, which a tag must match
+        run: |
+          version=$(scripts/packages.sh --version)
+          echo "version=$version" | tee -a "$GITHUB_OUTPUT"
+          [ "$GITHUB_EVENT_NAME" != push ] || [ "$GITHUB_REF_NAME" = "v$version" ]
+      - name: Wait at most 20 minutes for the experimental trackers
+        timeout-minutes: 20
+        continue-on-error: true
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          filter='[.jobs[] | select(.name | startswith("tracker for")) | .status] | unique == ["completed"]'
+          until [ "$(gh run view "$GITHUB_RUN_ID" --json jobs --jq "$filter")" = true ]; do sleep 20; done
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: "{macos,windows}"
+          path: archives
+          merge-multiple: true
+      - name: Name the trackers that this release lacks
+        run: |
+          for system in macos windows; do
+            compgen -G "archives/*-$system-*" || echo "::warning::This release has no tracker for $system."
+          done
+      # A copy, so that a tracker that arrives later is in none of the release's files rather than in some.
+      - uses: actions/upload-artifact@v4
+        with:
+          name: experimental
+          path: archives
+          if-no-files-found: ignore
+          overwrite: true
+
   build:
-    needs: tracker
+    needs: prepare
     strategy:
       matrix:
         include:
@@ -25,12 +71,12 @@ jobs:
     name: ${{ matrix.arch }}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 150
+    env:
+      VERSION: ${{ needs.prepare.outputs.version }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - name: The tag is the version in Cargo.toml
-        run: test "$GITHUB_REF_NAME" = "v$(scripts/packages.sh --version)"
       - uses: actions/setup-node@v4
         with:
           node-version: 22
@@ -41,7 +87,8 @@ jobs:
           sudo apt-get install -y debian-archive-keyring debootstrap python3-venv qemu-user-static rpm systemd-container
       - uses: actions/download-artifact@v4
         with:
-          pattern: "{macos,windows}"
+          # Unlike a name, a pattern may match nothing.
+          pattern: experimental
           path: ${{ runner.temp }}/archives
           merge-multiple: true
       - run: scripts/unpack-trackers.sh "$RUNNER_TEMP/archives" target/trackers
@@ -57,7 +104,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           tag=$(gh release list --exclude-drafts --exclude-pre-releases --json tagName \
-            --jq 'map(.tagName | select(. != env.GITHUB_REF_NAME))[0] // empty')
+            --jq 'map(.tagName | select(. != "v" + env.VERSION))[0] // empty')
           [ -n "$tag" ] || exit 0
           gh release download "$tag" --pattern '*_${{ matrix.arch }}.deb' --dir "$RUNNER_TEMP/previous"
           echo "PREVIOUS_PACKAGES=$RUNNER_TEMP/previous" >>"$GITHUB_ENV"
@@ -73,7 +120,7 @@ jobs:
           if-no-files-found: error
 
   images:
-    needs: build
+    needs: [prepare, build]
     strategy:
       matrix:
         include:
@@ -87,42 +134,44 @@ jobs:
       packages: write
     env:
       ARCH: ${{ matrix.arch }}
+      VERSION: ${{ needs.prepare.outputs.version }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
-          pattern: "{amd64,arm64,macos,windows}"
+          pattern: "{amd64,arm64,experimental}"
           path: ${{ runner.temp }}/archives
           merge-multiple: true
       - run: scripts/unpack-trackers.sh "$RUNNER_TEMP/archives" deploy/trackers
       - name: Build
         run: |
-          version=${GITHUB_REF_NAME#v} images=()
+          images=()
           for target in services tracker inspector checker analyzer observer web broker nats all-in-one cli; do
             image=resources-$target
             [ $target != cli ] || image=resources
-            docker build --target $target --tag $image --tag "$image:$version" \
-              --tag "ghcr.io/${GITHUB_REPOSITORY,,}/$target:$version" \
+            docker build --target $target --tag $image --tag "$image:$VERSION" \
+              --tag "ghcr.io/${GITHUB_REPOSITORY,,}/$target:$VERSION" \
               --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" .
-            images+=("$image" "$image:$version")
+            images+=("$image" "$image:$VERSION")
           done
-          docker save "${images[@]}" | gzip >"resources-images-$version-linux-$ARCH.tar.gz"
+          docker save "${images[@]}" | gzip >"resources-images-$VERSION-linux-$ARCH.tar.gz"
       - name: The release's Compose file starts without a checkout
         run: |
-          scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "${GITHUB_REF_NAME#v}" "$RUNNER_TEMP/hub"
+          scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "$VERSION" "$RUNNER_TEMP/hub"
           cd "$RUNNER_TEMP/hub"
           docker compose up --detach --wait --wait-timeout 300
       - name: The hub in one container starts
         run: scripts/check-all-in-one.sh resources-all-in-one
       - name: Push under a tag for this architecture
+        if: github.event_name == 'push'
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
           for target in $PUSHED_TARGETS; do
-            image=ghcr.io/${GITHUB_REPOSITORY,,}/$target:${GITHUB_REF_NAME#v}
+            image=ghcr.io/${GITHUB_REPOSITORY,,}/$target:$VERSION
             docker tag "$image" "$image-$ARCH"
             docker push "$image-$ARCH"
           done
@@ -132,7 +181,9 @@ jobs:
           path: resources-images-*.tar.gz
           if-no-files-found: error
 
+  # This job and the two after it are experimental: a release is published without them.
   tracker:
+    continue-on-error: true
     strategy:
       fail-fast: false
       matrix:
@@ -140,6 +191,7 @@ jobs:
           - { system: macos, arch: arm64, runner: macos-15, suffix: "", rustflags: "" }
           # With its own C runtime, the program needs no Visual C++ Redistributable.
           - { system: windows, arch: amd64, runner: windows-2025, suffix: .exe, rustflags: -C target-feature=+crt-static }
+    # `prepare` finds these jobs by their name.
     name: tracker for ${{ matrix.system }}
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
@@ -163,7 +215,8 @@ jobs:
         run: scripts/check-tracker.sh "$SYSTEM" "$PROGRAM"
       - name: Archive
         run: |
-          name=resources-tracker-${GITHUB_REF_NAME#v}-$SYSTEM-${{ matrix.arch }}
+          version=$("$PROGRAM" --version)
+          name=resources-tracker-${version##* }-$SYSTEM-${{ matrix.arch }}
           mkdir "$name" archives
           cp "$PROGRAM" LICENSE* "$name"
           if [ "$SYSTEM" = windows ]; then
@@ -179,6 +232,7 @@ jobs:
 
   installers:
     needs: build
+    continue-on-error: true
     name: print the installers
     runs-on: ubuntu-24.04
     timeout-minutes: 15
@@ -204,6 +258,7 @@ jobs:
 
   install:
     needs: installers
+    continue-on-error: true
     strategy:
       fail-fast: false
       matrix:
@@ -226,38 +281,48 @@ jobs:
         run: scripts/check-installer-windows.ps1 ./windows-amd64.ps1
 
   publish:
-    needs: [build, images, tracker, install]
+    needs: [prepare, images]
     runs-on: ubuntu-24.04
+    timeout-minutes: 30
     permissions:
       contents: write
       packages: write
+    env:
+      VERSION: ${{ needs.prepare.outputs.version }}
     steps:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v4
         with:
-          pattern: "{amd64,arm64,images-*,macos,windows}"
+          pattern: "{amd64,arm64,images-*,experimental}"
           path: files
           merge-multiple: true
-      - name: Publish the images for both architectures under one tag
-        env:
-          GH_TOKEN: ${{ github.token }}
+      - name: Add the Compose files and the checksums
         run: |
-          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          for target in $PUSHED_TARGETS; do
-            image=ghcr.io/${GITHUB_REPOSITORY,,}/$target:${GITHUB_REF_NAME#v}
-            docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
-          done
-          scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "${GITHUB_REF_NAME#v}" files
-      - name: Attach all files to the release, with their checksums
-        env:
-          GH_TOKEN: ${{ github.token }}
-          GH_REPO: ${{ github.repository }}
-        run: |
+          scripts/release-compose.py "ghcr.io/${GITHUB_REPOSITORY,,}" "$VERSION" files
           cd files
           rm SHA256SUMS
+          # GitHub would rename the packages of a prerelease, and their checksums would not be found.
+          for file in *~*; do
+            [ ! -e "$file" ] || mv "$file" "${file//\~/.}"
+          done
           sha256sum -- * >SHA256SUMS
-          gh release view "$GITHUB_REF_NAME" >/dev/null 2>&1 ||
-            gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes
-          gh release upload "$GITHUB_REF_NAME" --clobber -- *
+          cat SHA256SUMS
+      - name: Publish the images and the release
+        if: github.event_name == 'push'
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          tags=("$VERSION" latest) options=()
+          [[ $VERSION != *-* ]] || tags=("$VERSION") options=(--prerelease)
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+          for target in $PUSHED_TARGETS; do
+            image=ghcr.io/${GITHUB_REPOSITORY,,}/$target
+            for tag in "${tags[@]}"; do
+              docker buildx imagetools create --tag "$image:$tag" "$image:$VERSION"-{amd64,arm64}
+            done
+          done
+          # gh uploads the files to a draft, which it then publishes, or deletes after an error. It comes
+          # last, so that this job can be run again after any failure.
+          gh release create "v$VERSION" --verify-tag --generate-notes "${options[@]}" files/*
