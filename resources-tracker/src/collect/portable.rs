@@ -28,8 +28,9 @@ use super::{
 };
 use crate::filter::NameFilter;
 
-/// How often disks are read, and so the maximum age of their values in a sample.
-const DISK_PERIOD: Duration = Duration::from_secs(1);
+/// How often disks are read, and so the maximum age of their values in a sample. On macOS, each
+/// reading makes a system service compute the purgeable space.
+const DISK_PERIOD: Duration = Duration::from_secs(if cfg!(target_os = "macos") { 30 } else { 1 });
 
 /// How often sensors are read, and so the maximum age of a temperature in a sample.
 const SENSOR_PERIOD: Duration = Duration::from_secs(5);

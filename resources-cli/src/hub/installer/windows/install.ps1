@@ -54,6 +54,8 @@ function Invoke-Task {
   }
   $settings, $saved = (Get-Settings $hostName), @{}
   foreach ($file in $settings.Keys) { $saved[$file] = Read-File $file }
+  # Windows downloads a root certificate only when its own TLS first needs it, and the tracker only reads them.
+  if ($via) { try { $null = curl.exe --silent --head --max-time 10 $via } catch {} }
   $isNew, $hasAsked, $hasBegun, $isDone = (-not (Test-Path $directory)), $false, $false, $false
   try {
     [void][IO.Directory]::CreateDirectory($directory)
