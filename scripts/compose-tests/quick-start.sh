@@ -71,8 +71,8 @@ quiet phone add-channel "$url" "http://$phone_address:8080/topic"
 step 'failed services, on the hub through its D-Bus'
 fail_unit hub nightly-backup
 fail_unit web-01 shop
-wait_for 180 phone_has 'hub: nightly-backup.service failed'
-wait_for 180 phone_has 'web-01: shop.service failed'
+wait_for 180 phone_has 'nightly-backup.service failed on hub'
+wait_for 180 phone_has 'shop.service failed on web-01'
 
 step 'a host with Docker'
 boot shop-01 192.0.2.4
