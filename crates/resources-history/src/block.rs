@@ -30,24 +30,29 @@ use super::tier::Tier;
 /// span that begins at `start_s`.
 pub(super) fn encode(tier: Tier, start_s: u64, buckets: &[Bucket]) -> Vec<u8> {
     let number = |(time_ms, _): &Bucket| (time_ms - start_s * 1_000) / tier.width_ms();
+    let numbers: Vec<u64> = buckets.iter().map(number).collect();
     let mut bytes = Vec::new();
     put(&mut bytes, buckets.len() as u64);
-    put(&mut bytes, buckets.first().map_or(0, number));
-    let distances = buckets.windows(2).map(|pair| number(&pair[1]) - number(&pair[0]));
-    Column::put(&mut bytes, distances.map(u64::cast_signed));
+    put(&mut bytes, numbers.first().copied().unwrap_or_default());
+    Column::put(&mut bytes, numbers.windows(2).map(|pair| (pair[1] - pair[0]).cast_signed()));
 
-    let rollups = with_one_exponent(buckets);
-    let columns: [fn(&Rollup) -> i64; 7] = [
-        |one| one.samples.cast_signed(),
-        |one| one.minimum.digits,
-        |one| one.maximum.digits.wrapping_sub(one.minimum.digits),
-        |one| one.total.digits.wrapping_sub(minimum_total(one.minimum.digits, one.samples)),
-        |one| one.minimum.exponent.into(),
-        |one| one.maximum.exponent.into(),
-        |one| one.total.exponent.into(),
-    ];
-    for column in columns {
-        Column::put(&mut bytes, rollups.iter().map(column));
+    let values = |one: &Rollup| [one.minimum, one.maximum, one.total];
+    let exponent = Decimal::common_exponent(buckets.iter().flat_map(|(_, one)| values(one)));
+    let row = |(_, one): &Bucket| {
+        let [minimum, maximum, total] = values(one).map(|value| value.aligned_to(exponent));
+        [
+            one.samples.cast_signed(),
+            minimum.digits,
+            maximum.digits.wrapping_sub(minimum.digits),
+            total.digits.wrapping_sub(minimum_total(minimum.digits, one.samples)),
+            minimum.exponent.into(),
+            maximum.exponent.into(),
+            total.exponent.into(),
+        ]
+    };
+    let rows: Vec<[i64; 7]> = buckets.iter().map(row).collect();
+    for column in 0..7 {
+        Column::put(&mut bytes, rows.iter().map(|row| row[column]));
     }
     sealed(bytes)
 }
@@ -159,24 +164,6 @@ pub(super) fn count(bytes: &[u8]) -> Result<u64, Damaged> {
 
 const fn minimum_total(minimum: i64, samples: u64) -> i64 {
     minimum.wrapping_mul(samples.cast_signed())
-}
-
-/// The values of `buckets`, converted to a common exponent: the largest one with which none of them
-/// loses a digit. A value that would overflow keeps its own exponent.
-fn with_one_exponent(buckets: &[Bucket]) -> Vec<Rollup> {
-    let numbers = buckets.iter().flat_map(|(_, one)| [one.minimum, one.maximum, one.total]);
-    let exponent = numbers.filter(|number| number.digits != 0).fold(i16::MAX, |least, number| {
-        if number.exponent < least { least.min(number.shortest().exponent) } else { least }
-    });
-    let exponent = if exponent == i16::MAX { 0 } else { exponent };
-    let aligned = |number: Decimal| number.with_exponent(exponent).unwrap_or(number);
-    let rollup = |(_, one): &Bucket| Rollup {
-        minimum: aligned(one.minimum),
-        maximum: aligned(one.maximum),
-        total: aligned(one.total),
-        samples: one.samples,
-    };
-    buckets.iter().map(rollup).collect()
 }
 
 #[cfg(test)]

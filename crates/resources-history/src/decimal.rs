@@ -62,6 +62,21 @@ impl Decimal {
         self
     }
 
+    /// The largest exponent with which none of `numbers` loses a digit.
+    pub(super) fn common_exponent(numbers: impl Iterator<Item = Self>) -> i16 {
+        let least = numbers.fold(i16::MAX, |least, number| {
+            let may_be_less = number.exponent < least && number.digits != 0;
+            if may_be_less { least.min(number.shortest().exponent) } else { least }
+        });
+        if least == i16::MAX { 0 } else { least }
+    }
+
+    /// The same number, with this exponent if its digits allow that.
+    #[inline]
+    pub(super) fn aligned_to(self, exponent: i16) -> Self {
+        if self.exponent == exponent { self } else { self.with_exponent(exponent).unwrap_or(self) }
+    }
+
     /// The same number with this exponent; `None` when its digits do not allow that.
     pub(super) fn with_exponent(self, exponent: i16) -> Option<Self> {
         if self.digits == 0 || self.exponent == exponent {
@@ -77,12 +92,17 @@ impl Decimal {
     }
 
     /// The sum, rounded if it has more than 18 digits.
+    #[inline]
     pub(super) fn plus(self, other: Self) -> Self {
         if self.exponent == other.exponent
             && let Some(digits) = self.digits.checked_add(other.digits)
         {
             return Self { digits, ..self };
         }
+        self.plus_aligned(other)
+    }
+
+    fn plus_aligned(self, other: Self) -> Self {
         let (one, other, mut exponent) = self.aligned_with(other);
         let mut sum = one + other;
         loop {
@@ -133,6 +153,7 @@ impl Decimal {
 }
 
 impl Ord for Decimal {
+    #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         if self.exponent == other.exponent {
             return self.digits.cmp(&other.digits);

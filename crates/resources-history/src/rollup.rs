@@ -50,6 +50,7 @@ impl Rollup {
     }
 
     /// Adds the values of `other`.
+    #[inline]
     pub fn merge(&mut self, other: &Self) {
         if self.samples == 0 {
             *self = *other;
@@ -73,14 +74,16 @@ impl Rollup {
 /// Merges buckets of `tier` or a finer tier, in any order, into sorted and unique buckets of
 /// `tier`.
 pub(super) fn roll_up(buckets: &mut Vec<Bucket>, tier: Tier) {
-    for (start_ms, _) in buckets.iter_mut() {
-        *start_ms = tier.bucket_ms(*start_ms);
-    }
     buckets.sort_by_key(|(start_ms, _)| *start_ms);
+    if let Some((first_ms, _)) = buckets.first_mut() {
+        *first_ms = tier.bucket_ms(*first_ms);
+    }
     buckets.dedup_by(|(start_ms, rollup), (kept_ms, kept)| {
-        let is_same = start_ms == kept_ms;
+        let is_same = *start_ms - *kept_ms < tier.width_ms();
         if is_same {
             kept.merge(rollup);
+        } else {
+            *start_ms = tier.bucket_ms(*start_ms);
         }
         is_same
     });

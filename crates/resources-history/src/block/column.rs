@@ -1,7 +1,7 @@
 //! Encodes one column of a block: a list of integers, stored in one of three forms.
 
-use pco::ChunkConfig;
 use pco::standalone::{simple_compress, simple_decompress_into};
+use pco::{ChunkConfig, DeltaSpec};
 
 use crate::encoding::{Damaged, Input, put, put_signed};
 
@@ -19,6 +19,9 @@ const MIN_COMPRESSED_LENGTH: usize = 32;
 /// On real samples, `pco`'s default level of 8 takes 40 % longer and saves less than 1 %.
 const COMPRESSION_LEVEL: usize = 6;
 
+/// From about this many numbers of a column, [`delta_spec`] estimates how it compresses best.
+const SAMPLED_NUMBERS: usize = 256;
+
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Column {
     Constant(i64),
@@ -35,7 +38,8 @@ impl Column {
         let numbers: Vec<i64> = numbers.collect();
         let config = ChunkConfig::default().with_compression_level(COMPRESSION_LEVEL);
         if numbers.len() >= MIN_COMPRESSED_LENGTH
-            && let Ok(compressed) = simple_compress(&numbers, &config)
+            && let Ok(compressed) =
+                simple_compress(&numbers, &config.with_delta_spec(delta_spec(&numbers)))
         {
             put(bytes, COMPRESSED);
             put(bytes, compressed.len() as u64);
@@ -86,5 +90,24 @@ impl Column {
             Self::Constant(number) => is_right(*number),
             Self::Each(numbers) => numbers.iter().copied().all(is_right),
         }
+    }
+}
+
+/// Decides whether `pco` compresses two or more `numbers` themselves, which suits noise and spikes,
+/// or their differences, which suits a drift. `pco` can find out by trial, but that doubles its
+/// time and saves about 2 % of the space.
+fn delta_spec(numbers: &[i64]) -> DeltaSpec {
+    let pairs = numbers.windows(2).step_by(numbers.len().div_ceil(SAMPLED_NUMBERS));
+    let mut sample: Vec<i64> = pairs.clone().map(|pair| pair[1]).collect();
+    let count = sample.len();
+    let median = *sample.select_nth_unstable(count / 2).1;
+    let bits = |one: i64, other: i64| (u64::BITS - one.abs_diff(other).leading_zeros()) as usize;
+    let of_numbers: usize = sample.iter().map(|number| bits(*number, median)).sum();
+    let of_differences: usize = pairs.map(|pair| bits(pair[0], pair[1])).sum();
+    // The estimate flatters differences, so they must save one bit a number, or half of the bits.
+    if of_differences + of_differences.min(count) < of_numbers {
+        DeltaSpec::TryConsecutive(1)
+    } else {
+        DeltaSpec::NoOp
     }
 }

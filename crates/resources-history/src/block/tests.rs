@@ -36,6 +36,10 @@ fn an_hour_takes_about_the_bits_in_which_its_values_differ() {
         |second: u32| 40.0 + f64::from(fastrand::Rng::with_seed(second.into()).u8(..16)) / 10.0;
     let bytes = encode(Tier::Raw, 0, &an_hour_of(noise)).len();
     assert!((1_800..2_000).contains(&bytes), "{bytes}");
+    for drift in [|second| f64::from(second * 7), |second| f64::from(second / 2_000)] {
+        let bytes = encode(Tier::Raw, 0, &an_hour_of(drift)).len();
+        assert!(bytes < 128, "{bytes}");
+    }
 }
 
 #[test]
