@@ -21,8 +21,12 @@ const MAX_CACHED: usize = 4_096 + MAX_CHECK_SERIES;
 
 #[derive(Debug, Default)]
 pub(super) struct SeriesCache {
-    /// Sorted by name. A hash table would take twice the memory.
+    /// In the order of their first values. Samples repeat that order, so a series is usually found
+    /// at `next` without a search, whose jumps would miss the processor's cache.
     all: Vec<CachedSeries>,
+    next: usize,
+    /// The indexes of `all`, sorted by name. A hash table would take more memory.
+    by_name: Vec<usize>,
     /// The number of the current sample. Each series remembers the number of its last sample, which
     /// reveals when one sample names the series twice.
     sample: u64,
@@ -72,7 +76,15 @@ impl SeriesCache {
     }
 
     pub(super) fn forget(&mut self, id: i64) {
-        self.all.retain(|series| series.id != id);
+        self.retain(|series| series.id != id);
+    }
+
+    fn retain(&mut self, stays: impl Fn(&CachedSeries) -> bool) {
+        self.all.retain(stays);
+        if self.all.len() < self.by_name.len() {
+            self.by_name = (0..self.all.len()).collect();
+            self.by_name.sort_unstable_by_key(|index| &self.all[*index].name);
+        }
     }
 
     /// Registers the values of a sample, and leaves them in `buffer`. If values are left out
@@ -85,6 +97,7 @@ impl SeriesCache {
         now_ms: u64,
     ) -> rusqlite::Result<Option<(String, u32)>> {
         self.sample += 1;
+        self.next = 0;
         self.timestamp_ms = analysis.timestamp_ms;
         buffer.values.clear();
         let (mut added, mut skipped) = (Ok(()), None);
@@ -109,20 +122,8 @@ impl SeriesCache {
         now_ms: u64,
     ) -> rusqlite::Result<Option<i64>> {
         let hour_s = hour_s(self.timestamp_ms);
-        let found = self.all.binary_search_by(|series| (*series.name).cmp(value.name));
-        if let Err(index) = found {
-            let series = CachedSeries {
-                name: value.name.into(),
-                id: id_of(connection, "resource", value.name)?,
-                hour_s,
-                has_new_hour: true,
-                description: None,
-                sample: 0,
-                seen_ms: 0,
-            };
-            self.all.insert(index, series);
-        }
-        let (Ok(index) | Err(index)) = found;
+        let index = self.index_of(connection, value.name)?;
+        self.next = index + 1;
         let series = &mut self.all[index];
         if std::mem::replace(&mut series.sample, self.sample) == self.sample {
             return Ok(None);
@@ -135,6 +136,28 @@ impl SeriesCache {
             series.describe(unit, value.every_ms, self.timestamp_ms, now_ms);
         }
         Ok(Some(series.id))
+    }
+
+    /// The index of the series `name` in `all`. A series that is not cached is added.
+    fn index_of(&mut self, connection: &Connection, name: &str) -> rusqlite::Result<usize> {
+        if self.all.get(self.next).is_some_and(|series| *series.name == *name) {
+            return Ok(self.next);
+        }
+        let at = match self.by_name.binary_search_by(|index| (*self.all[*index].name).cmp(name)) {
+            Ok(at) => return Ok(self.by_name[at]),
+            Err(at) => at,
+        };
+        self.all.push(CachedSeries {
+            name: name.into(),
+            id: id_of(connection, "resource", name)?,
+            hour_s: hour_s(self.timestamp_ms),
+            has_new_hour: true,
+            description: None,
+            sample: 0,
+            seen_ms: 0,
+        });
+        self.by_name.insert(at, self.all.len() - 1);
+        Ok(self.all.len() - 1)
     }
 
     /// Whether the tables `host_series` or `series` must be updated when the open batch is
@@ -152,9 +175,10 @@ impl SeriesCache {
 
     /// Resets the state of the batch, which is now in the database.
     pub(super) fn committed(&mut self) {
-        self.all.retain(|series| series.seen_ms.abs_diff(self.timestamp_ms) <= UNUSED_MS);
+        let (sample, timestamp_ms) = (self.sample, self.timestamp_ms);
+        self.retain(|series| series.seen_ms.abs_diff(timestamp_ms) <= UNUSED_MS);
         if self.all.len() > MAX_CACHED {
-            self.all.retain(|series| series.sample == self.sample);
+            self.retain(|series| series.sample == sample);
         }
         self.all.shrink_to_fit();
         for series in &mut self.all {
