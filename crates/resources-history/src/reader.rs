@@ -8,6 +8,7 @@ use rusqlite::Connection;
 use rusqlite::config::DbConfig;
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::timeout;
+use tokio_util::sync::CancellationToken;
 
 use super::pending::PendingSamples;
 use super::values::View;
@@ -18,6 +19,10 @@ const MAX_READS: usize = 4;
 
 /// How long a read waits for others to end.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// After how many of SQLite's instructions a statement checks whether its read was cancelled. The
+/// count continues over the runs of a cached statement, so short statements check too.
+const CHECK_EVERY: i32 = 1_000;
 
 /// The maximum number of readers that wait for a commit. Further readers do not wait, and read only
 /// what is already committed.
@@ -97,6 +102,9 @@ impl Reader {
     /// While a statement or transaction is open, the read sees one state of the database, and the
     /// write-ahead log cannot be checkpointed. Keep long reads rare.
     ///
+    /// When the future is dropped, as it is when a browser abandons its request, a statement of
+    /// `work` soon fails. So `work` ends, and the next read can begin.
+    ///
     /// # Errors
     /// See [`ReadError`].
     pub async fn read<T, W>(&self, work: W) -> Result<T, ReadError>
@@ -109,11 +117,13 @@ impl Reader {
             .map_err(|_| ReadError::Busy)?
             .map_err(|_| ReadError::Aborted)?;
         let shared = Arc::clone(&self.0);
+        let cancelled = CancellationToken::new();
+        let _cancel_on_drop = cancelled.clone().drop_guard();
         let read = tokio::task::spawn_blocking(move || {
-            // Held until the read ends, even when its request was cancelled.
+            // Held until `work` has ended, even when it was cancelled.
             let _permit = permit;
             let idle = shared.idle().pop();
-            let connection = match idle {
+            let mut connection = match idle {
                 Some(connection) => connection,
                 None => shared
                     .database
@@ -121,6 +131,7 @@ impl Reader {
                     .and_then(with_stable_plans)
                     .inspect_err(|error| shared.database.record_damage(error))?,
             };
+            connection.progress_handler(CHECK_EVERY, Some(move || cancelled.is_cancelled()))?;
             let outcome =
                 work(&connection).inspect_err(|error| shared.database.record_damage(error));
             // A connection that failed, or is still inside a transaction, is not used again.
@@ -163,4 +174,38 @@ impl Shared {
 fn with_stable_plans(connection: Connection) -> rusqlite::Result<Connection> {
     connection.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
     Ok(connection)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Limits, Location, Recorder};
+
+    #[tokio::test]
+    async fn an_abandoned_read_frees_its_slot() {
+        let recorder = Recorder::open(&Location::Memory, Limits::default()).unwrap();
+        let reader = Reader::new(Arc::clone(recorder.database()));
+        let count = |connection: &Connection| {
+            let mut count = connection.prepare_cached("SELECT count(*) FROM host")?;
+            count.query_row([], |row| row.get::<_, u64>(0))
+        };
+        let (begun, mut has_begun) = mpsc::channel(MAX_READS);
+        for _ in 0..MAX_READS {
+            let begun = begun.clone();
+            // Unless it is cancelled, this read lasts until the test ends.
+            let endless = reader.read(move |connection| {
+                begun.blocking_send(()).unwrap();
+                while !begun.is_closed() {
+                    count(connection)?;
+                }
+                Ok(())
+            });
+            tokio::select! {
+                ended = endless => panic!("{ended:?}"),
+                _ = has_begun.recv() => {}
+            }
+        }
+        assert_eq!(reader.read(count).await.unwrap(), 0);
+        assert_eq!(reader.database().damage(), None);
+    }
 }
