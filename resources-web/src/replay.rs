@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use resources_core::contract::{HostName, Labels};
 use resources_core::metric::MetricName;
-use resources_history::read::{self, Grid, Series};
+use resources_history::read::{Charts, Grid, Series};
 use resources_history::{Tier, View};
 use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 use resources_rules::replay::{Draft, Outcome, Replay, ReplayStep};
@@ -27,13 +27,11 @@ use crate::protocol::{ReplayedMetric, ThresholdReplay};
 const STEP_MS: u64 = Tier::Minute.width_ms();
 const REPLAYED_MS: u64 = REPLAYED_DAYS * 24 * 60 * STEP_MS;
 
+/// The series that a threshold with `memory_above` needs besides its own.
+const MEMORY: &str = "memory";
+
 /// How many of the metrics with the most alerts a response lists.
 const NAMED: usize = 5;
-
-/// How many series are read together. Larger batches are faster, because each read decodes all of
-/// the host's recent samples that history has not yet packed into blocks. But each series takes
-/// about 0.5 MB of memory.
-const SERIES_PER_READ: usize = 16;
 
 /// A host for which the threshold is replayed.
 #[derive(Debug)]
@@ -125,11 +123,11 @@ impl<'a> Replayer<'a> {
         }
     }
 
-    /// Reads the series of a host's metrics, a few at a time, and replays each metric.
+    /// Replays each metric of a host.
     fn replay_host(&mut self, host: &ReplayedHost<'_>, sources: &[Source]) -> rusqlite::Result<()> {
         let names = sources.iter().flat_map(|source| source.parts.iter().cloned());
-        let names: Vec<_> = names.take(self.series_left).collect();
-        let (mut unread, mut read) = (names.chunks(SERIES_PER_READ), Vec::new());
+        let names: Vec<_> = names.take(self.series_left).chain([MEMORY.into()]).collect();
+        let charts = Charts::of(self.view, host.name.as_str(), &names, self.grid)?;
         let mut covered_ms = 0;
         for source in sources {
             let Some(left) = self.series_left.checked_sub(source.parts.len()) else {
@@ -137,13 +135,7 @@ impl<'a> Replayer<'a> {
                 break;
             };
             self.series_left = left;
-            while read.len() < source.parts.len()
-                && let Some(names) = unread.next()
-            {
-                read.extend(self.read_minutes(host, names)?);
-            }
-            let parts: Vec<_> = read.drain(..source.parts.len().min(read.len())).collect();
-            covered_ms = covered_ms.max(self.replay_metric(host, source, &parts)?);
+            covered_ms = covered_ms.max(self.replay_metric(host, &charts, source)?);
         }
         self.total.hosts_read += 1;
         self.total.hosts_with_data += u64::from(covered_ms > 0);
@@ -151,14 +143,15 @@ impl<'a> Replayer<'a> {
         Ok(())
     }
 
-    /// Replays one metric from the series in `parts`. Returns for how long it has values.
+    /// Replays one metric. Returns for how long it has values.
     fn replay_metric(
         &mut self,
         host: &ReplayedHost<'_>,
+        charts: &Charts<'_>,
         source: &Source,
-        parts: &[Series],
     ) -> rusqlite::Result<u64> {
-        let minutes = steps::of(source, parts, self.grid);
+        let parts = self.read_minutes(charts, source)?;
+        let minutes = steps::of(source, &parts, self.grid);
         let Some(first) = parts.first().filter(|_| !minutes.is_empty()) else { return Ok(0) };
         let name = MetricName::of_resource(&source.name);
         let family_unit = name.family().filter(|it| it.kind != "figure").map(|it| it.unit);
@@ -177,12 +170,11 @@ impl<'a> Replayer<'a> {
                 .unwrap_or_default()
                 .clamp(FINEST_MS, REPLAYED_MS),
         };
-        let memory = &if rule.memory_above > 0 { self.read_memory(host)? } else { Vec::new() };
+        let memory = &if rule.memory_above > 0 { self.read_memory(charts)? } else { Vec::new() };
         let levels = Resource::of(name).map(|resource| host.levels.of(resource));
         let replay =
             Replay { host: host.name, host_rules: &host.rules, rule, levels, memory, period_ms };
-        let steps =
-            steps::refined(self.view, source, &replay, &minutes, &mut self.refinements_left)?;
+        let steps = steps::refined(charts, source, &replay, &minutes, &mut self.refinements_left)?;
         self.total.is_coarse |= steps
             .iter()
             .any(|step| (step.width_ms > FINEST_MS || !memory.is_empty()) && replay.matters(step));
@@ -192,19 +184,14 @@ impl<'a> Replayer<'a> {
         Ok(outcome.covered_ms + period_ms.min(STEP_MS))
     }
 
-    fn read_minutes(
-        &self,
-        host: &ReplayedHost<'_>,
-        names: &[Box<str>],
-    ) -> rusqlite::Result<Vec<Series>> {
-        let series = read::series(self.view, Tier::Minute, host.name.as_str(), names, self.grid)?;
-        Ok(series.unwrap_or_default())
+    fn read_minutes(&self, charts: &Charts<'_>, source: &Source) -> rusqlite::Result<Vec<Series>> {
+        Ok(charts.series(Tier::Minute, &source.parts, self.grid)?.unwrap_or_default())
     }
 
     /// The host's memory usage, for a threshold that applies only while memory is high.
-    fn read_memory(&self, host: &ReplayedHost<'_>) -> rusqlite::Result<Vec<ReplayStep>> {
-        let source = Source::stored("memory");
-        Ok(steps::of(&source, &self.read_minutes(host, &source.parts)?, self.grid))
+    fn read_memory(&self, charts: &Charts<'_>) -> rusqlite::Result<Vec<ReplayStep>> {
+        let source = Source::stored(MEMORY);
+        Ok(steps::of(&source, &self.read_minutes(charts, &source)?, self.grid))
     }
 
     /// Adds the outcome of one metric to the total.

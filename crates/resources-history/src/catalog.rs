@@ -9,6 +9,15 @@ use super::partition::SeriesId;
 pub(super) const NEXT: &str = "SELECT resource_id FROM host_series \
      WHERE host_id = ?1 AND resource_id > ?2 ORDER BY resource_id LIMIT 1";
 
+/// The ids of up to `?3` resources of the host `?1` whose names begin with `?2`.
+const NEWEST_WITH_PREFIX: &str = "SELECT id FROM resource \
+     CROSS JOIN host_series ON host_id = ?1 AND resource_id = id \
+     WHERE name >= ?2 AND name < ?2 || char(0x10ffff) ORDER BY hour_s DESC, id LIMIT ?3";
+
+/// The same for all names, without looking at those of other hosts.
+const NEWEST: &str = "SELECT resource_id FROM host_series WHERE host_id = ?1 \
+     ORDER BY hour_s DESC, resource_id LIMIT ?3";
+
 /// Records that a series has a value in the hour that begins at `hour_s`.
 pub(super) fn record_hour(
     connection: &Connection,
@@ -34,15 +43,17 @@ pub(super) fn next(connection: &Connection, after: SeriesId) -> rusqlite::Result
     connection.prepare_cached(NEXT)?.query_row(after, |row| row.get(0)).optional()
 }
 
-/// The ids of up to `limit` resources of a host, beginning with those that have the newest values.
+/// The ids of up to `limit` resources of a host whose names begin with `prefix`. Those with the
+/// newest values come first.
 pub(super) fn newest(
     connection: &Connection,
     host_id: i64,
+    prefix: &str,
     limit: usize,
 ) -> rusqlite::Result<Vec<i64>> {
-    let mut newest = connection.prepare_cached(
-        "SELECT resource_id FROM host_series WHERE host_id = ?1
-         ORDER BY hour_s DESC, resource_id LIMIT ?2",
-    )?;
-    newest.query_map((host_id, limit), |row| row.get(0))?.collect()
+    let query = if prefix.is_empty() { NEWEST } else { NEWEST_WITH_PREFIX };
+    connection
+        .prepare_cached(query)?
+        .query_map((host_id, prefix, limit), |row| row.get(0))?
+        .collect()
 }

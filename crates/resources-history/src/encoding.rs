@@ -66,6 +66,7 @@ pub(super) fn unsealed(bytes: &[u8]) -> Result<&[u8], Damaged> {
 pub(super) struct Input<'a>(pub(super) &'a [u8]);
 
 impl<'a> Input<'a> {
+    #[inline]
     pub(super) fn number(&mut self) -> Result<u64, Damaged> {
         let mut number = 0;
         for (at, byte) in self.0.iter().enumerate().take(10) {
@@ -81,6 +82,20 @@ impl<'a> Input<'a> {
     pub(super) fn signed(&mut self) -> Result<i64, Damaged> {
         let number = self.number()?;
         Ok((number >> 1).cast_signed() ^ -(number & 1).cast_signed())
+    }
+
+    /// Skips two numbers, without a branch for each byte if they take at most eight bytes.
+    #[inline]
+    pub(super) fn skip_two_numbers(&mut self) -> Result<(), Damaged> {
+        let word = self.0.first_chunk().map_or(u64::MAX, |bytes| u64::from_le_bytes(*bytes));
+        // The last byte of a number is the one whose highest bit is clear.
+        let ends = !word & 0x8080_8080_8080_8080;
+        let ends_after_first = ends & ends.wrapping_sub(1);
+        if ends_after_first == 0 {
+            return self.number().and_then(|_| self.number()).map(drop);
+        }
+        self.0 = &self.0[ends_after_first.trailing_zeros() as usize / 8 + 1..];
+        Ok(())
     }
 
     pub(super) fn bytes(&mut self, count: u64) -> Result<&'a [u8], Damaged> {

@@ -45,28 +45,39 @@ pub(super) fn append(samples: &mut Vec<u8>, time_ms: u64, values: &[(i64, Decima
     put(samples, 0);
 }
 
-/// Calls `each` with every value that was appended to `samples`.
+/// Calls `each` with every value that was appended to `samples`, if `is_wanted` accepts its
+/// resource id. The other values are skipped without being decoded.
 pub(super) fn decode(
     hour_s: u64,
     samples: &[u8],
+    is_wanted: impl Fn(i64) -> bool,
     mut each: impl FnMut(FreshValue),
 ) -> Result<(), Damaged> {
     let mut input = Input(samples);
     while !input.0.is_empty() {
         let time_ms = hour_s * 1_000 + input.number()? % HOUR_MS;
         while let resource_id @ 1.. = input.number()? {
+            let resource_id = resource_id.cast_signed();
+            if !is_wanted(resource_id) {
+                input.skip_two_numbers()?;
+                continue;
+            }
             let exponent = input.signed()?.try_into().map_err(|_| Damaged)?;
             let value = Decimal { exponent, digits: input.signed()? };
-            each(FreshValue { time_ms, resource_id: resource_id.cast_signed(), value });
+            each(FreshValue { time_ms, resource_id, value });
         }
     }
     Ok(())
 }
 
-/// Calls `each` with every value of a row that begins with the columns `hour_s` and `data`.
-pub(super) fn decode_row(row: &Row<'_>, each: impl FnMut(FreshValue)) -> rusqlite::Result<()> {
+/// Like [`decode`], for a row that begins with the columns `hour_s` and `data`.
+pub(super) fn decode_row(
+    row: &Row<'_>,
+    is_wanted: impl Fn(i64) -> bool,
+    each: impl FnMut(FreshValue),
+) -> rusqlite::Result<()> {
     let samples = unsealed(row.get_ref(1)?.as_blob().unwrap_or_default())?;
-    Ok(decode(row.get(0)?, samples, each)?)
+    Ok(decode(row.get(0)?, samples, is_wanted, each)?)
 }
 
 pub(super) fn write(
@@ -79,18 +90,19 @@ pub(super) fn write(
     insert.execute((host_id, hour_s, sealed(samples.to_vec()))).map(drop)
 }
 
-/// Calls `each` with every value of a host in these hours.
+/// Like [`decode`], for all rows of a host in these hours.
 pub(super) fn read(
     connection: &Connection,
     host_id: i64,
     hours_s: &RangeInclusive<u64>,
     on_damage: OnDamage<'_>,
+    is_wanted: impl Fn(i64) -> bool,
     mut each: impl FnMut(FreshValue),
 ) -> rusqlite::Result<()> {
     let mut statement = connection.prepare_cached(ROWS)?;
     let mut rows = statement.query((host_id, hours_s.start(), hours_s.end()))?;
     while let Some(Some(row)) = unless_damaged(rows.next(), on_damage)? {
-        unless_damaged(decode_row(row, &mut each), on_damage)?;
+        unless_damaged(decode_row(row, &is_wanted, &mut each), on_damage)?;
     }
     Ok(())
 }
@@ -103,15 +115,21 @@ mod tests {
     use super::*;
     use crate::tier::HOUR_S;
 
+    /// Numbers of every length.
+    fn digits() -> impl Strategy<Value = i64> {
+        (any::<i64>(), 0..64).prop_map(|(digits, shift)| digits >> shift)
+    }
+
     proptest! {
         #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(27), ..ProptestConfig::default() })]
 
         #[test]
         fn samples_are_read_as_they_were_appended_and_a_part_of_one_is_noticed(
             samples in prop::collection::vec(
-                (HOUR_MS..2 * HOUR_MS, prop::collection::vec((1_i64.., any::<i64>(), any::<i16>()), 0..5)),
+                (HOUR_MS..2 * HOUR_MS, prop::collection::vec((1_i64.., digits(), any::<i16>()), 0..5)),
                 1..5,
             ),
+            one_in in 1..4_i64,
         ) {
             let (mut bytes, mut expected, mut read) = (Vec::new(), Vec::new(), Vec::new());
             for (time_ms, values) in samples {
@@ -120,9 +138,11 @@ mod tests {
                 append(&mut bytes, time_ms, &values);
                 expected.extend(values.into_iter().map(|(resource_id, value)| FreshValue { time_ms, resource_id, value }));
             }
-            prop_assert_eq!(decode(HOUR_S, &bytes, |value| read.push(value)), Ok(()));
+            let is_wanted = |id: i64| id % one_in == 0;
+            expected.retain(|value| is_wanted(value.resource_id));
+            prop_assert_eq!(decode(HOUR_S, &bytes, is_wanted, |value| read.push(value)), Ok(()));
             prop_assert_eq!(read, expected);
-            prop_assert_eq!(decode(HOUR_S, &bytes[..bytes.len() - 1], |_| {}), Err(Damaged));
+            prop_assert_eq!(decode(HOUR_S, &bytes[..bytes.len() - 1], is_wanted, |_| {}), Err(Damaged));
         }
     }
 }

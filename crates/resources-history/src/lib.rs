@@ -121,7 +121,7 @@ pub fn decode_any(bytes: &[u8]) -> usize {
     let steps = rollup::Steps { range_ms: 0..u64::MAX / 2, step_ms: 1_000 };
     let buckets = block.iter().flat_map(|block| block.merged(&steps));
     let mut count = buckets.filter(|(_, rollup)| rollup.average().is_finite()).count();
-    fresh::decode(0, bytes, |_| count += 1).ok();
+    fresh::decode(0, bytes, |_| true, |_| count += 1).ok();
     count
 }
 

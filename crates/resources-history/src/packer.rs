@@ -26,7 +26,7 @@ const GRACE_S: u64 = 60;
 pub(super) const COLLECT_MS: u64 = 600_000;
 
 /// A host's hour is packed before it is over once its fresh samples exceed this size, because every
-/// chart of that hour has to decode all of them.
+/// chart of that hour has to read all of them.
 const MAX_WAITING_BYTES: usize = 2 << 20;
 
 /// One transaction stops reading rows once it has this many values or series. The remaining rows
@@ -127,10 +127,14 @@ fn pack(
                 break;
             }
             taken.push(row.get(2)?);
-            let decoded = fresh::decode_row(row, |one| {
-                values += 1;
-                series.entry(one.resource_id).or_default().push((one.time_ms, one.value));
-            });
+            let decoded = fresh::decode_row(
+                row,
+                |_| true,
+                |one| {
+                    values += 1;
+                    series.entry(one.resource_id).or_default().push((one.time_ms, one.value));
+                },
+            );
             unless_damaged(decoded, on_damage)?;
         }
     }
@@ -140,8 +144,12 @@ fn pack(
     }
     let mut buckets = Vec::new();
     for (resource_id, values) in series {
+        // With one exponent, all that follows adds and compares plain integers.
+        let exponent = Decimal::common_exponent(values.iter().map(|(_, value)| *value));
+        let bucket =
+            |(time_ms, value): (u64, Decimal)| (time_ms, Rollup::of(value.aligned_to(exponent)));
         buckets.clear();
-        buckets.extend(values.into_iter().map(|(time_ms, value)| (time_ms, Rollup::of(value))));
+        buckets.extend(values.into_iter().map(bucket));
         for tier in Tier::ALL {
             roll_up(&mut buckets, tier);
             Partition::Tier(tier).merge(

@@ -17,10 +17,19 @@ use super::tier::Tier;
 /// The ids of a host and of a resource.
 pub(super) type SeriesId = (i64, i64);
 
+/// The ids of the resources to read, in ascending order, each with its index in the caller's list.
+pub(super) type Wanted = [(i64, usize)];
+
 /// The start time and host id of the first block in the partition `?1` whose start time and host id
 /// are at least (`?2`, `?3`).
 pub(super) const NEXT_START: &str = "SELECT start_s, host_id FROM block \
      WHERE width_s = ?1 AND (start_s, host_id) >= (?2, ?3) ORDER BY start_s, host_id LIMIT 1";
+
+/// The lowest resource id above `?4` that has a block in the partition `?1` with the start time
+/// `?2` and the host `?3`.
+pub(super) const NEXT_RESOURCE: &str = "SELECT resource_id FROM block \
+     WHERE width_s = ?1 AND start_s = ?2 AND host_id = ?3 AND resource_id > ?4 \
+     ORDER BY resource_id LIMIT 1";
 
 /// The block in the partition `?1` with the start time `?2`, the host `?3` and the resource `?4`.
 pub(super) const BLOCK: &str = "SELECT data FROM block \
@@ -120,23 +129,35 @@ impl Partition {
         Ok(unless_damaged(found.optional(), on_damage)?.flatten())
     }
 
-    /// Calls `each` with the buckets of a series in `steps`, as [`Block::merged`] gives them.
+    /// Calls `each` with the buckets of some series of a host in `steps`, as [`Block::merged`] gives
+    /// them, and with the index of their series.
     pub(super) fn read(
         self,
         connection: &Connection,
-        series: SeriesId,
+        (host_id, wanted): (i64, &Wanted),
         steps: &Steps,
         on_damage: OnDamage<'_>,
-        mut each: impl FnMut(Bucket) -> ControlFlow<()>,
+        mut each: impl FnMut(usize, Bucket) -> ControlFlow<()>,
     ) -> rusqlite::Result<()> {
         let mut from_s = self.start_s(steps.range_ms.start);
         while let Some(start_s) = self.next_start_s(connection, from_s)?
             && start_s.saturating_mul(1_000) < steps.range_ms.end
         {
-            if let Some(block) = self.block(connection, start_s, series, on_damage)?
-                && block.merged(steps).try_for_each(&mut each).is_break()
-            {
-                break;
+            let mut rest = wanted;
+            while let Some(&(id, index)) = rest.split_off_first() {
+                if let Some(block) = self.block(connection, start_s, (host_id, id), on_damage)? {
+                    if block.merged(steps).try_for_each(|bucket| each(index, bucket)).is_break() {
+                        return Ok(());
+                    }
+                } else if !rest.is_empty() {
+                    // Short-lived containers have a block in few spans, so skip all that lack one.
+                    let key = (self.key(), start_s, host_id, id);
+                    let mut next = connection.prepare_cached(NEXT_RESOURCE)?;
+                    let next = next.query_row(key, |row| row.get(0)).optional();
+                    if let Some(next) = unless_damaged(next, on_damage)? {
+                        rest = &rest[rest.partition_point(|it| it.0 < next.unwrap_or(i64::MAX))..];
+                    }
+                }
             }
             from_s = start_s + 1;
         }
@@ -169,13 +190,16 @@ impl Partition {
         self,
         connection: &Connection,
         series @ (host_id, resource_id): SeriesId,
-        buckets: &[Bucket],
+        mut buckets: &[Bucket],
         on_damage: OnDamage<'_>,
     ) -> rusqlite::Result<()> {
         let mut put =
             connection.prepare_cached("REPLACE INTO block VALUES (?1, ?2, ?3, ?4, ?5)")?;
-        for new in buckets.chunk_by(|one, next| self.start_s(one.0) == self.start_s(next.0)) {
-            let start_s = self.start_s(new[0].0);
+        while let Some((first_ms, _)) = buckets.first() {
+            let start_s = self.start_s(*first_ms);
+            let count = buckets.partition_point(|(time_ms, _)| self.start_s(*time_ms) == start_s);
+            let new = &buckets[..count];
+            buckets = &buckets[count..];
             let mut all = self.get(connection, start_s, series, on_damage)?;
             if !all.is_empty() {
                 all.extend_from_slice(new);

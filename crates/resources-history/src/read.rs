@@ -21,7 +21,7 @@ pub use super::alert_minutes::are_kept as is_kept_for_alert;
 pub use super::database::host_id;
 pub use super::decimal::Decimal;
 pub use super::rollup::Rollup;
-pub use chart::series;
+pub use chart::{Charts, series};
 pub use columns::Series;
 pub use export::{Exporter, Hosts, Row, Wanted};
 pub use latest::{Latest, LatestList, custom_metrics, latest, latest_of, lists, removed};
@@ -31,7 +31,7 @@ pub(crate) use overview::left_out_values;
 pub use plan::{Grid, Plan, Range, Samples};
 pub use processes::{Busiest, busiest};
 pub use runs::Runs;
-pub use series::series_of_host;
+pub use series::{SeriesFilter, series_of_host};
 pub use stack::stack;
 pub use usual::{Band, usual};
 

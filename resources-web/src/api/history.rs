@@ -6,9 +6,9 @@ use axum::Json;
 use axum::response::IntoResponse;
 use resources_core::contract::{CustomMetric, HostName};
 use resources_core::service::now_ms;
-use resources_history::defaults::ITEMS_IN_STACK;
+use resources_history::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_RESPONSE};
 use resources_history::read::{
-    self, Decimal, Grid, Overview, Plan, Range, Rollup, Runs, Samples, Series,
+    self, Decimal, Grid, Overview, Plan, Range, Rollup, Runs, Samples, Series, SeriesFilter,
 };
 use resources_history::{HistoryState, Tier};
 use serde::Serialize;
@@ -24,6 +24,8 @@ use crate::operation::{Operation, Parameter};
 use crate::protocol::{HistoryExtent, HostSeries, StorageProblem};
 
 const PARAMETERS: &[&str] = &["from", "to", "points", "resource", "metric", "stack"];
+
+const SERIES_PARAMETERS: &[&str] = &["prefix", "limit"];
 
 const DEFAULT_RESOURCES: [&str; 3] = ["cpu", "memory", "swap"];
 
@@ -179,10 +181,13 @@ fn add_recent_samples(series: &mut [Series], recent: &RecentSamples, grid: Grid)
 /// Lists the names and units of the series that history has for the host.
 pub(super) async fn series(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<HostSeries>> {
     let reader = history_reader(&cx.state.history)?;
-    cx.require_no_query()?;
-    let name = host.clone();
-    let series = reader.read_values(move |view| read::series_of_host(view, name)).await?;
-    series.map(Json).ok_or_else(|| unknown_host(host.as_str()))
+    let (query, name) = (cx.query(SERIES_PARAMETERS)?, host.clone());
+    let limit = query.limit(MAX_METRIC_NAMES_IN_RESPONSE, MAX_METRIC_NAMES_IN_RESPONSE)?;
+    let series = reader.read_values(move |view| {
+        let prefix = query.value("prefix").unwrap_or_default();
+        read::series_of_host(view, name, SeriesFilter { prefix, limit })
+    });
+    series.await?.map(Json).ok_or_else(|| unknown_host(host.as_str()))
 }
 
 /// Reports which samples history has received from each run of the host's tracker.
@@ -289,9 +294,17 @@ pub(super) fn describe() -> Operation {
 
 #[cfg(test)]
 pub(super) fn describe_series() -> Operation {
+    let parameters = [
+        Parameter::text("prefix", "Only the series whose names begin with this text.", "cpu"),
+        Parameter::limit(
+            "The maximum number of series. Those with the newest values are listed.",
+            MAX_METRIC_NAMES_IN_RESPONSE,
+            MAX_METRIC_NAMES_IN_RESPONSE,
+        ),
+    ];
     Operation::new("The names and units of a host's stored series.")
         .host()
-        .query(&[], [])
+        .query(SERIES_PARAMETERS, parameters)
         .json::<HostSeries>(200, "The series.")
         .status(404, "The host has no history.")
         .reads_history()

@@ -44,6 +44,11 @@ fn constants() -> String {
             "A point is dropped when its neighbours are less than this apart.",
         ),
         (
+            "MAX_STORED_SERIES",
+            resources_history::defaults::MAX_METRIC_NAMES_IN_RESPONSE as u64,
+            "The maximum number of a host's stored series in a response.",
+        ),
+        (
             "MAX_HISTORY_NAMES",
             MAX_NAMES as u64,
             "The maximum number of metrics in a history request.",

@@ -6,7 +6,8 @@
 
 use resources_core::contract::HostName;
 use resources_core::metric::{Metric, MetricName};
-use resources_history::{View, read};
+use resources_history::View;
+use resources_history::read::{self, SeriesFilter};
 use resources_rules::replay::Draft;
 
 use crate::fleet::HostSnapshot;
@@ -106,8 +107,8 @@ pub(super) fn sources(
     }
     // Match the pattern against the stored series, which include containers and other items that no
     // longer exist.
-    let stored = read::series_of_host(view, host.clone())?.into_iter().flat_map(|it| it.series);
-    for series in stored {
+    let stored = read::series_of_host(view, host.clone(), SeriesFilter::ALL)?;
+    for series in stored.into_iter().flat_map(|it| it.series) {
         let name = MetricName::of_resource(&series.resource);
         if draft.matches(name) && !now.iter().any(|it| it.name == name && is_skipped(it)) {
             found.sources.push(Source::stored(&series.resource));

@@ -2,8 +2,8 @@
 //! with the metric's lowest, average and highest value. Steps are a minute long, but have the
 //! finest stored resolution where the metric is near the threshold.
 
-use resources_history::read::{self, Grid, Series};
-use resources_history::{Tier, View};
+use resources_history::Tier;
+use resources_history::read::{Charts, Grid, Series};
 use resources_rules::replay::{Replay, ReplayStep};
 
 use super::sources::Source;
@@ -40,7 +40,7 @@ pub(super) fn of(source: &Source, parts: &[Series], grid: Grid) -> Vec<ReplaySte
 /// one raised, beginning with the newest hour. Reading one hour of one series reduces `budget` by
 /// one.
 pub(super) fn refined(
-    view: View<'_>,
+    charts: &Charts<'_>,
     source: &Source,
     replay: &Replay<'_>,
     minutes: &[ReplayStep],
@@ -60,7 +60,7 @@ pub(super) fn refined(
                 step_ms,
                 columns: (HOUR_MS / step_ms) as usize,
             };
-            let parts = read::series(view, tier, replay.host.as_str(), &source.parts, grid)?;
+            let parts = charts.series(tier, &source.parts, grid)?;
             let minute = |step: &ReplayStep| Tier::Minute.bucket_ms(step.start_ms);
             for fine in
                 of(source, &parts.unwrap_or_default(), grid).chunk_by(|a, b| minute(a) == minute(b))

@@ -11,10 +11,10 @@ use resources_model::millis::DAY_MS;
 use serde::{Deserialize, Serialize};
 
 use super::plan::{Grid, Range};
-use super::series::series_of_host;
+use super::series::{SeriesFilter, series_of_host};
 use crate::database::resource_id;
 use crate::decimal::Decimal;
-use crate::rollup::{Rollup, Steps};
+use crate::rollup::Rollup;
 use crate::tier::{Retention, Tier};
 use crate::values::View;
 
@@ -78,10 +78,11 @@ pub fn moved(
     retention: &Retention,
     now_ms: u64,
 ) -> rusqlite::Result<Option<MovedMetrics>> {
-    let Some(stored) = series_of_host(view, host.clone())? else { return Ok(None) };
+    let Some(stored) = series_of_host(view, host.clone(), SeriesFilter::ALL)? else {
+        return Ok(None);
+    };
     let (tier, grid, first) = plan(range, retention, now_ms);
     let shown = first.saturating_sub((grid.columns - first).max(MIN_SHOWN_BEFORE));
-    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
     let mut metrics = Vec::new();
     for chunk in stored.series.chunks(CHUNK) {
         let Some(values) = view.of(host.as_str())? else { return Ok(None) };
@@ -90,7 +91,7 @@ pub fn moved(
             .map(|it| resource_id(view.connection, &it.resource))
             .collect::<Result<_, _>>()?;
         let mut cells = vec![Mean::default(); chunk.len() * grid.columns];
-        values.each(tier, &ids, &steps, |index, (time_ms, rollup)| {
+        values.each(tier, &ids, &grid.steps(), |index, (time_ms, rollup)| {
             if let Some(column) = grid.column(time_ms) {
                 cells[index * grid.columns + column].add(&rollup);
             }

@@ -1,6 +1,7 @@
 //! Decides from which tier a chart is read, and how its time range is divided into *columns* of
 //! equal width, each of which gets one value. It does no I/O.
 
+use crate::rollup::Steps;
 use crate::tier::{Retention, Tier};
 
 /// A range may begin this long before a tier's oldest data, and still be read from that tier. A
@@ -79,6 +80,11 @@ impl Grid {
     /// End of the last column.
     pub fn end_ms(&self) -> u64 {
         self.start_ms + self.step_ms * self.columns as u64
+    }
+
+    /// The columns as the steps of a read.
+    pub(crate) fn steps(&self) -> Steps {
+        Steps { range_ms: self.start_ms..self.end_ms(), step_ms: self.step_ms }
     }
 
     /// The column of an instant.

@@ -25,24 +25,44 @@ pub(super) fn describe(
     Ok(StoredSeries { resource: resource.into(), unit, every_ms, last_hour_ms: None })
 }
 
+/// Which series of a host to list.
+#[derive(Debug, Clone, Copy)]
+pub struct SeriesFilter<'a> {
+    /// What their names begin with.
+    pub prefix: &'a str,
+    /// Their maximum number. The series with the newest values are listed.
+    pub limit: usize,
+}
+
+impl SeriesFilter<'_> {
+    /// As many series as a response may have.
+    pub const ALL: Self = Self { prefix: "", limit: MAX_METRIC_NAMES_IN_RESPONSE };
+}
+
 /// The series of `host`; `None` when it is not in history.
-pub fn series_of_host(view: View<'_>, host: HostName) -> rusqlite::Result<Option<HostSeries>> {
+pub fn series_of_host(
+    view: View<'_>,
+    host: HostName,
+    SeriesFilter { prefix, limit }: SeriesFilter<'_>,
+) -> rusqlite::Result<Option<HostSeries>> {
     let connection = view.connection.unchecked_transaction()?;
     let Some(host_id) = host_id(&connection, host.as_str())? else { return Ok(None) };
-    let mut ids = catalog::newest(&connection, host_id, MAX_METRIC_NAMES_IN_RESPONSE + 1)?;
+    let mut ids = catalog::newest(&connection, host_id, prefix, limit + 1)?;
     let mut last = 0;
-    while ids.len() <= MAX_METRIC_NAMES_IN_RESPONSE
+    while ids.len() <= limit
         && let Some(Some(id)) =
             unless_damaged(legacy::next_resource(&connection, (host_id, last)), view.on_damage)?
     {
-        if !ids.contains(&id) {
+        if !ids.contains(&id)
+            && resource_name(&connection, id)?.is_some_and(|name| name.starts_with(prefix))
+        {
             ids.push(id);
         }
         last = id;
     }
-    let truncated = ids.len() > MAX_METRIC_NAMES_IN_RESPONSE;
+    let truncated = ids.len() > limit;
     let mut series = Vec::new();
-    for id in ids.into_iter().take(MAX_METRIC_NAMES_IN_RESPONSE) {
+    for id in ids.into_iter().take(limit) {
         if let Some(name) = resource_name(&connection, id)? {
             let last_hour_ms = catalog::last_hour_ms(&connection, (host_id, id))?;
             let described = describe(&connection, (host_id, id), &name)?;

@@ -15,8 +15,9 @@ use super::series::describe;
 use super::statements;
 use crate::StoredSeries;
 use crate::database::resource_id;
-use crate::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_RESPONSE};
-use crate::rollup::{Rollup, Steps};
+use crate::decimal::Decimal;
+use crate::defaults::ITEMS_IN_STACK;
+use crate::rollup::Rollup;
 use crate::series::periods_of;
 use crate::spans::host_spans;
 use crate::tier::{Tier, hour_s};
@@ -25,6 +26,51 @@ use crate::values::{Values, View};
 /// How many cells are in memory at a time, where a cell is one column of one series. This is enough
 /// for 128 series of a typical chart.
 const CELLS_AT_A_TIME: usize = 128 * 1024;
+
+/// How many names of series are in memory at a time.
+const NAMES_AT_A_TIME: usize = 10_000;
+
+/// The cells of one series that have values, each with its column, in the order of the columns. A
+/// short-lived container has only one, however long the chart is.
+type Cells = Vec<(usize, Rollup)>;
+
+/// The items that were read so far.
+struct Stack {
+    /// The name of the sum of the items that are not among the largest.
+    others_name: Box<str>,
+    /// The peak, the name and the cells of the largest items, the largest first.
+    largest: Vec<(Decimal, Box<str>, Cells)>,
+    others: Vec<Rollup>,
+    /// The highest count of values of any item in each column. An item has one value in each list
+    /// that it is in, so this is a lower bound for the number of lists.
+    lists: Vec<u64>,
+}
+
+impl Stack {
+    /// Adds an item. Among equal peaks the item that was added first wins.
+    fn add(&mut self, name: &str, cells: Cells) {
+        for (column, cell) in &cells {
+            self.lists[*column] = cell.samples.max(self.lists[*column]);
+        }
+        let Some(peak) = cells.iter().map(|(_, cell)| cell.maximum).max() else { return };
+        // An item that is itself named `*` becomes part of the sum. Otherwise its series would have
+        // the same name as the sum.
+        if *name == *self.others_name {
+            return self.add_to_others(&cells);
+        }
+        let rank = self.largest.partition_point(|(other, ..)| *other >= peak);
+        self.largest.insert(rank, (peak, name.into(), cells));
+        if self.largest.len() > ITEMS_IN_STACK
+            && let Some((.., smallest)) = self.largest.pop()
+        {
+            self.add_to_others(&smallest);
+        }
+    }
+
+    fn add_to_others(&mut self, cells: &Cells) {
+        cells.iter().for_each(|(column, cell)| self.others[*column].merge(cell));
+    }
+}
 
 /// Returns the series `<kind>:<item>:<column>` that have the highest peaks in `grid`, the highest
 /// first. If there are further items, their sum follows as `<kind>:*:<column>`.
@@ -35,59 +81,52 @@ pub fn stack(
     (kind, column): (&str, &str),
     grid: Grid,
 ) -> rusqlite::Result<Vec<Series>> {
-    let Some(values) = view.of(host)? else { return Ok(Vec::new()) };
+    let Some(mut values) = view.of(host)? else { return Ok(Vec::new()) };
+    let (connection, pattern) = (view.connection, format!("{kind}:*:{column}"));
     let Some(host_id) = values.host_id else { return Ok(Vec::new()) };
-    let others_name = format!("{kind}:*:{column}");
-    let mut statement = view.connection.prepare_cached(statements::SERIES_LIKE)?;
-    let wanted = (host_id, hour_s(grid.start_ms), &others_name, MAX_METRIC_NAMES_IN_RESPONSE);
-    let found = statement.query_map(wanted, |row| row.try_into())?;
-    let mut found: Vec<(i64, Box<str>)> = found.collect::<Result<_, _>>()?;
-    // Put the oldest names first, so that they win among equal peaks. A new item then never
+    let counter_ids =
+        [resource_id(connection, &periods_of(kind))?, resource_id(connection, "cpu")?];
+    let mut stack = Stack {
+        others_name: pattern.as_str().into(),
+        largest: Vec::new(),
+        others: vec![Rollup::default(); grid.columns],
+        lists: vec![0; grid.columns],
+    };
+    // The oldest names come first, so that they win among equal peaks. A new item then never
     // displaces an older one with the same peak from the chart.
-    found.reverse();
+    let mut statement = connection.prepare_cached(statements::SERIES_LIKE)?;
+    let wanted = (host_id, hour_s(grid.start_ms), &pattern);
+    let mut found =
+        statement.query_map(wanted, |row| <(Option<i64>, Box<str>)>::try_from(row))?.fuse();
+    let mut oldest = None;
+    loop {
+        let (ids, names): (Vec<_>, Vec<_>) =
+            found.by_ref().take(NAMES_AT_A_TIME).collect::<Result<_, _>>()?;
+        let Some((&Some(id), name)) = ids.first().zip(names.first()) else { break };
+        if oldest.is_none() {
+            oldest = Some(describe(connection, (host_id, id), name)?);
+        }
+        values.prefetch(&[&ids[..], &counter_ids].concat(), &grid.steps().range_ms)?;
+        let count = (CELLS_AT_A_TIME / grid.columns.max(1)).clamp(1, 128);
+        for (ids, names) in ids.chunks(count).zip(names.chunks(count)) {
+            for (name, cells) in names.iter().zip(read_cells(&values, tier, ids, grid)?) {
+                stack.add(name, cells);
+            }
+        }
+    }
+    let Some(StoredSeries { unit, every_ms, .. }) = oldest else { return Ok(Vec::new()) };
+    let Stack { others_name, largest, others, mut lists } = stack;
 
-    // How many lists the host sent in each column. Each item's total is later divided by this
-    // number. An item has one value in each list that it is in, so the number starts as the highest
-    // count of values of any item, which is a lower bound.
-    let mut lists = vec![0; grid.columns];
-    let mut largest: Vec<(&str, Vec<Rollup>)> = Vec::new();
-    let mut others = vec![Rollup::default(); grid.columns];
-    for some in found.chunks((CELLS_AT_A_TIME / grid.columns.max(1)).clamp(1, 128)) {
-        let ids: Vec<_> = some.iter().map(|(id, _)| Some(*id)).collect();
-        for ((_, name), cells) in some.iter().zip(read_cells(&values, tier, &ids, grid)?) {
-            lists
-                .iter_mut()
-                .zip(&cells)
-                .for_each(|(lists, cell)| *lists = cell.samples.max(*lists));
-            largest.push((name, cells));
-        }
-        largest.retain(|(_, cells)| cells.iter().any(has_values));
-        // An item that is itself named `*` gets no rank, and so becomes part of the sum. Otherwise
-        // its series would have the same name as the sum.
-        let rank = |(name, cells): &(&str, Vec<Rollup>)| {
-            let peaks = cells.iter().filter(|cell| has_values(cell)).map(|cell| cell.maximum);
-            peaks.max().filter(|_| *name != others_name)
-        };
-        largest.sort_by_cached_key(|one| std::cmp::Reverse(rank(one)));
-        let named = largest.iter().take(ITEMS_IN_STACK).filter(|one| rank(one).is_some()).count();
-        for (_, cells) in largest.drain(named..) {
-            others.iter_mut().zip(&cells).for_each(|(sum, cell)| sum.merge(cell));
-        }
+    // Each item's total is divided by the number of lists that the host sent in its column.
+    let counters = read_cells(&values, tier, &counter_ids, grid)?;
+    let [periods, cpu] = [0, 1].map(|at| with_gaps(&counters[at], grid));
+    for (at, sampled_ms) in sampled_ms(connection, host_id, grid)?.into_iter().enumerate() {
+        lists[at] = count_lists(lists[at], periods[at], every_ms, (cpu[at].samples, sampled_ms));
     }
-    if others.iter().any(has_values) {
-        largest.push((&others_name, others));
-    }
-    let Some((id, name)) = found.first() else { return Ok(Vec::new()) };
-    let StoredSeries { unit, every_ms, .. } = describe(view.connection, (host_id, *id), name)?;
-    let ids =
-        [resource_id(view.connection, &periods_of(kind))?, resource_id(view.connection, "cpu")?];
-    let counters = read_cells(&values, tier, &ids, grid)?;
-    for (at, sampled_ms) in sampled_ms(view.connection, host_id, grid)?.into_iter().enumerate() {
-        let (periods, host_samples) = (counters[0][at], counters[1][at].samples);
-        lists[at] = count_lists(lists[at], periods, every_ms, (host_samples, sampled_ms));
-    }
-    let series = largest.into_iter().map(|(name, cells)| Series {
-        resource: name.into(),
+    let largest = largest.into_iter().map(|(_, name, cells)| (name, with_gaps(&cells, grid)));
+    let others = others.iter().any(has_values).then_some((others_name, others));
+    let series = largest.chain(others).map(|(resource, cells)| Series {
+        resource,
         cells: cells.into_iter().zip(&lists).map(|(cell, lists)| spread(cell, *lists)).collect(),
         unit: unit.clone(),
         every_ms,
@@ -117,21 +156,32 @@ fn count_lists(
     if expected > counted + 1 { expected } else { counted }
 }
 
-/// The columns of each series in `ids`.
+/// The cells of each series in `ids`.
 fn read_cells(
     values: &Values<'_>,
     tier: Tier,
     ids: &[Option<i64>],
     grid: Grid,
-) -> rusqlite::Result<Vec<Vec<Rollup>>> {
-    let steps = Steps { range_ms: grid.start_ms..grid.end_ms(), step_ms: grid.step_ms };
-    let mut cells = vec![vec![Rollup::default(); grid.columns]; ids.len()];
-    values.each(tier, ids, &steps, |index, (time_ms, rollup)| {
-        if let Some(column) = grid.column(time_ms) {
-            cells[index][column].merge(&rollup);
+) -> rusqlite::Result<Vec<Cells>> {
+    let mut all = vec![Cells::new(); ids.len()];
+    values.each(tier, ids, &grid.steps(), |index, (time_ms, rollup)| {
+        let (cells, Some(column)) = (&mut all[index], grid.column(time_ms)) else { return };
+        // Buckets nearly always arrive in order, so search from the end.
+        match cells.iter().rposition(|(other, _)| *other <= column) {
+            Some(at) if cells[at].0 == column => cells[at].1.merge(&rollup),
+            before => cells.insert(before.map_or(0, |at| at + 1), (column, rollup)),
         }
     })?;
-    Ok(cells)
+    Ok(all)
+}
+
+/// One cell for each column of `grid`.
+fn with_gaps(cells: &Cells, grid: Grid) -> Vec<Rollup> {
+    let mut all = vec![Rollup::default(); grid.columns];
+    for (column, cell) in cells {
+        all[*column] = *cell;
+    }
+    all
 }
 
 /// For how long the host sent samples in each column.

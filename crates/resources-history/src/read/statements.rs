@@ -9,11 +9,11 @@ pub(super) const RESOURCE_NAME: &str = "SELECT name FROM resource WHERE id = ?1"
 pub(super) const DESCRIPTION: &str =
     "SELECT unit, every_ms FROM series WHERE host_id = ?1 AND resource_id = ?2";
 
-/// Up to `?4` series of the host `?1` that have a value in or after the hour `?2`, and whose name
-/// matches the pattern `?3`. The most recently created names come first.
+/// The series of the host `?1` that have a value in or after the hour `?2`, and whose name matches
+/// the pattern `?3`. The oldest names come first.
 pub(super) const SERIES_LIKE: &str = "SELECT id, name FROM host_series \
      CROSS JOIN resource ON id = resource_id \
-     WHERE host_id = ?1 AND hour_s >= ?2 AND name GLOB ?3 ORDER BY resource_id DESC LIMIT ?4";
+     WHERE host_id = ?1 AND hour_s >= ?2 AND name GLOB ?3 ORDER BY resource_id";
 
 /// The values of the host `?1` that history most recently left out.
 pub(super) const SKIPPED: &str =

@@ -197,6 +197,7 @@ fn no_statement_reads_a_table_from_end_to_end() {
     let connection = database();
     let all = [
         partition::NEXT_START,
+        partition::NEXT_RESOURCE,
         partition::BLOCK,
         fresh::ROWS,
         catalog::NEXT,

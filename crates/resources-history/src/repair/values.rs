@@ -45,8 +45,12 @@ pub(super) fn read_values(connection: &Connection) -> rusqlite::Result<ScannedVa
     let mut rows = samples.query([])?;
     while let Some(row) = rows.next()? {
         let host_id = row.get(3)?;
-        if fresh::decode_row(row, |one| record((host_id, one.resource_id), hour_s(one.time_ms), 1))
-            .is_err()
+        if fresh::decode_row(
+            row,
+            |_| true,
+            |one| record((host_id, one.resource_id), hour_s(one.time_ms), 1),
+        )
+        .is_err()
         {
             damaged.push(("fresh", row.get(2)?));
         }

@@ -7,7 +7,7 @@ use super::*;
 use crate::HostSeries;
 use crate::database::{FORMAT, HOST_TABLES};
 use crate::defaults::{MAX_LIST_SERIES, MAX_SERIES};
-use crate::read::Grid;
+use crate::read::{Grid, SeriesFilter};
 
 /// An hourly list whose items are named by `numbers`, and have `value` in each of two columns.
 fn list(kind: &str, numbers: std::ops::Range<u32>, value: f64) -> Value {
@@ -27,7 +27,12 @@ fn store(recorder: &mut Recorder, timestamp_ms: u64, fields: &Value) {
 }
 
 fn series(dir: &TestDirectory, host: &str) -> HostSeries {
-    read::series_of_host(View::new(&dir.connect()), HostName::new(host).unwrap()).unwrap().unwrap()
+    filtered_series(dir, host, SeriesFilter::ALL)
+}
+
+fn filtered_series(dir: &TestDirectory, host: &str, filter: SeriesFilter<'_>) -> HostSeries {
+    let host = HostName::new(host).unwrap();
+    read::series_of_host(View::new(&dir.connect()), host, filter).unwrap().unwrap()
 }
 
 fn units(dir: &TestDirectory, host: &str) -> Value {
@@ -54,6 +59,20 @@ fn every_series_has_the_unit_of_its_newest_value() {
         "cpu": "%", "figure:lag": "ms", "job:0:count": "", "job:0:size": "B", "job:0:state": "%",
     });
     assert_eq!(units(&dir, "a"), expected);
+}
+
+#[test]
+fn a_limit_keeps_the_newest_series_and_a_prefix_finds_older_ones() {
+    let (dir, at_ms) = (TestDirectory::new(), this_hour_ms());
+    store(&mut dir.recorder(), at_ms - HOUR_MS, &json!({"lists": [list("job", 1..12, 5.0)]}));
+    store(&mut dir.recorder(), at_ms, &json!({"lists": [list("job", 20..21, 5.0)]}));
+    let names = |prefix| {
+        let found = filtered_series(&dir, "a", SeriesFilter { prefix, limit: 4 });
+        let names: Vec<_> = found.series.into_iter().map(|one| one.resource).collect();
+        (names.join(" "), found.truncated)
+    };
+    assert_eq!(names(""), ("cpu job:20:count job:20:size job:20:state".into(), true));
+    assert_eq!(names("job:1:"), ("job:1:count job:1:size job:1:state".into(), false));
 }
 
 #[test]
@@ -141,6 +160,50 @@ fn a_stack_names_its_largest_items_also_those_that_are_gone_and_adds_up_the_othe
     assert_eq!(found.pop(), Some(("job:*:size".into(), json!([null, null, 256.0]))));
     let gone = (900..910).map(|at| (format!("job:{at}:size"), json!([50.0, null, null])));
     assert_eq!(found, gone.collect::<Vec<_>>());
+}
+
+#[test]
+fn a_stack_has_every_item_however_many_names_followed_it() {
+    let (dir, at_ms) = (TestDirectory::new(), this_hour_ms() - HOUR_MS - 60_000);
+    let mut recorder = dir.recorder();
+    store(&mut recorder, at_ms, &json!({"lists": [list("job", 0..1, 9.0)]}));
+    recorder.pack_all();
+    // These names have no values.
+    dir.connect()
+        .execute_batch(&format!(
+            "WITH RECURSIVE n(id) AS (SELECT 100 UNION ALL SELECT id + 1 FROM n WHERE id < 10200)
+             INSERT INTO resource SELECT id, 'job:' || id || ':size' FROM n;
+             INSERT INTO host_series SELECT 1, id, {} FROM resource WHERE id >= 100",
+            at_ms / 1_000
+        ))
+        .unwrap();
+    store(&mut recorder, at_ms + 60_000, &json!({"lists": [list("job", 1..2, 2.0)]}));
+    recorder.pack_all();
+    store(&mut recorder, at_ms + 120_000, &json!({"lists": [list("job", 2..3, 1.0)]}));
+    let expected = json!([
+        ["job:0:size", [9.0, null, null]],
+        ["job:1:size", [null, 2.0, null]],
+        ["job:2:size", [null, null, 1.0]],
+    ]);
+    assert_eq!(json!(stack(&dir, at_ms)), expected);
+}
+
+#[test]
+fn charts_have_fresh_values_that_were_not_prefetched() {
+    let (dir, at_ms) = (TestDirectory::new(), this_hour_ms() - HOUR_MS);
+    let mut recorder = dir.recorder();
+    store(&mut recorder, at_ms - 1, &json!({"lists": [list("job", 0..2, 1.0)]}));
+    store(&mut recorder, at_ms, &json!({"lists": [list("job", 0..2, 1.0)]}));
+    let grid = |start_ms| Grid { start_ms, step_ms: at_ms + HOUR_MS - start_ms, columns: 1 };
+    let (connection, [first, second]) = (dir.connect(), ["job:0:size", "job:1:size"]);
+    let charts =
+        read::Charts::of(View::new(&connection), "a", &[first.into()], grid(at_ms)).unwrap();
+    for (name, start_ms, samples) in
+        [(first, at_ms, 1), (second, at_ms, 1), (first, at_ms - HOUR_MS, 2)]
+    {
+        let found = charts.series(Tier::Minute, &[name.into()], grid(start_ms)).unwrap().unwrap();
+        assert_eq!(found[0].cells[0].samples, samples, "{name} from {start_ms}");
+    }
 }
 
 #[test]

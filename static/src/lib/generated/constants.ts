@@ -27,6 +27,9 @@ export const POINTS_KEPT = 161;
 /** A point is dropped when its neighbours are less than this apart. */
 export const CLOSEST_POINTS_MS = 1500;
 
+/** The maximum number of a host's stored series in a response. */
+export const MAX_STORED_SERIES = 10000;
+
 /** The maximum number of metrics in a history request. */
 export const MAX_HISTORY_NAMES = 64;
 
