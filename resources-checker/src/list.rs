@@ -63,9 +63,14 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
     item
 }
 
-/// Encodes `list` as JSON. If it is too large, details are dropped step by step, but never a
-/// check's state.
-pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
+/// Encodes `outline`, a list without items, and `items` as JSON. If that is too large, details are
+/// dropped step by step, but never a check's state. Only one item is built at a time, as 1,000 would
+/// take most of a MiB.
+pub(crate) fn encode(
+    outline: &List,
+    items: &(impl Iterator<Item = Item> + Clone),
+) -> serde_json::Result<Vec<u8>> {
+    const ITEMS: &str = r#""items":["#;
     let cuts: [fn(&mut Item); 5] = [
         |item| {
             item.facts
@@ -78,12 +83,20 @@ pub(crate) fn encode(mut list: List) -> serde_json::Result<Vec<u8>> {
         |item| item.text = item.text.take().map(|it| it.chars().take(SHORT_TEXT).collect()),
         |item| item.facts.clear(),
     ];
-    let mut json = serde_json::to_vec(&list)?;
-    for cut in cuts {
-        if json.len() > MAX_BYTES {
-            list.items.iter_mut().for_each(cut);
-            json.clear();
-            serde_json::to_writer(&mut json, &list)?;
+    let outline = serde_json::to_string(outline)?;
+    let items_at = outline.find(ITEMS).expect("a list always has this field") + ITEMS.len();
+    let (head, tail) = outline.as_bytes().split_at(items_at);
+    let mut json = head.to_vec();
+    for count in 0..=cuts.len() {
+        json.truncate(head.len());
+        for mut item in items.clone() {
+            cuts[..count].iter().for_each(|cut| cut(&mut item));
+            json.extend((json.len() > head.len()).then_some(b','));
+            serde_json::to_writer(&mut json, &item)?;
+        }
+        json.extend(tail);
+        if json.len() <= MAX_BYTES {
+            break;
         }
     }
     Ok(json)
@@ -160,12 +173,12 @@ mod tests {
     fn a_thousand_long_failures_fit_into_a_measure() {
         let mut check = Check::from_url(&format!("https://{0}.{0}.test", "a".repeat(60))).unwrap();
         let result = confirmed(Status::Failed("long ".repeat(40).into()));
-        let mut list = outline();
+        let mut items = Vec::new();
         for i in 0..List::MAX_CHECKS {
             check.name = format!("{i:064}").into();
-            list.items.push(item(&check, Some(&result), START_MS));
+            items.push(item(&check, Some(&result), START_MS));
         }
-        let json = encode(list).unwrap();
+        let json = encode(&outline(), &items.into_iter()).unwrap();
         assert!(
             json.len() < resources_model::contract::MAX_BODY_BYTES - 16 * 1024,
             "{}",

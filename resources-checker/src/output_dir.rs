@@ -6,7 +6,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use resources_model::checks::FILE;
-use resources_model::contract::List;
+use resources_model::contract::{Item, List};
 use resources_service::{Failure, FileLock, atomic_file};
 
 use crate::list;
@@ -39,11 +39,16 @@ impl OutputDir {
         Ok(Self { path: path.to_owned(), _lock: lock, is_failing: false })
     }
 
+    /// Replaces the list by one that has only the error `reason`.
+    pub(crate) fn write_error(&mut self, reason: &str) {
+        self.write(&list::outline().with_error(reason), &std::iter::empty());
+    }
+
     /// Replaces the list atomically. If that fails, the old list becomes stale, which the dashboard
     /// shows.
-    pub(crate) fn write(&mut self, list: List) {
+    pub(crate) fn write(&mut self, outline: &List, items: &(impl Iterator<Item = Item> + Clone)) {
         let path = self.path.join(FILE);
-        let written = list::encode(list)
+        let written = list::encode(outline, items)
             .map_err(io::Error::other)
             .and_then(|json| atomic_file::write_volatile(&path, &json, Some(0o644)));
         let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());

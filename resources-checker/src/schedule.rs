@@ -87,7 +87,7 @@ pub(crate) fn milliseconds(duration: Duration) -> u64 {
 struct Slot {
     check: Arc<Check>,
     /// The check with its current display name and group, which may change during an attempt.
-    displayed: Check,
+    displayed: Arc<Check>,
     /// The time of the next regular attempt, or of the retry.
     due_ms: u64,
     /// The time of an attempt ahead of schedule.
@@ -169,10 +169,11 @@ impl Schedule {
         let mut due_ms = now_ms;
         for check in checks {
             let slot = match before.iter().position(|slot| slot.check.runs_like(check)) {
-                Some(at) => Slot { displayed: check.clone(), ..before.swap_remove(at) },
+                Some(at) => Slot { displayed: Arc::new(check.clone()), ..before.swap_remove(at) },
                 None => {
                     due_ms += PACE_MS;
-                    let (check, displayed) = (Arc::new(check.clone()), check.clone());
+                    let check = Arc::new(check.clone());
+                    let displayed = Arc::clone(&check);
                     let (early_ms, running_ms, unconfirmed, confirmed, reported) =
                         Default::default();
                     Slot {
@@ -265,8 +266,8 @@ impl Schedule {
     }
 
     /// Each check with its reported result.
-    pub(crate) fn reported(&self) -> impl Iterator<Item = (&Check, Option<&CheckResult>)> {
-        self.slots.iter().map(|slot| (&slot.displayed, slot.reported.as_deref()))
+    pub(crate) fn reported(&self) -> impl Iterator<Item = (&Check, Option<&CheckResult>)> + Clone {
+        self.slots.iter().map(|slot| (&*slot.displayed, slot.reported.as_deref()))
     }
 
     /// Whether a check was added, removed or changed its state since the last call.

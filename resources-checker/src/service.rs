@@ -52,7 +52,7 @@ impl Checker {
         let mut dir = OutputDir::open(dir)?;
         let checks =
             editing::watch_settings(ChecksFile, source, dashboard).inspect_err(|failure| {
-                dir.write(list::outline().with_error(&format!("no check runs: {failure}")));
+                dir.write_error(&format!("no check runs: {failure}"));
             })?;
         allow_open_files();
         Ok(Self { checks, file_errors: config_errors(), dir })
@@ -81,8 +81,7 @@ impl Checker {
         };
         let outcome = stop.run_until_cancelled(running).await.unwrap_or(Ok(()));
         if !self.checks.borrow().is_empty() {
-            let reason = "the checker was stopped; start the service resources-checker";
-            self.dir.write(list::outline().with_error(reason));
+            self.dir.write_error("the checker was stopped; start the service resources-checker");
         }
         outcome
     }
@@ -106,7 +105,9 @@ impl Checker {
             });
             pace.has_changes |= schedule.take_changes();
             if pace.next_ms().is_some_and(|next_ms| next_ms <= steady_ms) {
-                self.dir.write(self.list(&schedule, start_ms));
+                let items =
+                    schedule.reported().map(|(it, result)| list::item(it, result, start_ms));
+                self.dir.write(&self.outline(schedule.reported().next().is_none()), &items);
                 (pace.written_ms, pace.has_changes) = (steady_ms, false);
             }
             let wake_ms = schedule.next_ms().into_iter().chain(pace.next_ms()).min();
@@ -149,11 +150,10 @@ impl Checker {
         Some((error.cause.clone()?, error.effect.to_string()))
     }
 
-    fn list(&self, schedule: &Schedule, start_ms: u64) -> List {
+    /// The list without its items. `is_empty` is whether there are no checks.
+    fn outline(&self, is_empty: bool) -> List {
         let mut list = list::outline();
-        list.items =
-            schedule.reported().map(|(it, result)| list::item(it, result, start_ms)).collect();
-        match (self.file_error(), list.items.is_empty()) {
+        match (self.file_error(), is_empty) {
             (Some((cause, _)), true) => list.with_error(&format!("no check runs: {cause}")),
             (Some((cause, effect)), false) => list.with_hint(&format!("{effect}: {cause}")),
             (None, is_empty) => {

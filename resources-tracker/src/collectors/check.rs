@@ -107,7 +107,7 @@ impl Collector for Check {
             // Take the absolute difference, because the clock may have been set back.
             Ok((list, Duration::from_millis(now_ms().abs_diff(modified_ms(&file)))))
         });
-        let (list, age) = read.map_err(|error| {
+        let (mut list, age) = read.map_err(|error| {
             ReadError::Failed(format!("cannot read {}: {error}", path.display()))
         })?;
         if list.ended {
@@ -118,13 +118,14 @@ impl Collector for Check {
             return Err(ReadError::Failed(error.to_owned()));
         }
         self.hint.clone_from(&list.hint);
-        let in_our_columns = |item: &Item| {
-            let mut ours = item.clone();
-            ours.values = Number::ALL.map(|number| number.of(&list, item)).into();
-            while ours.values.pop_if(|value| value.is_none()).is_some() {}
-            ours
-        };
-        Ok(list.items.iter().map(in_our_columns).collect())
+        // Convert in place, as a copy of 1,000 items would take most of a MiB.
+        let mut items = std::mem::take(&mut list.items);
+        for item in &mut items {
+            let values = Number::ALL.map(|number| number.of(&list, item));
+            let count = values.iter().rposition(Option::is_some).map_or(0, |last| last + 1);
+            item.values = values[..count].into();
+        }
+        Ok(items)
     }
 
     fn annotate(&self, list: &mut List) {
