@@ -249,7 +249,7 @@ services:
       # The directory for the output of scripts. Docker creates it.
       - ${RESOURCES_TEXTFILE_DIR:-./textfile}:/var/lib/resources-textfile:ro
       - inspector:/var/lib/resources-inspector:ro
-      - checker:/run/resources-checker:ro
+      - checker-memory:/run/resources-checker:ro
       # Unconfirmed samples, and the traffic of this month.
       - spool:/var/lib/resources-tracker
 
@@ -295,7 +295,7 @@ services:
     volumes:
       - ${RESOURCES_CHECKS_FILE:-./deploy/checks.toml}:/etc/resources/checks.toml:ro
       - settings-checks:/etc/resources/settings/checks
-      - checker:/run/resources-checker
+      - checker-memory:/run/resources-checker
       # The last valid checks, for a start while the checks file has an error.
       - last-checks:/var/lib/resources-checker
 
@@ -401,7 +401,9 @@ volumes:
   history:
   alerts:
   inspector:
-  checker:
+  # The checker rewrites its results every 10 s, which would wear out a disk.
+  checker-memory:
+    driver_opts: { type: tmpfs, device: tmpfs, o: "size=4m,mode=0755,uid=10003,gid=10003" }
   last-checks:
   spool:
   settings-checks:
