@@ -46,7 +46,8 @@ install_checker() {
   add_user resources-checker && write_checks resources-checker || return
   has_package || { stage_program resources-checker && install_service resources-checker; } || return
   remove_checker_container
-  rm -rf "$container_checker"
+  systemctl disable --now "$results_mount" >/dev/null 2>&1 || true
+  rm -rf "$container_checker" "/etc/systemd/system/$results_mount"
   start_service resources-checker && started="$started resources-checker"
 }
 
