@@ -164,7 +164,8 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
     for delivery in chunk {
         match Event::decode(delivery) {
             Ok(event) => {
-                if !is_catching_up && matches!(event, Event::Alert(_)) {
+                // The observer may hold an update back on purpose.
+                if !is_catching_up && matches!(&event, Event::Alert(alert) if !alert.is_update) {
                     METRICS
                         .alert_lag
                         .observe(metrics::seconds_between(event.timestamp_ms(), now_ms));

@@ -102,7 +102,7 @@ impl AlertStore {
             }
         }
         pending.deliveries.iter().try_for_each(|it| timeline::write_delivery(&transaction, it))?;
-        for entry in pending.entries.values() {
+        for entry in pending.revised.values().chain(pending.entries.values()) {
             write_entry(&transaction, entry)?;
         }
         for (id, (host, acknowledged)) in &pending.acknowledged {

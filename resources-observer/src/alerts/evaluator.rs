@@ -38,6 +38,13 @@ const STATUS_EVERY: Duration = Duration::from_millis(Heartbeat::EVERY_MS).satura
 /// grows on a slow disk.
 const BATCH_TIME: RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(5);
 
+/// A *routine update* changes only the text or the value of an open alert. After a burst of this
+/// many writes for routine updates, one is allowed in each [`UPDATE_WRITE_PERIOD`], and the other
+/// updates wait for the routine write. Otherwise the wear of the disk would grow with each open
+/// alert whose value keeps changing.
+const UPDATE_WRITE_BURST: u32 = 10;
+const UPDATE_WRITE_PERIOD: Duration = Duration::from_secs(300);
+
 /// Evaluates messages, stores what follows, and then hands out the alerts.
 #[derive(Debug)]
 pub(crate) struct Evaluator {
@@ -57,6 +64,8 @@ pub(crate) struct Evaluator {
     has_probed: bool,
     started_at: Instant,
     stored_at: Instant,
+    /// The time from which a whole [`UPDATE_WRITE_BURST`] is allowed again.
+    rested_at: Instant,
     batch_time: Duration,
 }
 
@@ -121,6 +130,7 @@ impl Evaluator {
             has_probed: false,
             started_at: now.instant,
             stored_at: now.instant,
+            rested_at: now.instant,
             batch_time: *BATCH_TIME.start(),
         })
     }
@@ -210,18 +220,20 @@ impl Evaluator {
         self.persistent.engine.set_events_link(link_is_up, now.ms);
         events.iter().for_each(|event| self.persistent.evaluate_event(event, now.ms));
         // The web server's heartbeats are not stored at once, as that would wear out the disk.
-        self.has_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)
+        self.persistent.has_urgent_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)
     }
 
-    /// Whether alerts wait to be stored.
-    pub(crate) const fn has_alerts(&self) -> bool {
+    /// Whether only routine updates wait to be stored, and are allowed a write of their own.
+    fn may_write_updates(&self, now: Now) -> bool {
         self.persistent.has_alerts()
+            && !self.persistent.has_urgent_alerts()
+            && self.rested_at <= now.instant + UPDATE_WRITE_PERIOD * (UPDATE_WRITE_BURST - 1)
     }
 
     /// Whether alerts wait to be stored, or to be taken.
     #[cfg(feature = "test-support")]
     pub(crate) const fn has_output(&self) -> bool {
-        self.has_alerts() || self.published.may_have_more
+        self.persistent.has_alerts() || self.published.may_have_more
     }
 
     pub(crate) fn is_store_due(&self, now: Now) -> bool {
@@ -231,7 +243,9 @@ impl Evaluator {
         // long no observer ran.
         let routine = (self.stored_at - self.started_at).clamp(self.batch_time, COMMIT_INTERVAL);
         let due = if self.persistent.has_pressing_changes() { self.batch_time } else { routine };
-        self.has_alerts() || now.instant - self.stored_at >= due
+        self.persistent.has_urgent_alerts()
+            || self.may_write_updates(now)
+            || now.instant - self.stored_at >= due
     }
 
     /// Stores all changes. Call it again if it fails.
@@ -246,7 +260,11 @@ impl Evaluator {
             self.persistent.engine.add_unconnected(self.started_ms, now.ms);
         }
         self.persistent.checkpoint.return_to_file(now.instant.into_std());
+        let is_for_updates = self.may_write_updates(now);
         self.persistent.store()?;
+        if is_for_updates {
+            self.rested_at = self.rested_at.max(now.instant) + UPDATE_WRITE_PERIOD;
+        }
         self.stored_at = now.instant;
         Ok(())
     }
@@ -340,3 +358,6 @@ impl Evaluator {
         self.persistent.log_summary();
     }
 }
+
+#[cfg(test)]
+mod tests;

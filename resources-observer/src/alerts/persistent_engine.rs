@@ -1,14 +1,15 @@
 //! Connects the engine to messages and to its database: decodes each message, has the engine
 //! evaluate it, and stores the resulting alerts together with the engine's state.
 
+use std::collections::HashMap;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
-    AlertMessage, AlertState, AnalysisMessage, Kind, Removal, ReportMessage, Skipped, TraceParent,
-    parse_object,
+    AlertMessage, AlertState, AnalysisMessage, Kind, Recurrence, Removal, ReportMessage, Skipped,
+    TraceParent, parse_object,
 };
 use resources_core::telemetry::{Span, metrics};
 use resources_model::jobs::{PING_KEY, PingMessage};
@@ -46,6 +47,14 @@ pub(super) struct PersistentEngine {
     removals: Vec<(usize, ReportMessage)>,
     /// Alerts that are not yet stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
+    /// Whether any of `alerts` is more than a *routine update*, which changes only the text or the
+    /// value of an open alert.
+    has_urgent_alert: bool,
+    /// The last published episode of each open alert that recurs, by its id. An update that begins
+    /// or ends an episode may notify, so it is not routine.
+    episodes: HashMap<Box<str>, Recurrence>,
+    /// Whether the stored alerts may include any that are not routine updates.
+    has_stored_urgent: bool,
     /// The numbers of stored alerts that the broker has confirmed, and that can be deleted.
     confirmed: Vec<i64>,
     /// How many messages since the last log summary were malformed or incomplete.
@@ -100,11 +109,14 @@ impl PersistentEngine {
         UNPUBLISHED.set(as_gauge(checkpoint.unconfirmed));
         Ok(Self {
             engine,
-            checkpoint,
             event_names,
             last: None,
             removals: Vec::new(),
             alerts: Vec::new(),
+            has_urgent_alert: false,
+            episodes: HashMap::new(),
+            has_stored_urgent: checkpoint.unconfirmed > 0,
+            checkpoint,
             confirmed: Vec::new(),
             invalid: 0,
             skipped: None,
@@ -184,6 +196,12 @@ impl PersistentEngine {
     fn add(&mut self, alerts: Vec<AlertMessage>, trace: Option<TraceParent>) {
         for mut alert in alerts {
             self.engine.annotate(&mut alert);
+            let episode = alert.progress().recurrence;
+            let episode_before = match episode.filter(|_| alert.state == AlertState::Raised) {
+                Some(episode) => self.episodes.insert(alert.id.clone(), episode),
+                None => self.episodes.remove(&alert.id),
+            };
+            self.has_urgent_alert |= !alert.is_update || episode != episode_before;
             self.alerts.push((alert, trace));
         }
     }
@@ -263,22 +281,28 @@ impl PersistentEngine {
 
     /// Whether alerts or reports wait to be stored. They must not be published before that.
     pub(super) const fn has_alerts(&self) -> bool {
-        !self.alerts.is_empty() || !self.removals.is_empty() || !self.engine.jobs.reports.is_empty()
+        !self.alerts.is_empty() || self.has_urgent_alerts()
+    }
+
+    /// Like [`has_alerts`](Self::has_alerts), without routine updates.
+    pub(super) const fn has_urgent_alerts(&self) -> bool {
+        self.has_urgent_alert || !self.removals.is_empty() || !self.engine.jobs.reports.is_empty()
     }
 
     /// Whether the state should be stored soon, and not only at the routine interval. Each of three
     /// things needs a write: deleting the alerts that the broker has confirmed, loading the usual
     /// range for a metric of the rule `unusual` that has entered a new hour, and moving a state
-    /// that is only in memory back to its file.
+    /// that is only in memory back to its file. Confirmed routine updates can wait, as publishing
+    /// one again after a crash changes nothing.
     pub(super) fn has_pressing_changes(&self) -> bool {
-        !self.confirmed.is_empty()
+        (self.has_stored_urgent && !self.confirmed.is_empty())
             || !self.engine.new_hours().is_empty()
             || self.checkpoint.displaced().is_some()
     }
 
     /// Stores all changes. If it fails, it can be called again.
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
-        let begun = Instant::now();
+        let (begun, is_urgent) = (Instant::now(), self.has_urgent_alerts());
         let position = self.last.as_ref().map(|(offset, body)| Position::of(*offset, body));
         self.checkpoint.store(
             &mut self.engine,
@@ -295,6 +319,9 @@ impl PersistentEngine {
                 AlertState::Cleared => cleared.inc(),
             }
         }
+        self.has_stored_urgent =
+            is_urgent || (self.has_stored_urgent && self.checkpoint.unconfirmed > 0);
+        self.has_urgent_alert = false;
         self.last = None;
         self.removals.clear();
         self.confirmed.clear();
@@ -307,6 +334,7 @@ impl PersistentEngine {
     /// Records that the broker has confirmed an alert. The next [`store`](Self::store) deletes it.
     pub(super) fn confirm(&mut self, number: i64) {
         self.confirmed.push(number);
+        UNPUBLISHED.set(as_gauge(self.checkpoint.unconfirmed.saturating_sub(self.confirmed.len())));
     }
 
     /// Logs how many messages were skipped or dropped since the last call.

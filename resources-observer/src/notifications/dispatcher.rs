@@ -290,12 +290,18 @@ impl<T: Transport> Dispatcher<T> {
     }
 
     #[cfg(feature = "test-support")]
+    pub(super) fn has_routine_changes(&self) -> bool {
+        self.notifier.has_routine_changes()
+    }
+
+    #[cfg(feature = "test-support")]
     pub(super) fn has_in_flight(&self) -> bool {
         self.notifier.has_in_flight()
     }
 
-    /// See [`DeliveryPool::close`].
+    /// See [`DeliveryPool::close`] and [`Notifier::close`].
     pub(super) fn close(&mut self) {
+        self.notifier.close();
         self.pool.close();
     }
 

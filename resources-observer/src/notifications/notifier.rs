@@ -28,7 +28,7 @@ mod store;
 mod summaries;
 
 use std::sync::{Arc, LazyLock};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::contract::{
@@ -38,7 +38,7 @@ use resources_core::contract::{
 use resources_core::telemetry::{Span, metrics};
 use resources_model::silences::MAX_SILENCES;
 use resources_model::zone::Zone;
-use resources_store::{Disk, FallbackReason, Location, OpenError, is_new_stream};
+use resources_store::{COMMIT_INTERVAL, Disk, FallbackReason, Location, OpenError, is_new_stream};
 
 use self::catch_up::CatchUp;
 use self::receivers::Receivers;
@@ -74,6 +74,9 @@ pub(super) struct Notifier {
     unstored_reports: u32,
     /// Whether the position or the triage must be stored. The other parts have their own flags.
     has_changes: bool,
+    /// Since when *routine* changes have waited to be stored: new texts and values of alerts, and
+    /// refreshes. No notification depends on them, so they do not get a write each.
+    routine_since_ms: Option<u64>,
     /// The number of invalid messages since the last [`log_summary`](Self::log_summary).
     invalid_messages: u64,
     has_logged_silence_limit: bool,
@@ -108,16 +111,31 @@ impl Notifier {
         self.clear_channel_alerts(now_ms);
         self.raise_channel_alerts(now_ms);
         self.receivers.flush(&mut self.triage, now_ms);
+        if self.has_routine_changes() {
+            let since_ms = *self.routine_since_ms.get_or_insert(now_ms);
+            self.has_changes |= Duration::from_millis(now_ms.abs_diff(since_ms)) >= COMMIT_INTERVAL;
+        }
     }
 
-    /// Stage 5: stores all changes in one transaction. Call it again if it fails.
+    pub(super) fn has_routine_changes(&self) -> bool {
+        !self.triage.episodes.revised.is_empty()
+            || self.receivers.iter().any(|receiver| receiver.has_routine_changes)
+    }
+
+    /// Makes the next [`store`](Self::store) write, even if there are only routine changes.
+    pub(super) fn close(&mut self) {
+        self.has_changes |= self.has_routine_changes();
+    }
+
+    /// Stage 5: stores all changes in one transaction, unless all can wait. Call it again if it
+    /// fails.
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         if self.has_changes || self.receivers.has_changes() || self.hub.has_changes() {
             self.store.write(&self.triage, &self.receivers, &self.hub, self.position)?;
             self.triage.mark_stored();
             self.receivers.mark_stored();
             self.hub.mark_stored();
-            (self.has_changes, self.unstored_reports) = (false, 0);
+            (self.has_changes, self.unstored_reports, self.routine_since_ms) = (false, 0, None);
         }
         Ok(())
     }
@@ -402,6 +420,7 @@ impl Notifier {
             position,
             unstored_reports: 0,
             has_changes: true,
+            routine_since_ms: None,
             invalid_messages: 0,
             has_logged_silence_limit: false,
             routing_time: metrics::handler("route"),

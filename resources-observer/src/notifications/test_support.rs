@@ -123,6 +123,7 @@ impl SimulatedNotifier {
     pub(crate) fn is_idle(&self, now: Now) -> bool {
         self.publishing.is_none()
             && !self.dispatcher.has_in_flight()
+            && !self.dispatcher.has_routine_changes()
             && self.dispatcher.next_tick(now) >= now.instant + MAX_SLEEP
     }
 

@@ -198,7 +198,11 @@ impl Triage {
         }
         let revised = episode.revised.insert(alert.clone().into());
         (revised.is_update, revised.repeat) = (false, episode.raised.repeat);
-        self.episodes.changed.insert(alert.id.clone());
+        if progress.recurrence == before.recurrence {
+            self.episodes.revised.insert(alert.id.clone());
+        } else {
+            self.episodes.changed.insert(alert.id.clone());
+        }
     }
 
     /// Handles `end`, the message that clears an alert. Its `episode` is no longer active.
@@ -350,6 +354,7 @@ impl Triage {
     /// Forgets the changes, which are now stored.
     pub(super) fn mark_stored(&mut self) {
         self.episodes.changed.clear();
+        self.episodes.revised.clear();
         self.episodes.newly_cleared = Vec::new();
         self.silences.changed.clear();
         self.incidents.changed.clear();

@@ -183,6 +183,7 @@ impl Board {
         {
             return;
         }
+        let is_routine = alert.is_update && progress.recurrence == before.recurrence;
         // An alert is dormant while its problem is absent but expected to return. It then keeps the
         // text and the values of the last episode.
         let mut entry = match progress.is_dormant() {
@@ -200,7 +201,11 @@ impl Board {
             entry.log_lines.clone_from(&known.log_lines);
         }
         self.pending.episodes.extend(entry.is_dormant().then(|| entry.clone()));
-        self.put_and_write(entry);
+        if !is_routine || self.pending.entries.contains_key(&entry.id) {
+            self.put_and_write(entry);
+        } else if self.put(entry.clone()) {
+            self.pending.revised.insert(entry.id.clone(), entry);
+        }
     }
 
     fn clear(&mut self, alert: AlertMessage) {

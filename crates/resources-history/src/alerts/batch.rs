@@ -16,6 +16,9 @@ use super::{Acknowledged, AlertEntry};
 pub struct PendingWrites {
     /// The current state of each alert that changed, by id.
     pub entries: BTreeMap<Box<str>, AlertEntry>,
+    /// Active alerts of which only the text or the value changed, by id. They need not survive a
+    /// power cut. If `entries` has the same alert, that state is newer.
+    pub revised: BTreeMap<Box<str>, AlertEntry>,
     /// Recurring alerts, as they were at the end of each episode.
     pub episodes: Vec<AlertEntry>,
     pub deliveries: Vec<AlertDelivery>,
@@ -35,6 +38,7 @@ impl PendingWrites {
     pub fn row_count(&self) -> usize {
         let hosts: usize = self.reports.iter().map(|(report, _)| report.hosts.len()).sum();
         self.entries.len()
+            + self.revised.len()
             + self.acknowledged.len()
             + self.silences.len()
             + self.episodes.len()

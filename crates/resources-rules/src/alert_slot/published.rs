@@ -19,8 +19,8 @@ use super::Subject;
 use super::rule::ConditionRule;
 use crate::defaults::{EASED_MS, MINUTE_MS, PROMPT_WORSENINGS, RECURRING_MEMORY_MS};
 
-/// Each update costs a synchronous write to disk, so updates are rate-limited: after a burst of
-/// this many, one is allowed in each [`UPDATE_PERIOD_MS`].
+/// Each update is stored by the broker and by every reader, so updates are rate-limited: after a
+/// burst of this many, one is allowed in each [`UPDATE_PERIOD_MS`].
 const UPDATE_BURST: u64 = 10;
 const UPDATE_PERIOD_MS: u64 = MINUTE_MS;
 /// One step of severity. This file stores severities as integers, in hundredths of a step.

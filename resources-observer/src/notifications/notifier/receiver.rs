@@ -42,6 +42,9 @@ pub(super) struct ReceiverState {
     pub(super) status: Status,
     /// Whether the outbox or the status must be stored.
     pub(super) has_changes: bool,
+    /// Whether refreshes have changed the outbox or the status. Storing those can wait, as a new
+    /// process begins a new round.
+    pub(super) has_routine_changes: bool,
     resend: Resend,
     refresh: Refresh,
 }
@@ -89,10 +92,23 @@ impl Pause {
     }
 }
 
+/// Whether `notification` only repeats alerts that its receiver has. See [`Refresh`].
+fn is_refresh(notification: &Notification) -> bool {
+    !notification.alerts.is_empty() && notification.alerts.iter().all(|listed| listed.is_refresh)
+}
+
 impl ReceiverState {
     pub(super) fn new(config: ReceiverConfig) -> Self {
         let (outbox, status, resend, refresh) = Default::default();
-        Self { config, outbox, status, has_changes: false, resend, refresh }
+        Self {
+            config,
+            outbox,
+            status,
+            has_changes: false,
+            has_routine_changes: false,
+            resend,
+            refresh,
+        }
     }
 
     /// Adds an alert to the outbox. If that is full, a raised alert stays due and is added later.
@@ -162,7 +178,7 @@ impl ReceiverState {
                 listed.is_refresh = true;
                 let entry = Entry { listed, window_ms: 0, began_in: None };
                 self.outbox.add(entry, now_ms, &channel.limits);
-                self.has_changes = true;
+                self.has_routine_changes = true;
             }
         }
     }
@@ -178,7 +194,8 @@ impl ReceiverState {
             self.outbox.flush(&channel.name, now_ms, &channel.limits, dashboard_url.as_ref())
         {
             flushed.push(new.clone());
-            self.has_changes = true;
+            self.has_changes |= !is_refresh(&new.notification);
+            self.has_routine_changes = true;
         }
         for listed in self.outbox.in_flight().iter().flat_map(|it| &it.notification.alerts) {
             listed.is_over.set(episodes.is_over(&listed.alert.id));
@@ -204,6 +221,8 @@ impl ReceiverState {
         episodes: &mut Episodes,
         now_ms: u64,
     ) {
+        self.has_changes |= !is_refresh(notification) || !self.status.works();
+        self.has_routine_changes = true;
         for listed in &notification.alerts {
             self.resend.suspects.remove(&listed.alert.id);
         }
@@ -216,7 +235,6 @@ impl ReceiverState {
         if !notification.alerts.first().is_some_and(leaves_incident_open) {
             self.record_success(episodes, now_ms);
         }
-        self.has_changes = true;
     }
 
     /// Records that the `undelivered` part of a notification was rejected.
@@ -250,7 +268,6 @@ impl ReceiverState {
     /// refused, so each of them gets one more attempt.
     fn record_success(&mut self, episodes: &mut Episodes, now_ms: u64) {
         self.status.record_success(now_ms);
-        self.has_changes = true;
         let resend = &mut self.resend;
         resend.suspects.retain(|id| episodes.current(id).is_some());
         if resend.refused.is_some() {

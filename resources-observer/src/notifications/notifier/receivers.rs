@@ -285,7 +285,9 @@ impl Receivers {
             let waiting = self.of_channel(channel).map(|state| state.outbox.alert_count()).max();
             metrics.waiting.set(i64::try_from(waiting.unwrap_or(0)).unwrap_or(i64::MAX));
         }
-        self.states.iter_mut().for_each(|state| state.has_changes = false);
+        for state in &mut self.states {
+            (state.has_changes, state.has_routine_changes) = (false, false);
+        }
         self.removed_keys.clear();
     }
 }

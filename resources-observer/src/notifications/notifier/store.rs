@@ -146,7 +146,7 @@ impl Store {
 
 fn write_triage(connection: &Connection, triage: &Triage) -> rusqlite::Result<()> {
     let Triage { episodes, silences, incidents, .. } = triage;
-    for id in &episodes.changed {
+    for id in episodes.changed.union(&episodes.revised) {
         EPISODES.write(connection, id, episodes.get(id))?;
     }
     for id in &silences.changed {
@@ -173,7 +173,7 @@ fn write_cleared(connection: &Connection, ids: &[Box<str>]) -> rusqlite::Result<
 }
 
 fn write_receivers(connection: &Connection, receivers: &Receivers) -> rusqlite::Result<()> {
-    for receiver in receivers.iter().filter(|receiver| receiver.has_changes) {
+    for receiver in receivers.iter().filter(|it| it.has_changes || it.has_routine_changes) {
         let row = StoredReceiver { outbox: &receiver.outbox, status: Some(&receiver.status) };
         RECEIVERS.write(connection, receiver.config.key(), Some(row))?;
     }

@@ -21,6 +21,8 @@ pub(crate) struct Episodes {
     pub(super) held_back: HashMap<Box<str>, Episode>,
     /// The ids of the episodes that changed since the state was stored.
     pub(crate) changed: BTreeSet<Box<str>>,
+    /// Like `changed`, for changes of only the text or the value. Storing those can wait.
+    pub(crate) revised: BTreeSet<Box<str>>,
     /// The ids of the alerts that ended since the state was stored, in order.
     pub(crate) newly_cleared: Vec<Box<str>>,
 }

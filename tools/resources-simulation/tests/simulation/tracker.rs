@@ -107,7 +107,12 @@ impl Tracker {
                 *result = CheckResult { fails, since_ms, read_ms: now_ms };
             }
             let CheckResult { fails, since_ms, read_ms } = *result;
-            let state = if fails { r#""failed","text":"status 502""# } else { r#""ok""# };
+            // The text keeps changing, so that the alert has updates that wait to be stored.
+            let status = 500 + read_ms / 30_000 % 5;
+            let state = match fails {
+                true => &format!(r#""failed","text":"status {status}""#),
+                false => r#""ok""#,
+            };
             format!(
                 r#"{{"name":"site{number}","state":{state},"since_ms":{since_ms},"read_ms":{read_ms}}}"#
             )

@@ -55,6 +55,39 @@ fn an_alert_that_got_worse_during_a_silence_is_sent_after_it() {
 }
 
 #[test]
+fn new_texts_and_refreshes_share_a_routine_write() {
+    let rules = channel("manager", "alertmanager", "");
+    let mut stage = Stage::new(&rules);
+    let writes = |stage: &mut Stage| {
+        let before = stage.notifier.store.state.connection().total_changes();
+        stage.notifier.store().unwrap();
+        stage.notifier.store.state.connection().total_changes() > before
+    };
+    let update = |note: &str, progress: Value| json!({"is_update": true, "note": note, "progress": progress});
+    stage.calls();
+    stage.raise("a");
+    assert_eq!(stage.calls(), ["manager a"]);
+    assert!(writes(&mut stage));
+
+    stage.receive("a", update("new", json!({"revision": 1})));
+    assert_eq!(stage.calls_after(MINUTE_MS), ["manager a (new)"]);
+    assert!(!writes(&mut stage));
+    stage.calls_after(MINUTE_MS / 2);
+    assert!(writes(&mut stage));
+    stage.restart(&rules);
+    assert_eq!(stage.calls(), ["manager a (new)"]);
+
+    stage.receive("a", update("last", json!({"revision": 2})));
+    stage.notifier.close();
+    stage.restart(&rules);
+    assert_eq!(stage.calls(), ["manager a (last)"]);
+
+    let episode = json!({"episodes": 2, "first_ms": 1, "latest_ms": 2});
+    stage.receive("a", update("again", json!({"revision": 3, "recurrence": episode})));
+    assert!(writes(&mut stage));
+}
+
+#[test]
 fn the_kind_down_selects_hosts_and_checks() {
     let mut stage = Stage::new(&(hook("chat") + "where = 'kind=down'"));
     stage.receive("offline", json!({"kind": "silent", "resource": null}));

@@ -52,6 +52,25 @@ async fn uptime_and_history_get_every_episode_however_they_are_batched_or_repeat
     }
 }
 
+#[tokio::test]
+async fn a_routine_update_is_stored_without_a_sync_and_undoes_no_later_change() {
+    let (mut board, (mut store, _)) =
+        (Board::default(), AlertStore::open(&History::off()).unwrap());
+    let mut write = |events: Vec<Event>| {
+        events.into_iter().for_each(|event| board.apply(event, 1));
+        let is_synced = !board.pending().entries.is_empty();
+        store.write(board.pending(), None).unwrap();
+        board.mark_written();
+        let stored = store.restore(1).unwrap().active.remove(0);
+        (is_synced, stored.progress.unwrap().revision, stored.acknowledged.is_some())
+    };
+    let update = |revision: u64| offline(json!({"revision": revision}), true);
+    assert_eq!(write(vec![offline(Value::Null, false), update(1)]), (true, 1, false));
+    assert_eq!(write(vec![update(2)]), (false, 2, false));
+    let events = vec![update(3), acknowledged("a", "web", "operator", 1), update(4)];
+    assert_eq!(write(events), (true, 4, true));
+}
+
 #[test]
 fn an_update_raises_nothing_and_only_a_worse_problem_ends_an_acknowledgement() {
     let mut board = Board::default();
