@@ -123,8 +123,7 @@ test-slow: linters ## The second tier: chaos over RabbitMQ, the other browser te
 	@scripts/test.py test-slow $(SELECTION)
 
 # A thousand trackers need more open files than a shell usually allows. docs/internals/benchmarks.md
-# explains PROGRAMS, ROWS, WARM_UP and RECORDING. BEFORE names a directory with an older build to
-# compare with.
+# explains PROGRAMS, ROWS, WARM_UP, RECORDING and BEFORE.
 .PHONY: bench
 bench: instruments build ## Measure all, or ONLY=fan-out,page, beside baselines; WRITE=1 writes docs/internals/benchmarks.md
 	ulimit -n $$(ulimit -H -n) && cargo bench --locked --bench pipeline -- $(if $(ONLY),--only $(ONLY)) $(if $(WRITE),--write) \

@@ -204,10 +204,9 @@ async function pixels(seconds) {
   const paints = await page.evaluate(() => globalThis.__paints);
   const counted = paints.filter(({ paintedMs }) => paintedMs >= begunMs);
   return {
-    paints: counted.map(({ host, figure, handedOverMs, paintedMs }) => ({
+    paints: counted.map(({ host, figure, paintedMs }) => ({
       host,
       figure,
-      handed_over_ms: handedOverMs,
       painted_ms: paintedMs,
     })),
   };
@@ -215,19 +214,9 @@ async function pixels(seconds) {
 
 /**
  * Runs in the browser before the first script. For each new CPU value of a host whose name begins
- * with `prefix`, it records when the value was painted and when its batch arrived from the worker.
+ * with `prefix`, it records when the value was painted.
  */
 function recordPaints(prefix) {
-  // One time suffices: the worker sends the next batch only after the previous one is drawn.
-  let handedOverMs = 0;
-  globalThis.Worker = class extends globalThis.Worker {
-    constructor(...address) {
-      super(...address);
-      this.addEventListener('message', ({ data }) => {
-        if (data.kind === 'batch') handedOverMs = Date.now();
-      });
-    }
-  };
   const paints = [];
   const shown = new Map();
   globalThis.__paints = paints;
@@ -244,7 +233,7 @@ function recordPaints(prefix) {
       const figure = row.querySelector('[data-cell="cpu"] .figure')?.textContent;
       if (!host.startsWith(prefix) || figure === undefined || shown.get(host) === figure) continue;
       shown.set(host, figure);
-      changed.push({ host, figure, handedOverMs });
+      changed.push({ host, figure });
     }
     if (changed.length > 0) requestAnimationFrame(() => port2.postMessage(changed));
   });

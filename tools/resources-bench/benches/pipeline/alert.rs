@@ -1,6 +1,6 @@
-//! Runs the benchmark `alert`, which has three parts: the speed of the alert engine alone
-//! (`engine`), the time from a measure above its threshold to the alert and the webhook
-//! (`latency`), and the observer's memory while a very large fleet is offline (`offline`).
+//! Runs the benchmark `alert`, which has two parts: the speed of the alert engine alone (`engine`),
+//! and the time from a measure above its threshold to the alert and the webhook (`latency`). The
+//! benchmark `offline` shares their observer.
 //!
 //! For the latency, every tenth host is alternately above and below its threshold, with no hold
 //! time. The baseline is the bare forwarder and two readers that each sync a file. Any other load
@@ -9,7 +9,7 @@
 mod bare;
 mod engine;
 mod latency;
-mod offline;
+pub(crate) mod offline;
 mod webhook;
 
 use std::num::NonZeroU16;
@@ -49,8 +49,7 @@ const RULES: &str = "[default]\n\
 
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     engine::measure(context, report)?;
-    latency::measure(context, report).await?;
-    offline::measure(context, report).await
+    latency::measure(context, report).await
 }
 
 /// Starts an observer with its rules and state in `dir`. Its channel `hook` calls `webhook_url` for

@@ -6,13 +6,12 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, bail};
 use futures_util::StreamExt as _;
 use lapin::options::{
-    BasicAckOptions, BasicConsumeOptions, BasicQosOptions, ExchangeDeclareOptions,
-    ExchangeDeleteOptions, QueueBindOptions, QueueDeclareOptions, QueueDeleteOptions,
+    BasicAckOptions, BasicConsumeOptions, BasicQosOptions, ExchangeDeleteOptions,
+    QueueDeclareOptions, QueueDeleteOptions,
 };
 use lapin::types::{AMQPValue, FieldTable, ShortString};
-use lapin::{Channel, Connection, ConnectionProperties, Consumer, ExchangeKind};
+use lapin::{Channel, Connection, ConnectionProperties, Consumer};
 use resources_core::bus::Names;
-use resources_core::contract::Kind;
 use tokio::time::timeout_at;
 
 use crate::broker::Arrival;
@@ -24,15 +23,6 @@ const READ_AHEAD: u16 = 2000;
 /// How often the state of a queue is polled, as the broker sends no event for it.
 const POLL_EVERY: Duration = Duration::from_millis(50);
 
-/// The type of the queues for measures and analyses.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Queues {
-    /// The queues that the programs declare: a quorum queue and a stream.
-    Durable,
-    /// Transient classic queues under the same names, which keep nothing.
-    Transient,
-}
-
 /// Connects with the settings the programs use.
 pub(crate) async fn connect(url: &str) -> anyhow::Result<Connection> {
     let url = format!("{url}?heartbeat=10&frame_max=8192");
@@ -41,33 +31,6 @@ pub(crate) async fn connect(url: &str) -> anyhow::Result<Connection> {
 
 pub(crate) fn names(exchange: &str) -> anyhow::Result<Names> {
     Names::new(exchange).context("not the name of an exchange")
-}
-
-/// Declares transient queues under the names of the durable ones. Programs use existing queues as
-/// they are.
-pub(crate) async fn declare_transient(url: &str, exchange: &str) -> anyhow::Result<()> {
-    let connection = connect(url).await?;
-    let channel = connection.create_channel().await?;
-    let names = names(exchange)?;
-    let durable = ExchangeDeclareOptions { durable: true, ..Default::default() };
-    let declare = channel.exchange_declare(
-        exchange.into(),
-        ExchangeKind::Topic,
-        durable,
-        FieldTable::default(),
-    );
-    declare.await?;
-    for (queue, kind) in [(names.measures(), Kind::Measure), (names.analyses(), Kind::Analysis)] {
-        let options = QueueDeclareOptions::default();
-        channel.queue_declare(queue.as_str().into(), options, FieldTable::default()).await?;
-        let (queue, pattern) = (queue.as_str().into(), kind.pattern().into());
-        let options = QueueBindOptions::default();
-        let bind =
-            channel.queue_bind(queue, exchange.into(), pattern, options, FieldTable::default());
-        bind.await?;
-    }
-    connection.close(200, "OK".into()).await?;
-    Ok(())
 }
 
 /// Deletes an exchange with its queues and the exchange of rejected messages.
@@ -132,14 +95,12 @@ pub(crate) struct Reader {
 }
 
 impl Reader {
-    pub(crate) async fn open(url: &str, exchange: &str, queues: Queues) -> anyhow::Result<Self> {
+    pub(crate) async fn open(url: &str, exchange: &str) -> anyhow::Result<Self> {
         let connection = connect(url).await?;
         let channel = connection.create_channel().await?;
         channel.basic_qos(READ_AHEAD, BasicQosOptions::default()).await?;
         let mut arguments = FieldTable::default();
-        if queues == Queues::Durable {
-            arguments.insert("x-stream-offset".into(), AMQPValue::LongString("next".into()));
-        }
+        arguments.insert("x-stream-offset".into(), AMQPValue::LongString("next".into()));
         let options = BasicConsumeOptions::default();
         let queue = names(exchange)?.analyses();
         let consume = channel.basic_consume(

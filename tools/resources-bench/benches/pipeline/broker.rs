@@ -6,8 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::bail;
 use resources_core::test_support::{Nats, RabbitMq};
 
-use crate::amqp::{self, Queues};
-use crate::nats;
+use crate::{amqp, nats};
 
 pub(crate) enum Broker {
     RabbitMq(RabbitMq),
@@ -91,7 +90,7 @@ impl Broker {
     pub(crate) async fn reader(&self, exchange: &str) -> anyhow::Result<Reader> {
         Ok(match self {
             Self::RabbitMq(node) => {
-                let reader = amqp::Reader::open(&node.url(), exchange, Queues::Durable).await?;
+                let reader = amqp::Reader::open(&node.url(), exchange).await?;
                 Reader::Amqp(Box::new(reader))
             }
             Self::Nats(server) => Reader::Nats(nats::Reader::open(&server.url(), exchange).await?),

@@ -35,9 +35,8 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         say(&format!("  skipped: this needs Debian's nginx and {BLACKBOX}"));
         return Ok(());
     }
-    let periods = u32::try_from(context.count(6, 1))?;
-    cost(context, report, periods).await?;
-    report.add(punctuality(context, periods.max(3)).await?);
+    cost(context, report, u32::try_from(context.count(6, 1))?).await?;
+    report.add(punctuality(context).await?);
     report.add(outage::measure(context).await?);
     Ok(())
 }
@@ -96,27 +95,24 @@ async fn cost(context: &Context, report: &mut Report, periods: u32) -> anyhow::R
     ensure!(attempts >= (COUNT * (1 + periods)) as usize, "we made only {attempts} attempts");
     bus.close().await;
 
-    for (what, values, unit) in [("CPU", cpu_ms, "ms a second"), ("resident memory", memory, "MiB")]
-    {
-        let (checker, carrying) = (values[0], values[2] - values[3]);
-        let ratio = (checker + carrying) / values[1];
-        report.add(Row {
-            label: format!("1,000 checks of HTTPS every 10 s: {what}"),
-            ours: format!("{checker:.1} {unit}, and {carrying:.1} more in the tracker"),
-            bare: format!("blackbox_exporter {:.1}", values[1]),
-            ratio: Some(ratio),
-            target: Some(("ratio ≤ 0.5", ratio <= 0.5)),
-        });
+    for (what, values, unit) in [("CPU", cpu_ms, "ms a second"), ("memory", memory, "MiB")] {
+        let (ours, peer) = (values[0] + values[2] - values[3], values[1]);
+        say(&format!("  {what} of the checker alone: {:.1} {unit}", values[0]));
+        let row = || {
+            Row::compare(format!("1,000 HTTPS checks every 10 s: {what}"), [ours, peer], 1, unit)
+        };
+        report.add(row().with_target("ratio ≤ 0.5", ours <= 0.5 * peer));
+        report.add_headline("blackbox_exporter", row());
     }
     Ok(())
 }
 
 /// Measures how late the attempts of healthy checks are while half of the targets hang. The times
 /// come from the server's log.
-async fn punctuality(context: &Context, periods: u32) -> anyhow::Result<Row> {
+async fn punctuality(context: &Context) -> anyhow::Result<Row> {
     let targets = Targets::start().await?;
-    let mut checker = checker(context, &targets, |number| number % 2 == 0)?;
-    sleep(EVERY * (1 + periods)).await;
+    let _checker = checker(context, &targets, |number| number % 2 == 0)?;
+    sleep(EVERY * 4).await;
     let half = COUNT as usize / 2;
     ensure!(count(&targets, ItemState::Failed)? == half, "not all hanging targets count as failed");
     let requests = targets.requests("ours")?;
@@ -124,13 +120,9 @@ async fn punctuality(context: &Context, periods: u32) -> anyhow::Result<Row> {
     // Skip each check's first attempt, which runs ahead of its schedule.
     let gaps = requests.values().flat_map(|times| times[1..].windows(2));
     let late = Times::of(gaps.map(|pair| (pair[1] - pair[0]).saturating_sub(EVERY)).collect());
-    let memory = mebibytes(checker.memory()?.peak_bytes);
-    Ok(Row {
-        label: "500 targets hang: lateness of the other 500".to_owned(),
-        ours: format!("{}; the checker has {memory:.1} MiB", late.describe()),
-        target: Some(("worst ≤ 100 ms", late.worst_ms() <= 100.0)),
-        ..Row::default()
-    })
+    let label = "while 500 targets hang: worst lateness of the other 500";
+    let row = Row::of(label, format!("{:.0} ms", late.worst_ms()));
+    Ok(row.with_target("≤ 100 ms", late.worst_ms() <= 100.0))
 }
 
 fn checker(

@@ -24,57 +24,33 @@ const EXCHANGE: &str = "bench-containers";
 
 const COUNT: usize = 50;
 
-/// The collectors for things that most hosts lack.
-const RARE: &str = "btrfs,container,gpu,inspector,raid,smart,ups,zpool";
-
 pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     if !peers::are_installed().await {
         say("  skipped: this needs root, a running Docker, netdata-core and netdata-plugins-bash");
         return Ok(());
     }
-    // Measure for two whole periods of the inspector's polling.
-    let time = Duration::from_secs(context.seconds(120, 5));
-    report.add(without_containers(context, time / 2).await?);
-
+    // Measure for a whole period of the inspector's polling.
+    let time = Duration::from_secs(context.seconds(60, 5));
     let _containers = Containers::start(COUNT).await?;
     let engine = &mut Engine::find(time / 4).await?;
     let ours = ours(context, engine, time).await?;
-    let stats = peers::docker_stats(engine, COUNT, time / 2).await?;
-    let netdata = peers::netdata(engine, COUNT, time / 2).await?;
+    let stats = ("`docker stats`", peers::docker_stats(engine, COUNT, time / 3).await?);
+    let netdata = ("netdata", peers::netdata(engine, COUNT, time / 2).await?);
 
     let mut add = |what: &str, value: fn(&Cost) -> f64, unit: &str| {
-        let (ours, stats, netdata) = (value(&ours), value(&stats), value(&netdata));
-        let ratio = ours / stats.min(netdata);
-        report.add(Row {
-            label: format!("tracker and inspector, {COUNT} containers: {what}"),
-            ours: format!("{ours:.1} {unit}"),
-            bare: format!("`docker stats` {stats:.1}, netdata {netdata:.1}"),
-            ratio: Some(ratio),
-            target: Some(("ratio to the lighter ≤ 0.25", ratio <= 0.25)),
-        });
+        let row = |label, peer| Row::compare(label, [value(&ours), value(peer)], 1, unit);
+        for (name, peer) in [&stats, &netdata] {
+            let is_met = value(&ours) <= 0.25 * value(peer);
+            report.add(
+                row(format!("{what}, beside {name}"), peer).with_target("ratio ≤ 0.25", is_met),
+            );
+        }
+        let (name, lighter) = if value(&stats.1) < value(&netdata.1) { &stats } else { &netdata };
+        report.add_headline(name, row(format!("{COUNT} containers: {what}"), lighter));
     };
     add("CPU", |cost| cost.cores * 1000.0, "ms a second");
-    add("resident memory", |cost| mebibytes(cost.memory_bytes), "MiB");
+    add("memory", |cost| mebibytes(cost.memory_bytes), "MiB");
     Ok(())
-}
-
-async fn without_containers(context: &Context, time: Duration) -> anyhow::Result<Row> {
-    let mut with = tracker(context, "with", &[])?;
-    let mut without = tracker(context, "without", &["--collectors-exclude", RARE])?;
-    sleep(Duration::from_secs(5)).await;
-    let before = [with.cpu()?, without.cpu()?];
-    sleep(time).await;
-    let spent = [with.cpu()? - before[0], without.cpu()? - before[1]];
-    let [ours, bare] = spent.map(|spent| spent.as_secs_f64() * 1e6 / time.as_secs_f64());
-    let [memory, bare_memory] =
-        [with.memory()?, without.memory()?].map(|it| mebibytes(it.resident_bytes));
-    Ok(Row {
-        label: "tracker on a host without containers, RAID, GPUs or UPS".to_owned(),
-        ours: format!("{ours:.0} µs a second, {memory:.1} MiB"),
-        bare: format!("{bare:.0} µs, {bare_memory:.1} MiB with those collectors off"),
-        ratio: Some(ours / bare),
-        target: None,
-    })
 }
 
 async fn ours(context: &Context, engine: &mut Engine, time: Duration) -> anyhow::Result<Cost> {
@@ -86,7 +62,9 @@ async fn ours(context: &Context, engine: &mut Engine, time: Duration) -> anyhow:
 
     let bus = context.bus(EXCHANGE).await?;
     let mut measures = bus.subscribe(Source::Measures, NonZeroU16::MAX);
-    let mut tracker = tracker(context, "docker", &["--textfile-dir", path])?;
+    let mut command = context.program("resources-tracker", EXCHANGE);
+    command.args(["--host", "docker", "--textfile-dir", path]);
+    let mut tracker = Program::start("resources-tracker", command)?;
     let has_all = |list: &List| {
         let is_whole =
             |it: &&Item| it.state == Some(ItemState::Ok) && matches!(it.values[..], [Some(_), ..]);
@@ -117,10 +95,4 @@ async fn ours(context: &Context, engine: &mut Engine, time: Duration) -> anyhow:
     ensure!(own > 0.0, "no CPU time was counted");
     bus.close().await;
     Ok(Cost { cores: own + engine, memory_bytes: memory.iter().sum() })
-}
-
-fn tracker(context: &Context, host: &str, arguments: &[&str]) -> anyhow::Result<Program> {
-    let mut command = context.program("resources-tracker", EXCHANGE);
-    command.args(["--host", host]).args(arguments);
-    Program::start("resources-tracker", command)
 }

@@ -22,7 +22,7 @@ pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 pub(crate) struct Context {
     pub(crate) broker: Broker,
     pub(crate) quick: bool,
-    programs: PathBuf,
+    pub(crate) programs: PathBuf,
 }
 
 impl Context {

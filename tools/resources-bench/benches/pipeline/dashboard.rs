@@ -2,8 +2,7 @@
 //! ten thousand hosts.
 //!
 //! For the time from sample to pixel, eight extra hosts encode each sample's number in their CPU
-//! usage. The time runs until the first frame after that value is in the table. The part of it
-//! called coalescing runs from a bare consumer of the stream to the dashboard. Long tasks are
+//! usage. The time runs until the first frame after that value is in the table. Long tasks are
 //! counted by their CPU time, as the programs share the hardware. The heap is read after a garbage
 //! collection, and the table has its means over the first and the last fifth of the run.
 
@@ -12,7 +11,6 @@ mod fleet;
 mod probes;
 mod ten_thousand;
 mod thousand;
-mod waits;
 mod wire;
 
 use crate::context::Context;

@@ -30,10 +30,7 @@ use client_pool::{ClientPool, Frames};
 const HOSTS: usize = 200;
 const PER_SECOND: u32 = 200;
 
-/// The largest number of clients. Only its row has targets for the age and the CPU.
-const MANY: usize = 1000;
-const MANY_WORST_TARGET_MS: f64 = 1000.0;
-const MANY_RATIO_TARGET: f64 = 1.5;
+const CLIENTS: usize = 1000;
 
 /// The number of rounds, in each of which our server and the baseline run in turn.
 const PAIRS: usize = 3;
@@ -90,57 +87,39 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     let seconds = context.seconds(10, 2);
     let count = usize::try_from(seconds * u64::from(PER_SECOND))?;
     let messages = messages(Kind::Analysis, HOSTS, count)?;
-    for clients in [1, 200, MANY] {
-        if let Some(limit) = open_files().filter(|limit| *limit < clients + OTHER_FILES) {
-            say(&format!(
-                "  skipped {clients} clients: only {limit} files may be open; run `ulimit -n 4096`"
-            ));
-            continue;
-        }
-        let mut rounds = Vec::new();
-        for _ in 0..context.count(PAIRS, 1) {
-            let ours = through_web(context, clients, &messages).await?;
-            let bare = broadcast(context, &ours.sent).await?;
-            say(&format!("  {} compared with {}", ours.sent.describe(), bare.describe()));
-            rounds.push((ours, bare));
-        }
-        report.add(row(clients, rounds)?);
+    if let Some(limit) = open_files().filter(|limit| *limit < CLIENTS + OTHER_FILES) {
+        say(&format!("  skipped: only {limit} files may be open; run `ulimit -n 4096`"));
+        return Ok(());
     }
-    Ok(())
+    let mut rounds = Vec::new();
+    for _ in 0..context.count(PAIRS, 1) {
+        let ours = through_web(context, CLIENTS, &messages).await?;
+        let bare = broadcast(context, &ours.sent).await?;
+        say(&format!("  {} compared with {}", ours.sent.describe(), bare.describe()));
+        say(&format!("  {} new snapshots", ours.resyncs));
+        rounds.push((ours, bare));
+    }
+    add_rows(rounds, report)
 }
 
-/// Builds the row from the cost of the round with the median ratio, and the worst age of all
-/// rounds.
-fn row(clients: usize, mut rounds: Vec<(Round, Sent)>) -> anyhow::Result<Row> {
-    let ratio = |ours: &Round, bare: &Sent| ours.sent.cpu_per_text() / bare.cpu_per_text();
-    rounds.sort_by(|a, b| ratio(&a.0, &a.1).total_cmp(&ratio(&b.0, &b.1)));
-    let (middle, bare) = rounds.get(rounds.len() / 2).context("no round")?;
-    let (ours, ratio) = (middle.sent.describe(), ratio(middle, bare));
-    let sum = |count: fn(&Round) -> usize| rounds.iter().map(|(round, _)| count(round)).sum();
-    let (updates, expected): (usize, usize) =
-        (sum(|round| round.updates), sum(|round| round.expected));
-    let resyncs: usize = sum(|round| round.resyncs);
+/// Reports the cost of the round with the median ratio, and the worst age of all rounds.
+fn add_rows(mut rounds: Vec<(Round, Sent)>, report: &mut Report) -> anyhow::Result<()> {
+    let costs = |(ours, bare): &(Round, Sent)| [ours.sent.cpu_per_text(), bare.cpu_per_text()];
+    let ratio = |round: &(Round, Sent)| costs(round)[0] / costs(round)[1];
+    rounds.sort_by(|a, b| ratio(a).total_cmp(&ratio(b)));
+    let middle = rounds.get(rounds.len() / 2).context("no round")?;
+    let row = Row::compare("CPU per message and client", costs(middle), 1, "µs");
+    report.add(row.with_target("ratio ≤ 1.5", ratio(middle) <= 1.5));
     let worst_ms = rounds.iter().map(|(round, _)| round.ages.worst_ms()).fold(0.0, f64::max);
-    let all = updates == expected;
-    Ok(Row {
-        label: format!("fan-out to {clients} WebSockets, {PER_SECOND} updates per second"),
-        ours: format!(
-            "{ours}; {updates} of {expected} updates{}; age {}, worst of all rounds {worst_ms:.0} ms",
-            match resyncs {
-                0 => String::new(),
-                count => format!(", {count} new snapshots"),
-            },
-            middle.ages.describe(),
-        ),
-        bare: bare.describe(),
-        ratio: Some(ratio),
-        target: Some(if clients == MANY {
-            let met = all && worst_ms <= MANY_WORST_TARGET_MS && ratio <= MANY_RATIO_TARGET;
-            ("all delivered, no client over 1 s behind, ratio ≤ 1.5", met)
-        } else {
-            ("all delivered", all)
-        }),
-    })
+    let row = Row::of("age of an update, at worst", format!("{worst_ms:.0} ms"));
+    report.add(row.with_target("≤ 1 s", worst_ms <= 1_000.0));
+    let missing: usize =
+        rounds.iter().map(|(round, _)| round.expected.abs_diff(round.updates)).sum();
+    report.add(
+        Row::of("updates that did not arrive", missing.to_string())
+            .with_target("none", missing == 0),
+    );
+    Ok(())
 }
 
 async fn through_web(

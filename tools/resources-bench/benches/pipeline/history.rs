@@ -39,7 +39,7 @@ impl HistoryArgs {
     fn recording(&self) -> anyhow::Result<Option<Recording>> {
         if self.recording.is_none() {
             report::say(
-                "  skipped: it needs real samples. Beside a running hub, record an hour with \
+                "  skipped: it needs real samples. Beside a running hub, record ten minutes or more with \
                  `resources listen 'HOST.analysis' > FILE`, and add RECORDING=FILE",
             );
         }
@@ -47,19 +47,20 @@ impl HistoryArgs {
     }
 }
 
-/// Measures the disk space of one host, and the CPU that writing and packing take.
+/// Measures the disk space of one host, and the CPU that writing and packing take. Returns the
+/// microseconds that packing takes per sample, unless there is no recording.
 pub(crate) fn measure(
     context: &Context,
     args: &HistoryArgs,
     report: &mut Report,
-) -> anyhow::Result<()> {
-    let Some(recording) = args.recording()? else { return Ok(()) };
+) -> anyhow::Result<Option<f64>> {
+    let Some(recording) = args.recording()? else { return Ok(None) };
     let dir = TempDir::new()?;
     block_in_place(|| {
         let pace = if context.quick { Pace::QUICK } else { Pace::EVERY_SAMPLE };
         let model = Model::record(dir.path(), &recording, MIDDLE_HOUR_S, pace)?;
         size::measure(dir.path(), &recording, &model, report)?;
-        write::measure(context, dir.path(), &recording, &model, report)
+        write::measure(context, dir.path(), &recording, &model, report).map(Some)
     })
 }
 

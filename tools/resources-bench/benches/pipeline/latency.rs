@@ -13,7 +13,7 @@ use resources_core::test_support::unique_exchange;
 use resources_web::client::View;
 use tokio::time::{Instant as Deadline, timeout_at};
 
-use crate::amqp::{self, Queues, Reader};
+use crate::amqp::{self, Reader};
 use crate::analyzer::Worker;
 use crate::context::Context;
 use crate::load::{Numbers, messages, number_of, publish_evenly};
@@ -46,25 +46,19 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         let seconds = usize::try_from(context.seconds(15, 2))?;
         let messages = messages(Kind::Measure, HOSTS, warm_up + seconds * warm_up)?;
         let load = Load { messages: &messages, per_second, warm_up };
-        let (mut rounds, mut transient) = (Vec::new(), Vec::new());
+        let mut rounds = Vec::new();
         for _ in 0..context.count(3, 1) {
             let ours = through_programs(context, &load).await?;
-            let bare = through_forwarder(context, &load, Queues::Durable).await?;
+            let bare = through_forwarder(context, &load).await?;
             say(&format!("  {ours:.2?} compared with {bare:.2?}"));
             rounds.push((ours, bare));
-            transient.push(through_forwarder(context, &load, Queues::Transient).await?);
         }
-        add_rows(report, per_second, &rounds, &transient);
+        add_rows(report, per_second, &rounds);
     }
     Ok(())
 }
 
-fn add_rows(
-    report: &mut Report,
-    per_second: u32,
-    rounds: &[(Latency, Latency)],
-    transient: &[Latency],
-) {
+fn add_rows(report: &mut Report, per_second: u32, rounds: &[(Latency, Latency)]) {
     for name in ["p50", "p99"] {
         let percentile = |latency: &Latency| match name {
             "p50" => latency.p50_ms,
@@ -73,19 +67,11 @@ fn add_rows(
         let pairs: Vec<_> =
             rounds.iter().map(|(ours, bare)| (percentile(ours), percentile(bare))).collect();
         let (ours, bare): (Vec<_>, Vec<_>) = pairs.iter().copied().unzip();
-        let classic: Vec<_> = transient.iter().map(percentile).collect();
-        let ratio = median_ratio(&pairs);
-        report.add(Row {
-            label: format!("latency {name} at {per_second} per second, from sample to WebSocket"),
-            ours: format!("{:.2} ms", median(&ours)),
-            bare: format!(
-                "{:.2} ms (through transient classic queues {:.2} ms)",
-                median(&bare),
-                median(&classic)
-            ),
-            ratio: Some(ratio),
-            target: (name == "p50" && per_second == 1000).then_some(("ratio ≤ 1.5", ratio <= 1.5)),
-        });
+        let (label, ratio) = (format!("{name} at {per_second} per second"), median_ratio(&pairs));
+        if name == "p50" && per_second == 1000 {
+            report.check(&label, Some(("ratio ≤ 1.5", ratio <= 1.5)));
+        }
+        report.add(Row::compare(label, [median(&ours), median(&bare)], 2, "ms").with_ratio(ratio));
     }
 }
 
@@ -119,19 +105,12 @@ async fn through_programs(context: &Context, load: &Load<'_>) -> anyhow::Result<
     load.latency(&sent, &arrivals)
 }
 
-async fn through_forwarder(
-    context: &Context,
-    load: &Load<'_>,
-    queues: Queues,
-) -> anyhow::Result<Latency> {
+async fn through_forwarder(context: &Context, load: &Load<'_>) -> anyhow::Result<Latency> {
     let (url, exchange) = (context.broker.url(), unique_exchange());
-    if queues == Queues::Transient {
-        amqp::declare_transient(&url, &exchange).await?;
-    }
     let bus = context.bus(&exchange).await?;
     let forwarder = Worker::BareForwarder { added_bytes: 0 }.start(context, &exchange)?;
     amqp::wait_for_consumer(&url, &amqp::names(&exchange)?.measures()).await?;
-    let mut reader = Reader::open(&url, &exchange, queues).await?;
+    let mut reader = Reader::open(&url, &exchange).await?;
     let (wanted, max_wait) = (load.messages.len(), load.max_wait());
     let receiving = tokio::spawn(async move { reader.take(wanted, max_wait).await });
     let sent = publish_evenly(&bus.publisher(), load.messages, load.per_second).await?;

@@ -44,17 +44,18 @@ use crate::report::Report;
 use crate::role::Role;
 
 /// Measures the release build of this workspace's programs over brokers that it starts itself, and
-/// prints Markdown tables of the results and their targets.
+/// prints Markdown tables of the results.
 ///
-/// A missed target is shown as missed; the exit code is 1 only when a measurement failed.
+/// Missed targets are listed at the end; the exit code is 1 only when a measurement failed.
 #[derive(Debug, Parser)]
 #[command(name = "pipeline", args_conflicts_with_subcommands = true)]
 struct Args {
-    /// Measure only these.
+    /// Measure only these [default: all but latency, offline and memory].
     #[arg(long, value_name = "FIGURE", value_delimiter = ',')]
     only: Vec<Benchmark>,
 
-    /// Write the tables to docs/internals/benchmarks.md, too; other tables there stay as they are.
+    /// Write the tables to docs/internals/benchmarks.md, too. Results of another commit or
+    /// machine are removed from it.
     #[arg(long)]
     write: bool,
 
@@ -80,26 +81,25 @@ struct Args {
     role: Option<Role>,
 }
 
+/// The benchmarks, in the order in which they run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Benchmark {
-    /// CPU and memory of a tracker.
-    Tracker,
+    /// The size of a host in history, and the CPU of writing and packing it.
+    History,
+    /// A whole hub on both brokers, beside Prometheus.
+    Fleet,
     /// Tracker and inspector with 50 containers, beside `docker stats` and netdata.
     Containers,
     /// 1,000 checks beside blackbox_exporter, and the time to a notification.
     Checks,
+    /// CPU and memory of a tracker.
+    Tracker,
     /// Measures per second through an analyzer.
     Analyzer,
     /// The same over NATS.
     Nats,
-    /// From a sample to the browser.
-    Latency,
-    /// From a measure above its threshold to the alert, and a large fleet that goes offline.
+    /// From a measure above its threshold to the webhook.
     Alert,
-    /// A whole installation on both brokers, beside Prometheus.
-    Fleet,
-    /// The same on three nodes, with and without partitions.
-    Cluster,
     /// Many browsers at a time.
     FanOut,
     /// A thousand hosts in the dashboard.
@@ -108,18 +108,25 @@ enum Benchmark {
     /// Ten thousand hosts in the dashboard.
     #[value(name = "large-page")]
     LargeDashboard,
+    /// Charts from the history of a hundred hosts, in a temporary file of about 1 GB.
+    Query,
+    /// From a sample to a WebSocket, with batching off.
+    Latency,
+    /// The observer's memory while a large fleet goes offline and returns.
+    Offline,
     /// The dashboard's memory over ten minutes.
     Memory,
-    /// The size of a host in history, and the CPU of writing it.
-    History,
-    /// Charts from the history of a thousand hosts, in a temporary file of about 10 GB.
-    Query,
 }
 
 impl Benchmark {
     /// The name in `--only` and in the document.
     fn name(&self) -> String {
         self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
+    }
+
+    /// Whether the document has its results. The others take minutes, and look for regressions.
+    const fn is_published(self) -> bool {
+        !matches!(self, Self::Latency | Self::Offline | Self::Memory)
     }
 }
 
@@ -151,19 +158,15 @@ fn measure(args: &Args) -> anyhow::Result<()> {
             () = stop.cancelled() => bail!("asked to stop"),
         }
     })?;
-    report.print()?;
-    if args.write {
-        let names: Vec<_> = Benchmark::value_variants().iter().map(Benchmark::name).collect();
-        report.write(&names, &hardware::describe(&node))?;
-    }
-    Ok(())
+    report.print().context("cannot print the tables")
 }
 
 async fn run_benchmarks(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Result<Report> {
-    let all = Benchmark::value_variants();
-    let wanted = if args.only.is_empty() { all } else { &args.only };
-    let mut report = Report::default();
-    for benchmark in all.iter().filter(|benchmark| wanted.contains(benchmark)) {
+    let is_wanted = |benchmark: &&Benchmark| {
+        args.only.contains(benchmark) || args.only.is_empty() && benchmark.is_published()
+    };
+    let (mut report, mut machine, mut packing_us) = (Report::default(), None, None);
+    for benchmark in Benchmark::value_variants().iter().filter(is_wanted) {
         report::say(&format!("measuring: {}", benchmark.name()));
         report.begin(&benchmark.name());
         let broker = match benchmark {
@@ -182,16 +185,23 @@ async fn run_benchmarks(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Resul
             Benchmark::Analyzer | Benchmark::Nats => analyzer::measure(context, &mut report).await,
             Benchmark::Latency => latency::measure(context, &mut report).await,
             Benchmark::Alert => alert::measure(context, &mut report).await,
-            Benchmark::Fleet => fleet::measure(context, &args.fleet, &mut report).await,
-            Benchmark::Cluster => fleet::measure_cluster(context, &mut report).await,
+            Benchmark::Fleet => fleet::measure(context, &args.fleet, packing_us, &mut report).await,
+            Benchmark::Offline => alert::offline::measure(context, &mut report).await,
             Benchmark::FanOut => fan_out::measure(context, &mut report).await,
             Benchmark::Dashboard => dashboard::measure(context, &mut report).await,
             Benchmark::LargeDashboard => dashboard::measure_large(context, &mut report).await,
             Benchmark::Memory => dashboard::measure_memory(context, &mut report).await,
-            Benchmark::History => history::measure(context, &args.history, &mut report),
+            Benchmark::History => history::measure(context, &args.history, &mut report)
+                .map(|measured| packing_us = measured),
             Benchmark::Query => history::measure_queries(context, &args.history, &mut report).await,
         };
         outcome.with_context(|| benchmark.name())?;
+        // After each benchmark, so that a later failure does not lose its results.
+        if args.write {
+            report.write(
+                machine.get_or_insert_with(|| hardware::describe(node, &context.programs)),
+            )?;
+        }
     }
     Ok(report)
 }

@@ -2,7 +2,6 @@
 //! executable. Each runs in its own process, so that its CPU and memory can be measured.
 
 mod broadcast;
-mod consumer;
 mod forwarder;
 mod reader;
 
@@ -17,9 +16,6 @@ pub(crate) enum Role {
     /// Publishes each measure unchanged as an analysis.
     #[command(hide = true)]
     Forwarder(forwarder::ForwarderArgs),
-    /// Receives analyses and drops them.
-    #[command(hide = true)]
-    Consumer { url: String, exchange: String },
     /// Sends a constant text to every WebSocket client at a fixed interval.
     #[command(hide = true)]
     Broadcast(broadcast::BroadcastArgs),
@@ -30,7 +26,6 @@ impl Role {
         match self {
             Self::Reader => reader::run(),
             Self::Forwarder(args) => runtime()?.block_on(forwarder::run(args)),
-            Self::Consumer { url, exchange } => runtime()?.block_on(consumer::run(&url, &exchange)),
             Self::Broadcast(args) => runtime()?.block_on(broadcast::run(args)),
         }
     }

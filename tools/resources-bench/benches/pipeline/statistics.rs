@@ -46,15 +46,6 @@ impl Times {
     pub(crate) fn worst_ms(&self) -> f64 {
         percentile_ms(&self.0, 100)
     }
-
-    pub(crate) fn describe(&self) -> String {
-        format!(
-            "p50 {:.0} ms, p99 {:.0} ms, worst {:.0} ms",
-            self.p50_ms(),
-            self.p99_ms(),
-            self.worst_ms(),
-        )
-    }
 }
 
 /// Converts a count to a float.

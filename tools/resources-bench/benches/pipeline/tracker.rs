@@ -62,28 +62,12 @@ pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     bus.close().await;
     amqp::remove(&context.broker.url(), EXCHANGE).await?;
 
-    report.add(Row {
-        label: format!("tracker, 1 Hz for {samples} s: CPU per sample"),
-        ours: format!("{usual:.0} µs"),
-        bare: format!("{bare:.0} µs"),
-        ratio: Some(usual / bare),
-        target: Some(("≤ 500 µs", usual <= 500.0)),
-    });
-    report.add(Row {
-        label: "tracker on a busy host, which reads all processes: CPU per sample".to_owned(),
-        ours: format!("{busy:.0} µs"),
-        bare: format!("{bare:.0} µs"),
-        ratio: Some(busy / bare),
-        target: None,
-    });
-    let resident = mebibytes(memory.peak_bytes);
-    report.add(Row {
-        label: "tracker: resident memory, at most".to_owned(),
-        ours: format!("{resident:.1} MiB (at the end {:.1})", mebibytes(memory.resident_bytes)),
-        bare: format!("{:.1} MiB", mebibytes(bare_memory.peak_bytes)),
-        ratio: Some(resident / mebibytes(bare_memory.peak_bytes)),
-        target: Some(("≤ 8 MiB", resident <= 8.0)),
-    });
+    let cpu = |label, ours| Row::compare(label, [ours, bare], 0, "µs");
+    report.add(cpu("CPU per sample", usual).with_target("≤ 500 µs", usual <= 500.0));
+    report.add(cpu("CPU per sample on a busy host, where it reads all processes", busy));
+    let peaks = [memory, bare_memory].map(|memory| mebibytes(memory.peak_bytes));
+    let row = Row::compare("resident memory, at most", peaks, 1, "MiB");
+    report.add(row.with_target("≤ 8 MiB", peaks[0] <= 8.0));
     Ok(())
 }
 

@@ -14,9 +14,6 @@ use crate::load::messages;
 use crate::report::{Report, Row};
 use crate::statistics::number;
 
-/// The target, in analyses per second on one core.
-const TARGET: f64 = 1_000_000.0;
-
 const ALL_RULES: &str = include_str!("../../../../../resources-observer/tests/all-rules.toml");
 
 /// Feeds the engine the decoded analyses of a large fleet. Reports the fastest of several rounds,
@@ -50,14 +47,9 @@ pub(super) fn measure(context: &Context, report: &mut Report) -> anyhow::Result<
             }
         }));
     }
-    let [per_second, bare] = [ours, bare].map(|best| number(FLEET) / best.as_secs_f64());
-    report.add(Row {
-        label: format!("alert: the engine alone, {FLEET} hosts in rotation, on one core"),
-        ours: format!("{per_second:.0} analyses per second"),
-        bare: format!("{bare:.0} per second"),
-        ratio: Some(per_second / bare),
-        target: Some(("≥ 1,000,000 per second", per_second >= TARGET)),
-    });
+    let times = [ours, bare].map(|best| best.as_secs_f64() * 1e6 / number(FLEET));
+    let row = Row::compare("the alert engine alone: CPU per analysis", times, 2, "µs");
+    report.add(row.with_target("≤ 1 µs", times[0] <= 1.0));
     Ok(())
 }
 

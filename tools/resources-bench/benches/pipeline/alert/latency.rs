@@ -34,7 +34,7 @@ pub(super) type Arrivals = Vec<(Instant, usize)>;
 type Percentiles = (f64, f64);
 
 pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
-    let (mut to_stream, mut to_webhook, mut to_bare) = (Vec::new(), Vec::new(), Vec::new());
+    let (mut to_webhook, mut to_bare) = (Vec::new(), Vec::new());
     for _ in 0..context.count(3, 1) {
         let (stream, webhook) = round(context).await?;
         let bare = bare_round(context).await?;
@@ -43,30 +43,15 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
         {
             say(&format!("  to the {destination}: p50 {p50:.2} ms, p99 {p99:.2} ms"));
         }
-        to_stream.push(stream);
         to_webhook.push(webhook);
         to_bare.push(bare);
     }
-    let label = |to: &str| {
-        let busy = HOSTS / BUSY_EVERY / 2;
-        format!(
-            "alert: {HOSTS} hosts at 1 Hz, {busy} per second go above their threshold, from measure to {to}"
-        )
-    };
-    let (p50, p99) = medians(to_stream);
-    report.add(Row {
-        label: label("alert in the stream"),
-        ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
-        ..Row::default()
-    });
     let ((p50, p99), (bare_p50, bare_p99)) = (medians(to_webhook), medians(to_bare));
-    report.add(Row {
-        label: label("webhook"),
-        ours: format!("p50 {p50:.2} ms, p99 {p99:.2} ms"),
-        bare: format!("p50 {bare_p50:.2} ms, p99 {bare_p99:.2} ms"),
-        ratio: Some(p99 / bare_p99),
-        target: Some(("p99 ≤ 20 ms", p99 <= 20.0)),
-    });
+    let row = |name, times| {
+        Row::compare(format!("from a measure to the webhook, {name}"), times, 1, "ms")
+    };
+    report.add(row("p50", [p50, bare_p50]));
+    report.add(row("p99", [p99, bare_p99]).with_target("≤ 20 ms", p99 <= 20.0));
     Ok(())
 }
 

@@ -26,7 +26,6 @@ const MAX_NOTIFICATIONS: usize = 10;
 /// Counts the notifications that the webhook has received.
 #[derive(Debug, Default)]
 struct Notifications {
-    count: usize,
     alerts: Counts,
     /// The largest number of notifications for one outage or one recovery of the fleet.
     max_per_change: usize,
@@ -35,25 +34,25 @@ struct Notifications {
 impl Notifications {
     /// Receives notifications until the total of their alerts reaches `wanted`.
     async fn receive_until(&mut self, webhook: &mut Webhook, wanted: Counts) -> anyhow::Result<()> {
-        let before = self.count;
+        let mut count = 0;
         while self.alerts.raised < wanted.raised || self.alerts.cleared < wanted.cleared {
             let got = self.alerts;
             let next = webhook.next(LAST_ALERT_TIMEOUT * 2).await;
             let (_, notification) = next.with_context(|| format!("{got:?} of {wanted:?} came"))?;
-            self.count += 1;
+            count += 1;
             self.alerts.raised += notification.group.raised;
             self.alerts.cleared += notification.group.cleared;
         }
         let got = self.alerts;
         ensure!(got == wanted, "{got:?} came instead of {wanted:?}");
-        self.max_per_change = self.max_per_change.max(self.count - before);
+        self.max_per_change = self.max_per_change.max(count);
         Ok(())
     }
 }
 
 /// Checks over several rounds that alerts are raised and cleared, that notifications are grouped,
 /// and that memory stays flat.
-pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
+pub(crate) async fn measure(context: &Context, report: &mut Report) -> anyhow::Result<()> {
     let (fleet, rounds) = (context.count(FLEET, FLEET / 10), context.count(4, 1));
     let group = context.seconds(10, 2);
     let route = format!(
@@ -99,25 +98,14 @@ pub(super) async fn measure(context: &Context, report: &mut Report) -> anyhow::R
     observer.end().await?;
     bus.close().await;
     amqp::remove(&url, &exchange).await?;
-    let label = format!("alert: {fleet} hosts offline and back, {rounds} times");
     let (first, last) = (resident[1], resident[resident.len() - 1]);
-    let shown: Vec<_> = resident.iter().map(|mebibytes| format!("{mebibytes:.0}")).collect();
-    report.add(Row {
-        label: format!("{label}: the observer's memory"),
-        ours: format!("{} MiB, peak {peak:.0}", shown.join(", ")),
-        target: Some(("flat", last <= first * 1.1)),
-        ..Row::default()
-    });
-    let Notifications { count, alerts: Counts { raised, cleared }, max_per_change } = notifications;
-    report.add(Row {
-        label: format!("{label}: a webhook, groups of {group} s"),
-        ours: format!(
-            "{count} notifications about {raised} alerts raised and {cleared} cleared, at most {max_per_change} \
-             at a time"
-        ),
-        target: Some(("≤ 10 at a time", max_per_change <= MAX_NOTIFICATIONS)),
-        ..Row::default()
-    });
+    let label = "the observer's memory after the last outage, beside that after the first";
+    report
+        .add(Row::compare(label, [last, first], 0, "MiB").with_target("flat", last <= first * 1.1));
+    report.add(Row::of("the observer's memory, at most", format!("{peak:.0} MiB")));
+    let most = notifications.max_per_change;
+    let row = Row::of(format!("notifications about {fleet} hosts, at most"), most.to_string());
+    report.add(row.with_target("≤ 10", most <= MAX_NOTIFICATIONS));
     Ok(())
 }
 

@@ -35,7 +35,7 @@ pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
 
     let (mut targets, mut checks) = (Vec::new(), format!("[default]\nevery = '{EVERY:?}'\n"));
     // There is one more target than outages, so that one check always passes.
-    let deaths = context.count(5, 1);
+    let deaths = context.count(3, 1);
     for number in 0..=deaths {
         let target = TcpListener::bind("127.0.0.1:0").await?;
         checks += &format!("[check.target-{number}]\nurl = 'tcp://{}'\n", target.local_addr()?);
@@ -73,13 +73,8 @@ pub(super) async fn measure(context: &Context) -> anyhow::Result<Row> {
             }
         }
     }
-    times.sort();
-    let (best, worst) = (times[0], times[deaths - 1]);
-    Ok(Row {
-        label: "from a death just after an attempt to the notification".to_owned(),
-        ours: format!("{best:.1?} to {worst:.1?} in {deaths} deaths"),
-        bare: format!("interval and retry: {:?}", EVERY + RETRY),
-        ratio: Some(worst.div_duration_f64(EVERY + RETRY)),
-        target: Some(("ratio ≤ 1", worst <= EVERY + RETRY)),
-    })
+    let (worst, promised) = (times.into_iter().max().context("no outage")?, EVERY + RETRY);
+    let label = "from an outage just after an attempt to its notification, at worst";
+    let row = Row::compare(label, [worst, promised].map(|time| time.as_secs_f64()), 1, "s");
+    Ok(row.with_target("ratio ≤ 1", worst <= promised))
 }

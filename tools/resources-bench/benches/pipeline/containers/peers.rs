@@ -150,7 +150,7 @@ pub(super) async fn netdata(
         ensure!(begun.elapsed() < 6 * WAIT_TIMEOUT, "netdata does not chart all containers");
         sleep(Duration::from_secs(2)).await;
     }
-    sleep(time / 4).await;
+    sleep(time / 2).await;
     let cpu = || {
         anyhow::Ok(family(program.id())?.iter().map(|it| it.own + it.children).sum::<Duration>())
     };

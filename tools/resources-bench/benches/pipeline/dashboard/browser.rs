@@ -31,18 +31,17 @@ pub(super) struct Paints {
 /// One load of the dashboard, and its first seconds.
 #[derive(Debug, Deserialize)]
 pub(super) struct Opening {
-    pub(super) first_paint_ms: f64,
     /// When the view was full of hosts.
     pub(super) full_paint_ms: f64,
-    #[serde(flatten)]
-    pub(super) tasks: Tasks,
+    /// The CPU time of the main thread's longest task.
+    pub(super) longest_cpu_ms: f64,
 }
 
 /// The result of `watch`: the load of the main thread while the dashboard is open.
 #[derive(Debug, Deserialize)]
 pub(super) struct Watched {
-    #[serde(flatten)]
-    pub(super) tasks: Tasks,
+    /// The CPU time of the main thread's longest task.
+    pub(super) longest_cpu_ms: f64,
     pub(super) updates_per_second: u32,
     /// CPU of the main thread, in cores.
     pub(super) busy_share: f64,
@@ -70,27 +69,7 @@ pub(super) struct Paint {
     /// The host's CPU usage as it was shown.
     #[serde(rename = "figure")]
     pub(super) value: String,
-    /// When the main thread received the value from the dashboard's worker.
-    pub(super) handed_over_ms: u64,
     pub(super) painted_ms: u64,
-}
-
-/// Tasks of the main thread.
-#[derive(Debug, Deserialize)]
-pub(super) struct Tasks {
-    pub(super) over_50_ms: u32,
-    pub(super) over_50_ms_of_cpu: u32,
-    pub(super) longest_ms: f64,
-    pub(super) longest_cpu_ms: f64,
-}
-
-impl Tasks {
-    pub(super) fn describe(&self) -> String {
-        format!(
-            "{} (longest {:.0} ms of CPU; {} over 50 ms on the clock, longest {:.0} ms)",
-            self.over_50_ms_of_cpu, self.longest_cpu_ms, self.over_50_ms, self.longest_ms,
-        )
-    }
 }
 
 /// The output of every measurement.

@@ -12,7 +12,7 @@ use crate::context::{Context, WAIT_TIMEOUT};
 use crate::process::Program;
 
 /// After this time each host has sent at least one sample.
-const WARM_UP: Duration = Duration::from_secs(10);
+pub(super) const WARM_UP: Duration = Duration::from_secs(10);
 
 /// A running `resources up --simulate-hosts`.
 pub(super) struct Fleet {

@@ -16,7 +16,7 @@ use tokio::time::MissedTickBehavior;
 pub(super) const PREFIX: &str = "0-probe-";
 
 /// The number of probes, which is the number of visible rows in a window 800 pixels high.
-const HOSTS: usize = 8;
+pub(super) const HOSTS: usize = 8;
 
 /// The number of different CPU values: each tenth of a percent below 100.
 const DISTINCT_VALUES: usize = 1000;
@@ -34,11 +34,6 @@ impl Sampled {
         // Values repeat: the sample is the newest with this value before the frame.
         let mut may_be = samples.iter().skip(tenths).step_by(DISTINCT_VALUES).copied();
         may_be.rfind(|sampled_ms| *sampled_ms <= painted_ms)
-    }
-
-    /// The number of samples between two times.
-    pub(super) fn count(&self, from_ms: u64, to_ms: u64) -> usize {
-        self.0.iter().flatten().filter(|at| (from_ms..to_ms).contains(at)).count()
     }
 }
 

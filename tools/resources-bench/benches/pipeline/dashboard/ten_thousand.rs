@@ -32,19 +32,9 @@ pub(super) async fn measure(
     report: &mut Report,
 ) -> anyhow::Result<()> {
     let fleet = Fleet::start(context, HOSTS).await?;
-    let time = Duration::from_secs(context.seconds(30, 5));
-    let wire = Wire::listen(fleet.address, time).await?;
-    report.add(Row {
-        label: format!("wire, {HOSTS} hosts at 1 Hz: bytes per host and update"),
-        ours: format!(
-            "{:.1} ({} updates; a snapshot of all takes {} KiB)",
-            wire.bytes_per_row(),
-            wire.rows,
-            wire.snapshot_bytes / 1024,
-        ),
-        target: Some(("≤ 60", wire.bytes_per_row() <= WIRE_TARGET)),
-        ..Row::default()
-    });
+    let bytes = Wire::listen(fleet.address, Duration::from_secs(5)).await?.bytes_per_row();
+    let row = Row::of("WebSocket traffic per host and update", format!("{bytes:.0} bytes"));
+    report.add(row.with_target("≤ 60 bytes", bytes <= WIRE_TARGET));
     for (view, route) in VIEWS {
         add_view(context, browser, view, &fleet.url(route), report).await?;
     }
@@ -67,22 +57,13 @@ pub(super) async fn memory(
         browser.measure::<Memory>("memory", &map, seconds, &arguments),
     )?;
     for ((view, _), seen) in VIEWS.into_iter().zip([table, map]) {
-        let (page, worker) = (Heap::of(&seen.page_heap_mb), Heap::of(&seen.worker_heap_mb));
-        let is_flat = page.is_flat() && worker.is_flat();
-        report.add(Row {
-            label: format!("{view}, {HOSTS} hosts at 1 Hz for {seconds} s: JavaScript heap"),
-            ours: format!(
-                "page {}; worker {}; {} updates per second",
-                page.describe(),
-                worker.describe(),
-                seen.updates_per_second,
-            ),
-            target: Some((
-                "flat (within 10 %), of all updates",
-                is_flat && seen.updates_per_second >= MIN_UPDATES_PER_SECOND,
-            )),
-            ..Row::default()
-        });
+        for (name, heap) in [("page", &seen.page_heap_mb), ("worker", &seen.worker_heap_mb)] {
+            let Heap { first, last } = Heap::of(heap);
+            let label = format!("{view}: heap of the {name} at the end, beside the start");
+            let row = Row::compare(label, [last, first], 1, "MB");
+            report.add(row.with_target("ratio ≤ 1.1", last <= first * FLAT));
+        }
+        report.add(updates(view, seen.updates_per_second));
     }
     fleet.program.end().await
 }
@@ -94,30 +75,22 @@ async fn add_view(
     url: &str,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let seconds = context.seconds(60, 5);
+    let seconds = context.seconds(15, 5);
     let duration = seconds.to_string();
     let arguments = ["--seconds", &duration, "--traced", &duration];
     let seen: Watched = browser.measure("watch", url, 2 * seconds, &arguments).await?;
-    report.add(Row {
-        label: format!("{view}, {HOSTS} hosts at 1 Hz: main thread busy"),
-        ours: format!(
-            "{:.0} % of one core over {seconds} s, {} updates per second",
-            seen.busy_share * 100.0,
-            seen.updates_per_second,
-        ),
-        target: Some((
-            "≤ 10 %, of all updates",
-            seen.busy_share <= BUSY_TARGET && seen.updates_per_second >= MIN_UPDATES_PER_SECOND,
-        )),
-        ..Row::default()
-    });
-    report.add(Row {
-        label: format!("{view}, {HOSTS} hosts at 1 Hz for {seconds} s: tasks over 50 ms of CPU"),
-        ours: seen.tasks.describe(),
-        target: Some(("none", seen.tasks.over_50_ms_of_cpu == 0)),
-        ..Row::default()
-    });
+    let row =
+        Row::of(format!("{view}: main thread busy"), format!("{:.0} %", seen.busy_share * 100.0));
+    report.add(row.with_target("≤ 10 %", seen.busy_share <= BUSY_TARGET));
+    let row = Row::of(format!("{view}: longest task"), format!("{:.0} ms", seen.longest_cpu_ms));
+    report.add(row.with_target("≤ 50 ms", seen.longest_cpu_ms <= 50.0));
+    report.add(updates(view, seen.updates_per_second));
     Ok(())
+}
+
+fn updates(view: &str, per_second: u32) -> Row {
+    Row::of(format!("{view}: updates that arrive"), format!("{per_second} per second"))
+        .with_target("nearly all", per_second >= MIN_UPDATES_PER_SECOND)
 }
 
 /// Mean heap in megabytes in the first and in the last fifth of the time.
@@ -131,13 +104,5 @@ impl Heap {
         let fifth = megabytes.len().div_ceil(5);
         let mean = |part: &[f64]| part.iter().sum::<f64>() / crate::statistics::number(part.len());
         Self { first: mean(&megabytes[..fifth]), last: mean(&megabytes[megabytes.len() - fifth..]) }
-    }
-
-    fn is_flat(&self) -> bool {
-        self.last <= self.first * FLAT
-    }
-
-    fn describe(&self) -> String {
-        format!("{:.1} to {:.1} MB", self.first, self.last)
     }
 }

@@ -27,8 +27,7 @@ struct Update {
 #[derive(Debug, Default)]
 pub(super) struct Wire {
     bytes: usize,
-    pub(super) rows: usize,
-    pub(super) snapshot_bytes: usize,
+    rows: usize,
 }
 
 impl Wire {
@@ -37,8 +36,7 @@ impl Wire {
         let mut client = Client::connect(address).await?;
         let mut wire = Self::default();
         let snapshot = timeout_at(Instant::now() + WAIT_TIMEOUT, client.next()).await;
-        let (_, text) = snapshot.context("no snapshot came")??;
-        wire.snapshot_bytes = text.len();
+        snapshot.context("no snapshot came")??;
         let end = Instant::now() + time;
         while let Ok(message) = timeout_at(end, client.next()).await {
             let (_, text) = message?;

@@ -50,15 +50,15 @@ struct Run {
 /// The wait ends when a batch is written, so the age does not include the time for collecting a
 /// batch.
 pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<Option<Duration>> {
-    let (due_ms, begun) = (now_ms() - plan.send_seconds * 1_000, Instant::now());
+    let (due_ms, begun) = (now_ms() - plan.spec.send_seconds * 1_000, Instant::now());
     let Hosts { hosts } = http::json(address, "/api/v1/hosts").await?;
-    if hosts.len() < plan.hosts / plan.partitions {
+    if hosts.len() < plan.spec.hosts {
         return Ok(None);
     }
     let mut worst_ms = 0;
     for host in hosts.iter().step_by(hosts.len().div_ceil(CHECKED_HOSTS)) {
         let missing_ms = loop {
-            match host.first_missing_ms(address, plan.interval_seconds * 1_000).await {
+            match host.first_missing_ms(address).await {
                 Ok(missing_ms) if missing_ms > due_ms => break missing_ms,
                 outcome if begun.elapsed() > MAX_WAIT => return outcome.map(|_| None),
                 // History refuses requests for a host that it does not have yet.
@@ -72,13 +72,13 @@ pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<
 
 impl Host {
     /// The time of the host's first sample whose sequence number or value history lacks.
-    async fn first_missing_ms(&self, address: SocketAddr, interval_ms: u64) -> anyhow::Result<u64> {
+    async fn first_missing_ms(&self, address: SocketAddr) -> anyhow::Result<u64> {
         let path = format!("/api/v1/hosts/{}/runs", self.host);
         let Runs { counted, runs } = http::json(address, &path).await?;
         let stored = match runs.first().and_then(|run| run.sequences.first()) {
             Some((0, last)) => counted.min(last + 1),
             _ => 0,
         };
-        Ok(self.timestamp_ms + stored * interval_ms - self.sequence * interval_ms)
+        Ok(self.timestamp_ms + stored * 1_000 - self.sequence * 1_000)
     }
 }

@@ -1,4 +1,4 @@
-//! Runs a fleet with all services, or with a bare pipeline, and measures each process.
+//! Runs a fleet with all services, and measures each process.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -7,184 +7,120 @@ use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
-use futures_util::future::try_join_all;
+use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Source, Start};
 use resources_core::test_support::unique_exchange;
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
-use super::cost::{Cost, PartCost, Readers};
-use super::plan::{Plan, Senders};
+use super::cost::{Cost, PartCost};
+use super::plan::{Plan, RowSpec, Senders};
 use super::{dashboard_age, history_age};
-use crate::analyzer::{Worker, bytes_an_analysis_adds};
+use crate::analyzer::Worker;
 use crate::context::{Context, WAIT_TIMEOUT};
 use crate::http;
 use crate::process::{Process, Program};
+use crate::report::say;
 use crate::statistics::number;
 use crate::web_server::WebServer;
-
-/// The number of readers of the stream of analyses: the web server and the observer.
-const READERS: usize = 2;
-
-/// The name under which the processes that publish measures are counted.
-const SENDERS: &str = "senders";
 
 /// A measurement begins this long after an analysis arrives. By then the samples that aligned hosts
 /// sent together are processed.
 const UNTIL_QUIET: Duration = Duration::from_millis(900);
 
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Pipeline {
-    /// Analyzer, observer, and web server with history.
-    Programs,
-    /// The bare forwarder, and as many bare readers as the programs have.
-    Bare,
+/// A running hub.
+struct Hub<'a> {
+    bus: &'a Bus,
+    web: SocketAddr,
+    observer: SocketAddr,
+    processes: [(&'static str, Process); 4],
 }
 
-/// Runs `plan`. `nodes` has one context for each node of the broker.
-pub(super) async fn run(
-    nodes: &[Context],
-    plan: &Plan,
-    pipeline: Pipeline,
-) -> anyhow::Result<Cost> {
-    let mut partitions = Vec::new();
-    for context in nodes.iter().cycle().take(plan.partitions) {
-        partitions.push(Partition::start(context, plan, pipeline).await?);
-    }
-    let brokers = nodes.iter().map(|context| ("broker", context.broker.process_id()));
-    let programs = partitions.iter().flat_map(|partition| &partition.programs);
-    let processes = brokers.chain(programs.map(|(name, program)| (*name, program.id())));
-    let processes: Vec<_> = processes.map(|(name, id)| (name, Process::new(id))).collect();
+pub(super) async fn run(context: &Context, plan: &Plan) -> anyhow::Result<Cost> {
+    let (exchange, state) = (unique_exchange(), TempDir::new()?);
+    let bus = context.bus(&exchange).await?;
+    let analyzer = Worker::Analyzer.start(context, &exchange)?;
+    let mut command = context.program("resources-observer", &exchange);
+    let metrics = http::free_address()?;
+    command.arg("--state").arg(state.path().join("alerts.sqlite"));
+    // The observer logs each alert as a warning.
+    command.args(["--log=error", &format!("--metrics-listen={metrics}")]);
+    let observer = Program::start("resources-observer", command)?;
+    http::ready(metrics, "/metrics").await.context("resources-observer")?;
+    let history = state.path().join("history.sqlite").display().to_string();
+    let arguments = ["--history", &history, "--max-hosts", &plan.spec.hosts.to_string()];
+    let web = WebServer::start(context, &exchange, &arguments).await?;
+    context.broker.wait_for_consumer(&exchange).await?;
+    let senders = start_senders(context, &exchange, &plan.spec).await?;
+
+    let ids = [
+        ("broker", context.broker.process_id()),
+        ("analyzer", analyzer.id()),
+        ("observer", observer.id()),
+        ("web", web.program.id()),
+    ];
+    let processes = ids.map(|(name, id)| (name, Process::new(id)));
     sleep(Duration::from_secs(plan.warm_up_seconds)).await;
-    let cost = measure(&partitions, &processes, plan).await;
-    // Report errors of the cleanup first: a program that has ended early is the cause of any other
-    // error.
-    for partition in partitions {
-        partition.remove().await?;
+    let cost =
+        Hub { bus: &bus, web: web.address, observer: metrics, processes }.measure(plan).await;
+    // Check the programs first: one that has ended early is the cause of any other error.
+    for mut program in senders.into_iter().chain([analyzer, observer, web.program]) {
+        program.must_run()?;
     }
-    cost
-}
-
-async fn measure(
-    partitions: &[Partition<'_>],
-    processes: &[(&'static str, Process)],
-    plan: &Plan,
-) -> anyhow::Result<Cost> {
-    let time = Duration::from_secs(plan.seconds);
-    let analysed = || sum(partitions.iter().map(Partition::analysed));
-    let counted = || sum(partitions.iter().map(Partition::counted));
-    let services = || partitions.iter().filter_map(|partition| partition.services);
-    analysed().await?;
-    sleep(UNTIL_QUIET).await;
-    let (counted_before, begun) = (counted().await?, Instant::now());
-    let dashboards = services().filter(|_| plan.has_open_dashboard);
-    let dashboards =
-        try_join_all(dashboards.map(|services| dashboard_age::watch(services.web, time)));
-    let (mut parts, dashboard_ages) =
-        tokio::try_join!(resource_usage(processes, time), dashboards)?;
-    let messages_per_second =
-        number(counted().await? - counted_before) / begun.elapsed().as_secs_f64();
-
-    let unobserved = number(analysed().await?.saturating_sub(counted().await?));
-    let observer_delay = Duration::from_secs_f64(unobserved / messages_per_second.max(1.0));
-    let ages = try_join_all(services().map(|services| history_age::measure(services.web, plan)));
-    let worst = ages.await?.into_iter().reduce(|one, other| Some(one?.max(other?)));
-    Ok(Cost {
-        plan: *plan,
-        messages_per_second,
-        senders_cores: parts.remove(SENDERS).unwrap_or_default().cores,
-        parts,
-        dashboard_age: dashboard_ages.into_iter().max(),
-        readers: worst.map(|history_age| Readers { history_age, observer_delay }),
+    bus.close().await;
+    context.broker.remove(&exchange).await?;
+    cost.inspect(|Cost { parts, history_age, observer_delay, dashboard_age, .. }| {
+        say(&format!("  {parts:.3?}"));
+        say(&format!(
+            "  lag: history {history_age:.1?}, observer {observer_delay:.1?}, dashboard \
+             {dashboard_age:.1?}"
+        ));
     })
 }
 
-async fn sum(
-    counts: impl Iterator<Item = impl Future<Output = anyhow::Result<usize>>>,
-) -> anyhow::Result<usize> {
-    Ok(try_join_all(counts).await?.into_iter().sum())
-}
-
-/// The CPU of `processes` during `time` and their memory after it, by name.
-async fn resource_usage(
-    processes: &[(&'static str, Process)],
-    time: Duration,
-) -> anyhow::Result<BTreeMap<&'static str, PartCost>> {
-    let cpu = || {
-        let each = processes.iter().map(|(name, process)| process.lifetime_cpu().context(*name));
-        each.collect::<anyhow::Result<Vec<_>>>()
-    };
-    let (end, before) = (sleep(time), cpu()?);
-    end.await;
-    let mut parts = BTreeMap::<_, PartCost>::new();
-    for ((name, process), (before, after)) in processes.iter().zip(before.into_iter().zip(cpu()?)) {
-        let part = parts.entry(*name).or_default();
-        part.cores += (after - before).div_duration_f64(time);
-        part.resident_bytes += process.memory().context(*name)?.resident_bytes;
+impl Hub<'_> {
+    async fn measure(&self, plan: &Plan) -> anyhow::Result<Cost> {
+        let time = Duration::from_secs(plan.seconds);
+        self.analysed().await?;
+        sleep(UNTIL_QUIET).await;
+        let (observed_before, begun) = (self.observed().await?, Instant::now());
+        let dashboard = plan.has_open_dashboard.then(|| dashboard_age::watch(self.web, time));
+        let (parts, dashboard_age) = tokio::join!(self.usage(time), OptionFuture::from(dashboard));
+        let per_second =
+            number(self.observed().await? - observed_before) / begun.elapsed().as_secs_f64();
+        let unobserved = number(self.analysed().await?.saturating_sub(self.observed().await?));
+        Ok(Cost {
+            plan: *plan,
+            parts: parts?,
+            dashboard_age: dashboard_age.transpose()?,
+            history_age: history_age::measure(self.web, plan).await?,
+            observer_delay: Duration::from_secs_f64(unobserved / per_second.max(1.0)),
+        })
     }
-    Ok(parts)
-}
 
-/// The addresses at which the services of one partition listen.
-#[derive(Debug, Clone, Copy)]
-struct Services {
-    web: SocketAddr,
-    observer: SocketAddr,
-}
-
-/// One exchange, with its services and senders.
-struct Partition<'a> {
-    context: &'a Context,
-    exchange: String,
-    bus: Bus,
-    programs: Vec<(&'static str, Program)>,
-    /// `None` in a bare pipeline.
-    services: Option<Services>,
-    _state: TempDir,
-}
-
-impl<'a> Partition<'a> {
-    async fn start(context: &'a Context, plan: &Plan, pipeline: Pipeline) -> anyhow::Result<Self> {
-        let (exchange, state) = (unique_exchange(), TempDir::new()?);
-        let bus = context.bus(&exchange).await?;
-        let (mut programs, mut services) = (Vec::new(), None);
-        match pipeline {
-            Pipeline::Programs => {
-                programs.push(("analyzer", Worker::Analyzer.start(context, &exchange)?));
-                let mut command = context.program("resources-observer", &exchange);
-                let observer = http::free_address()?;
-                command.arg("--state").arg(state.path().join("alerts.sqlite"));
-                // The observer logs each alert as a warning.
-                command.args(["--log=error", &format!("--metrics-listen={observer}")]);
-                programs.push(("observer", Program::start("resources-observer", command)?));
-                http::ready(observer, "/metrics").await.context("resources-observer")?;
-                let history = state.path().join("history.sqlite").display().to_string();
-                let arguments = ["--history", &history, "--max-hosts", &plan.hosts.to_string()];
-                let web = WebServer::start(context, &exchange, &arguments).await?;
-                programs.push(("web", web.program));
-                services = Some(Services { web: web.address, observer });
-            }
-            Pipeline::Bare => {
-                let forwarder = Worker::BareForwarder { added_bytes: bytes_an_analysis_adds()? };
-                programs.push(("forwarder", forwarder.start(context, &exchange)?));
-                for _ in 0..READERS {
-                    let reader = context.role(&["consumer", &context.broker.url(), &exchange])?;
-                    programs.push(("readers", Program::start("a bare consumer", reader)?));
-                }
-            }
+    /// The CPU of each process during `time`, and its memory after it.
+    async fn usage(&self, time: Duration) -> anyhow::Result<BTreeMap<&'static str, PartCost>> {
+        let cpu = || {
+            let each = self.processes.iter().map(|(name, it)| it.lifetime_cpu().context(*name));
+            each.collect::<anyhow::Result<Vec<_>>>()
+        };
+        let (end, before) = (sleep(time), cpu()?);
+        end.await;
+        let mut parts = BTreeMap::new();
+        for ((name, process), (before, after)) in
+            self.processes.iter().zip(before.into_iter().zip(cpu()?))
+        {
+            let cores = (after - before).div_duration_f64(time);
+            let resident_bytes = process.memory().context(*name)?.resident_bytes;
+            parts.insert(*name, PartCost { cores, resident_bytes });
         }
-        context.broker.wait_for_consumer(&exchange).await?;
-        let senders = start_senders(context, &exchange, plan).await?;
-        programs.extend(senders.into_iter().map(|sender| (SENDERS, sender)));
-        Ok(Self { context, exchange, bus, programs, services, _state: state })
+        Ok(parts)
     }
 
-    /// The number of analyses that the observer has received. In a bare pipeline, the number in the
-    /// stream.
-    async fn counted(&self) -> anyhow::Result<usize> {
+    /// The number of analyses that the observer has received.
+    async fn observed(&self) -> anyhow::Result<usize> {
         const COUNTER: &str = "resources_messages_received_total{kind=\"analysis\"} ";
-        let Some(Services { observer, .. }) = self.services else { return self.analysed().await };
-        let metrics = http::get(observer, "/metrics").await?;
+        let metrics = http::get(self.observer, "/metrics").await?;
         let count = metrics.lines().find_map(|line| line.strip_prefix(COUNTER));
         Ok(count.context("the observer does not count analyses")?.parse()?)
     }
@@ -195,28 +131,21 @@ impl<'a> Partition<'a> {
         let next = timeout(WAIT_TIMEOUT, analyses.next()).await.context("no analysis arrives")?;
         Ok(next.and_then(|next| next.offset).context("the bus was closed")?.try_into()?)
     }
-
-    async fn remove(mut self) -> anyhow::Result<()> {
-        self.programs.iter_mut().try_for_each(|(_, program)| program.must_run())?;
-        drop(self.programs);
-        self.bus.close().await;
-        self.context.broker.remove(&self.exchange).await
-    }
 }
 
 async fn start_senders(
     context: &Context,
     exchange: &str,
-    plan: &Plan,
+    spec: &RowSpec,
 ) -> anyhow::Result<Vec<Program>> {
-    let hosts = plan.hosts / plan.partitions;
-    let mut pace = vec![format!("--interval={}s", plan.interval_seconds)];
-    if plan.is_auto {
+    let hosts = spec.hosts;
+    let mut pace = vec!["--interval=1s".to_owned()];
+    if spec.is_auto {
         pace.push("--send-every=auto".to_owned());
-    } else if plan.send_seconds > plan.interval_seconds {
-        pace.push(format!("--send-every={}s", plan.send_seconds));
+    } else if spec.send_seconds > 1 {
+        pace.push(format!("--send-every={}s", spec.send_seconds));
     }
-    if plan.senders == Senders::Trackers {
+    if spec.senders == Senders::Trackers {
         let mut trackers = Vec::new();
         for host in 0..hosts {
             let mut command = context.program("resources-tracker", exchange);
@@ -230,6 +159,6 @@ async fn start_senders(
     }
     let mut command = context.program("resources", exchange);
     command.args(["simulate", &format!("--hosts={hosts}")]).args(pace).stderr(Stdio::null());
-    command.args((plan.senders == Senders::Aligned).then_some("--aligned"));
+    command.args((spec.senders == Senders::Aligned).then_some("--aligned"));
     Ok(vec![Program::start("resources simulate", command)?])
 }

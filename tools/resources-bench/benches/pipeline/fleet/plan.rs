@@ -6,21 +6,10 @@ use std::str::FromStr;
 
 use resources_tracker::SendEvery;
 
-use crate::statistics::number;
-
 /// A fleet, and how long it is measured.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Plan {
-    pub(super) hosts: usize,
-    pub(super) senders: Senders,
-    /// Time between two samples of a host.
-    pub(super) interval_seconds: u64,
-    /// Longest time between two messages of a host.
-    pub(super) send_seconds: u64,
-    /// Whether hosts use `--send-every auto`, and so may send more often than `send_seconds`.
-    pub(super) is_auto: bool,
-    /// The hosts are divided among this many exchanges, each with its queue, stream and services.
-    pub(super) partitions: usize,
+    pub(super) spec: RowSpec,
     pub(super) has_open_dashboard: bool,
     pub(super) warm_up_seconds: u64,
     pub(super) seconds: u64,
@@ -37,40 +26,15 @@ pub(super) enum Senders {
     Trackers,
 }
 
-impl Plan {
-    pub(super) fn samples_per_second(&self) -> f64 {
-        number(self.hosts) / self.interval_seconds as f64
-    }
-}
-
-impl Display for Plan {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { hosts, interval_seconds, send_seconds, partitions, .. } = self;
-        let senders = match self.senders {
-            Senders::Spread => "spread",
-            Senders::Aligned => "aligned",
-            Senders::Trackers => "real trackers",
-        };
-        write!(f, "{hosts} hosts every {interval_seconds} s, {senders}")?;
-        if self.is_auto {
-            write!(f, ", `--send-every auto`")?;
-        } else if send_seconds > interval_seconds {
-            write!(f, ", sent every {send_seconds} s")?;
-        }
-        if *partitions > 1 {
-            write!(f, ", in {partitions} partitions")?;
-        }
-        Ok(())
-    }
-}
-
 /// One value of `--rows`, such as `nats-1000-5s` or `rabbitmq-1000-1s-trackers`. Its hosts sample
 /// every second.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RowSpec {
     pub(super) transport: Transport,
     pub(super) hosts: usize,
+    /// Longest time between two messages of a host.
     pub(super) send_seconds: u64,
+    /// Whether hosts use `--send-every auto`, and so may send more often than `send_seconds`.
     pub(super) is_auto: bool,
     pub(super) senders: Senders,
 }
@@ -81,11 +45,22 @@ pub(super) enum Transport {
     Nats,
 }
 
-impl Transport {
-    pub(super) const fn name(self) -> &'static str {
-        match self {
-            Self::RabbitMq => "RabbitMQ",
-            Self::Nats => "NATS",
+impl Display for RowSpec {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let senders = match self.senders {
+            Senders::Spread => "spread hosts",
+            Senders::Aligned => "hosts",
+            Senders::Trackers => "real trackers",
+        };
+        let broker = match self.transport {
+            Transport::RabbitMq => "RabbitMQ",
+            Transport::Nats => "NATS",
+        };
+        write!(f, "{} {senders} over {broker}", self.hosts)?;
+        match self.send_seconds {
+            _ if self.is_auto => write!(f, ", `--send-every auto`"),
+            1 => Ok(()),
+            seconds => write!(f, ", sent every {seconds} s"),
         }
     }
 }

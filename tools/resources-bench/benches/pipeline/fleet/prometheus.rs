@@ -21,7 +21,7 @@ use tokio_util::task::AbortOnDropHandle;
 use crate::context::WAIT_TIMEOUT;
 use crate::http;
 use crate::process::{Process, Program};
-use crate::statistics::{mebibytes, number};
+use crate::statistics::number;
 
 /// The number of gauges per target: about as many values as the measure of a simulated host has.
 const METRICS: usize = 40;
@@ -36,32 +36,11 @@ const WARM_UP: Duration = Duration::from_secs(5);
 /// Prometheus stores a scrape at most this long after it began.
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// The CPU and memory of Prometheus, and whether it did all the work.
-#[derive(Debug, Clone)]
+/// The CPU of Prometheus.
+#[derive(Debug)]
 pub(super) struct Scraping {
-    version: String,
+    pub(super) version: String,
     pub(super) cores: f64,
-    resident_bytes: u64,
-    /// The share of the expected scrapes, one per host and second, that returned all metrics.
-    scraped: f64,
-}
-
-impl Scraping {
-    /// Whether Prometheus scraped enough for its CPU to be compared. The start and end of the
-    /// measurement may cut off a few scrapes.
-    pub(super) fn is_complete(&self) -> bool {
-        self.scraped >= 0.99
-    }
-
-    pub(super) fn describe(&self) -> String {
-        let Self { version, cores, resident_bytes, scraped } = self;
-        let (memory, percentage) = (mebibytes(*resident_bytes), scraped * 100.0);
-        let warning = if self.is_complete() { "" } else { "**only** " };
-        format!(
-            "Prometheus {version}: {cores:.3} cores, {memory:.0} MiB, {warning}{percentage:.1} % of \
-             the scrapes"
-        )
-    }
 }
 
 pub(super) async fn measure(hosts: usize, seconds: u64) -> anyhow::Result<Scraping> {
@@ -85,14 +64,16 @@ pub(super) async fn measure(hosts: usize, seconds: u64) -> anyhow::Result<Scrapi
     let (before, begun) = (process.lifetime_cpu()?, Instant::now());
     sleep(Duration::from_secs(seconds)).await;
     let cores = (process.lifetime_cpu()? - before).div_duration_f64(begun.elapsed());
-    let (end_ms, resident_bytes) = (now_ms(), process.memory()?.resident_bytes);
+    let end_ms = now_ms();
 
     sleep(SCRAPE_TIMEOUT).await;
     let values = format!("sum(sum_over_time(scrape_samples_scraped[{seconds}s]))");
     let scraped = query(address, &values, end_ms).await? / number(hosts * METRICS) / seconds as f64;
+    // The start and end of the measurement may cut off a few scrapes.
+    ensure!(scraped >= 0.99, "Prometheus made only {:.1} % of its scrapes", scraped * 100.0);
     let build: Value = http::json(address, "/api/v1/status/buildinfo").await?;
     let version = build["data"]["version"].as_str().context("Prometheus has no version")?.into();
-    Ok(Scraping { version, cores, resident_bytes, scraped })
+    Ok(Scraping { version, cores })
 }
 
 fn config(targets: SocketAddr, hosts: usize) -> Value {

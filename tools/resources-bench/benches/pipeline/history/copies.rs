@@ -39,9 +39,8 @@ impl Copies {
         Ok(Self(connection))
     }
 
-    /// Copies the blocks with values from `since_s` on, to each host whose number is a multiple of
-    /// `every`.
-    pub(super) fn add_blocks(&self, since_s: u64, every: usize) -> anyhow::Result<()> {
+    /// Copies the blocks with values from `since_s` on to each host.
+    pub(super) fn add_blocks(&self, since_s: u64) -> anyhow::Result<()> {
         let starts =
             "SELECT DISTINCT start_s FROM model.block WHERE width_s = ?1 AND start_s >= ?2";
         let mut blocks = Vec::new();
@@ -57,10 +56,10 @@ impl Copies {
         let mut copy = self.0.prepare(
             "INSERT OR IGNORE INTO main.block SELECT width_s, start_s, host.id, resource_id, data
              FROM main.host CROSS JOIN model.block
-             WHERE width_s = ?1 AND start_s = ?2 AND host.id % ?3 = 0",
+             WHERE width_s = ?1 AND start_s = ?2",
         )?;
         for (end_s, tier) in blocks {
-            copy.execute((width_s(tier), end_s - tier.span_s(), every))?;
+            copy.execute((width_s(tier), end_s - tier.span_s()))?;
         }
         Ok(())
     }

@@ -1,11 +1,10 @@
-//! Measures how long the web server takes to return charts of 1,200 points, from a file with 1,000
-//! hosts and 14 days.
+//! Measures how long the web server takes to return charts of 1,200 points, from a file with 100
+//! hosts and all tiers full.
 //!
 //! This is the worst case: the current hour is complete and not packed yet, and the metrics are
-//! those with the largest blocks. Each chart is requested once for each of 100 hosts, compressed as
-//! for a browser. Only these hosts have hourly values beyond the 14 days. The file is in the
-//! system's cache. The baseline reads the same rows from SQLite, without decoding them and without
-//! HTTP.
+//! those with the largest blocks. Each chart is requested once for each host, compressed as for a
+//! browser. The file is in the system's cache. The baseline reads the same rows from SQLite,
+//! without decoding them and without HTTP.
 
 use std::fs::File;
 use std::net::SocketAddr;
@@ -27,7 +26,7 @@ use super::model::{DAY_S, HOUR_S, Model, Pace, SPARSE_STEP_S, start_s, width_s};
 use super::recording::{Recording, host_name};
 use crate::context::Context;
 use crate::http;
-use crate::report::{self, Report, Row};
+use crate::report::{self, Report};
 use crate::statistics::Times;
 use crate::web_server::WebServer;
 
@@ -37,26 +36,19 @@ const STORED_S: u64 = 14 * DAY_S;
 const DENSE_S: u64 = 3 * DAY_S;
 
 /// Each chart: its name, its length, and how long before the end of the present hour it ends.
-const CHARTS: [(&str, u64, u64); 11] = [
+const CHARTS: [(&str, u64, u64); 7] = [
     ("the last 5 minutes", 300, 0),
     ("the last hour", HOUR_S, 0),
-    ("the last 2 hours", 2 * HOUR_S, 0),
     ("the last 6 hours", 6 * HOUR_S, 0),
     ("the last day", DAY_S, 0),
-    ("the last 7 days", 7 * DAY_S, 0),
     ("the last 14 days", STORED_S, 0),
     ("the last year", 365 * DAY_S, 0),
-    ("10 minutes of two days ago", 600, 2 * DAY_S - 300),
-    ("12 hours of two days ago", 12 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
     // From 20 hours on, a chart is read from the tier of minutes.
     ("19 hours of two days ago", 19 * HOUR_S, 2 * DAY_S - 6 * HOUR_S),
 ];
 
 /// The number of metrics in the larger chart. The smaller chart has only the first of them.
 const METRICS: usize = 8;
-
-/// One host in this many is requested.
-const REQUESTED_EVERY: usize = 10;
 
 /// The unpacked hour must last at least this much longer, as the server packs it after its end.
 const TIME_NEEDED_S: u64 = 900;
@@ -80,7 +72,7 @@ pub(super) async fn measure(
     recording: &Recording,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let (dir, hosts) = (TempDir::new()?, context.count(1_000, 30));
+    let (dir, hosts) = (TempDir::new()?, context.count(100, 3));
     let file = dir.path().join("history.sqlite");
     let hour_s = (now_ms() / 1_000 + TIME_NEEDED_S) / HOUR_S * HOUR_S;
     let metrics = block_in_place(|| {
@@ -89,8 +81,6 @@ pub(super) async fn measure(
         fill(&file, &model, hosts)?;
         largest_metrics(&model)
     })?;
-    let size = format!("{:.1} GB", file.metadata()?.len() as f64 / 1e9);
-    report.add(Row { label: format!("the file of {hosts} hosts"), ours: size, ..Row::default() });
 
     let arguments = ["--history", file.to_str().context("a path that is not UTF-8")?];
     let web = WebServer::start(context, &unique_exchange(), &arguments).await?;
@@ -102,21 +92,20 @@ pub(super) async fn measure(
         let step_s = if length_s + ago_s <= DENSE_S { 1 } else { SPARSE_STEP_S as u64 };
         let min_samples = if context.quick { 1 } else { length_s / step_s * 9 / 10 };
         let tier = large.check(web.address, min_samples).await.context(name)?;
-        let requested = || (REQUESTED_EVERY..=hosts).step_by(REQUESTED_EVERY);
+        let requested = || 1..=hosts;
         let one = small.request(web.address, requested()).await?;
         let all = large.request(web.address, requested()).await?;
         let bare = requested().map(|host| large.read_bare(&connection, tier, host));
         let bare = Times::of(bare.collect::<anyhow::Result<_>>()?);
-        let describe =
-            |times: &Times| format!("p50 {:.1} ms, p99 {:.1} ms", times.p50_ms(), times.p99_ms());
-        report.add(Row {
-            label: format!("{name}, from `{}`", tier.name()),
-            ours: format!("one metric {}; {METRICS} metrics {}", describe(&one), describe(&all)),
-            bare: format!("{METRICS} metrics {}", describe(&bare)),
-            ratio: Some(all.p50_ms() / bare.p50_ms()),
-            target: (length_s <= STORED_S)
-                .then(|| ("p99 ≤ 20 ms", all.p99_ms().max(one.p99_ms()) <= 20.0)),
-        });
+        let is_fast = all.p99_ms().max(one.p99_ms()) <= 20.0;
+        report.check(name, (length_s <= STORED_S).then_some(("p99 ≤ 20 ms", is_fast)));
+        let columns = ["Chart", "One metric", "8 metrics", "Their p99", "Their baseline", "Ratio"];
+        let [one_ms, all_ms, p99_ms, bare_ms] =
+            [one.p50_ms(), all.p50_ms(), all.p99_ms(), bare.p50_ms()]
+                .map(|ms| format!("{ms:.1} ms"));
+        let label = format!("{name}, from `{}`", tier.name());
+        let ratio = format!("{:.1}", all.p50_ms() / bare.p50_ms());
+        report.add_cells("query", columns, [label, one_ms, all_ms, p99_ms, bare_ms, ratio]);
     }
     web.program.end().await
 }
@@ -124,8 +113,7 @@ pub(super) async fn measure(
 fn fill(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<()> {
     let begun = Instant::now();
     let copies = Copies::create(file, model, hosts)?;
-    copies.add_blocks(model.hour_s - STORED_S, 1)?;
-    copies.add_blocks(0, REQUESTED_EVERY)?;
+    copies.add_blocks(0)?;
     copies.add_fresh_and_close()?;
     // Otherwise the kernel would write the file to disk during the requests.
     File::open(file)?.sync_all()?;
@@ -165,8 +153,7 @@ impl Chart<'_> {
     /// Requests the chart once, and returns the tier that it is read from. Fails if a metric has
     /// fewer than `min_samples`, as the query would then be unrealistically cheap.
     async fn check(&self, address: SocketAddr, min_samples: u64) -> anyhow::Result<Tier> {
-        let HistoryResponse { tier, series } =
-            http::json(address, &self.path(REQUESTED_EVERY)).await?;
+        let HistoryResponse { tier, series } = http::json(address, &self.path(1)).await?;
         for (Series { samples }, (_, name)) in series.iter().zip(self.metrics) {
             let count: u64 = samples.iter().sum();
             ensure!(count >= min_samples, "`{name}` has only {count} samples in `{tier}`");

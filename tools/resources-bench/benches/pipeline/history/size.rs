@@ -2,7 +2,7 @@
 //! write-ahead log.
 //!
 //! The tiers share one table and one index, whose pages are divided among the tiers by the bytes of
-//! their blocks. A value of a coarse tier is a bucket: minimum, maximum, total and count.
+//! their blocks.
 
 use std::path::Path;
 
@@ -17,9 +17,6 @@ use crate::statistics::number;
 
 /// The size target is for a host with this many series, each with a value every second.
 const SERIES: f64 = 22.0;
-
-/// A block of at most this many bytes counts as constant: it repeats a single value.
-const CONSTANT_BLOCK_BYTES: usize = 50;
 
 /// The totals of the blocks of one tier.
 #[derive(Debug, Default)]
@@ -37,58 +34,30 @@ pub(super) fn measure(
     let unchanged = store_unchanged(dir, recording, model.hour_s)?;
     let raw = Blocks::of(&unchanged, Tier::Raw)?;
     let values_a_sample = number(raw.values) / recording.pass_len() as f64;
-    let (series, constant): (usize, usize) = unchanged.query_row(
-        "SELECT count(*), sum(length(data) <= ?1) FROM block WHERE width_s = 0",
-        [CONSTANT_BLOCK_BYTES],
-        |row| row.try_into(),
-    )?;
-    report.add(Row {
-        label: "the recording".to_owned(),
-        ours: format!(
-            "{} minutes; {series} series, {constant} of them constant; {values_a_sample:.1} values a \
-             sample; unchanged, they take {:.2} bytes each in blocks",
-            recording.len() / 60,
-            raw.bytes_a_value(),
-        ),
-        ..Row::default()
-    });
+    report.add(Row::of("length of the recording", format!("{} minutes", recording.len() / 60)));
+    report.add(Row::of("values in one of its samples", format!("{values_a_sample:.1}")));
 
     let connection = Connection::open(&model.file)?;
     let tiers = Tier::ALL.map(|tier| Blocks::of(&connection, tier));
     let tiers = tiers.into_iter().collect::<anyhow::Result<Vec<_>>>()?;
-    let [blocks, fresh, processes] =
-        ["block", "fresh", "processes"].map(|table| pages(&connection, table));
-    let (blocks, fresh, processes) = (blocks?, fresh?, processes?);
+    let (blocks, fresh) = (pages(&connection, "block")?, pages(&connection, "fresh")?);
     let overhead = blocks / number(tiers.iter().map(|tier| tier.bytes).sum());
-    let mut add = |label: &str, bytes: f64, more: String| {
-        let ours = format!("{:.2} MB{more}", bytes / 1e6);
-        report.add(Row { label: format!("one host: {label}"), ours, ..Row::default() });
-    };
-    for (tier, tier_blocks) in Tier::ALL.into_iter().zip(&tiers) {
-        let each = tier_blocks.bytes_a_value();
-        let more = format!("; {:.2} bytes a value, {each:.2} of them in blocks", each * overhead);
-        add(&format!("tier `{}`", tier.name()), number(tier_blocks.bytes) * overhead, more);
-    }
+    let size = |label: &str, bytes: f64| Row::of(label, format!("{:.1} MB", bytes / 1e6));
     let file = std::fs::metadata(&model.file)?.len() as f64;
-    add("an hour of samples that are not packed yet", fresh, String::new());
-    add("processes", processes, String::new());
-    add("other tables and free pages", file - blocks - fresh - processes, String::new());
-
     let with_22 = file + (blocks + fresh) * (SERIES / values_a_sample - 1.0);
-    report.add(Row {
-        label: "one host with all tiers full".to_owned(),
-        ours: format!(
-            "{:.1} MB; scaled to {SERIES} values a sample {:.1} MB",
-            file / 1e6,
-            with_22 / 1e6
-        ),
-        target: Some(("≤ 15 MB with 22", with_22 <= 15e6)),
-        ..Row::default()
-    });
+    report.add(
+        size("one host with all tiers full", file)
+            .with_target("≤ 15 MB with 22 values", with_22 <= 15e6),
+    );
+    for (tier, Blocks { bytes, .. }) in Tier::ALL.into_iter().zip(&tiers) {
+        report
+            .add(size(&format!("of that, the tier `{}`", tier.name()), number(*bytes) * overhead));
+    }
+    report.add(size("of that, processes, unpacked samples and other tables", file - blocks));
     Ok(())
 }
 
-/// Stores one pass of the recording unchanged, to show how replaying it affects the size.
+/// Stores one pass of the recording unchanged, to count its values.
 fn store_unchanged(dir: &Path, recording: &Recording, hour_s: u64) -> anyhow::Result<Connection> {
     let file = dir.join("unchanged.sqlite");
     let mut writer = Writer::open(&file)?;
@@ -119,10 +88,6 @@ impl Blocks {
         }
         ensure!(all.values > 0, "the tier `{}` is empty", tier.name());
         Ok(all)
-    }
-
-    fn bytes_a_value(&self) -> f64 {
-        number(self.bytes) / number(self.values)
     }
 }
 

@@ -6,7 +6,7 @@
 //! runs of the benchmark `fleet` are too short to include it.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use rusqlite::Connection;
@@ -18,50 +18,46 @@ use crate::context::Context;
 use crate::report::{Report, Row};
 use crate::statistics::number;
 
+/// Returns the microseconds that packing takes per sample.
 pub(super) fn measure(
     context: &Context,
     dir: &Path,
     recording: &Recording,
     model: &Model,
     report: &mut Report,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<f64> {
     let (hosts, seconds) = (context.count(1_000, 20), context.seconds(120, 10));
     let samples = number(hosts) * seconds as f64;
     for (name, batch_seconds) in [("while catching up", seconds), ("with a batch each second", 1)] {
         let file = dir.join(format!("batches-of-{batch_seconds}.sqlite"));
         let mut writer = Writer::open(&file)?;
-        let mut ours = Elapsed::default();
+        let mut ours = Duration::ZERO;
         for second in 0..seconds {
             let analyses =
                 (1..=hosts).map(|host| recording.play(host, second, model.hour_s + second));
             let analyses = analyses.collect::<anyhow::Result<Vec<_>>>()?;
-            ours.add(|| {
+            ours += cpu_of(|| {
                 analyses.iter().try_for_each(|analysis| writer.receive(analysis))?;
                 if (second + 1).is_multiple_of(batch_seconds) { writer.commit() } else { Ok(()) }
             })?;
         }
         writer.close()?;
         let bare = insert_bare(&file, &file.with_extension("bare"))?;
-        report.add(Row {
-            label: format!("writing the samples of {hosts} hosts {name}"),
-            ours: ours.describe(samples),
-            bare: bare.describe(samples),
-            ratio: Some(ours.cpu.div_duration_f64(bare.cpu)),
-            target: None,
-        });
+        let times = [ours, bare].map(|cpu| cpu.as_secs_f64() * 1e6 / samples);
+        report.add(Row::compare(format!("CPU per sample: writing {name}"), times, 1, "µs"));
     }
 
     let hosts = context.count(100, 2);
     let packing = pack(&dir.join("packed.sqlite"), model, hosts)?;
-    report.add(Row {
-        label: format!("packing an hour of {hosts} hosts into half-full blocks"),
-        ours: packing.describe(number(hosts) * HOUR_S as f64),
-        ..Row::default()
-    });
-    Ok(())
+    let packing_us = packing.as_secs_f64() * 1e6 / (number(hosts) * HOUR_S as f64);
+    report.add(Row::of(
+        "CPU per sample: packing into half-full blocks",
+        format!("{packing_us:.1} µs"),
+    ));
+    Ok(packing_us)
 }
 
-fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Elapsed> {
+fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Duration> {
     let source = Connection::open(source)?;
     let mut rows = source.prepare("SELECT host_id, hour_s, data FROM fresh")?;
     let rows: Vec<(i64, i64, Vec<u8>)> =
@@ -70,23 +66,21 @@ fn insert_bare(source: &Path, file: &Path) -> anyhow::Result<Elapsed> {
     Writer::open(file)?.close()?;
     let mut connection = Connection::open(file)?;
     connection.pragma_update(None, "synchronous", "NORMAL")?;
-    let mut took = Elapsed::default();
-    took.add(|| {
+    cpu_of(|| {
         let transaction = connection.transaction()?;
         for row in rows {
             transaction.prepare_cached("INSERT INTO fresh VALUES (?1, ?2, ?3)")?.execute(row)?;
         }
         Ok(transaction.commit()?)
-    })?;
-    Ok(took)
+    })
 }
 
-fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Elapsed> {
+fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Duration> {
     let copies = Copies::create(file, model, hosts)?;
-    copies.add_blocks(model.hour_s, 1)?;
+    copies.add_blocks(model.hour_s)?;
     copies.add_fresh_and_close()?;
-    let (mut writer, mut took) = (Writer::open(file)?, Elapsed::default());
-    took.add(|| writer.pack(model.hour_s))?;
+    let mut writer = Writer::open(file)?;
+    let took = cpu_of(|| writer.pack(model.hour_s))?;
     writer.close()?;
     let left: usize =
         Connection::open(file)?.query_row("SELECT count(*) FROM fresh", [], |row| row.get(0))?;
@@ -94,27 +88,11 @@ fn pack(file: &Path, model: &Model, hosts: usize) -> anyhow::Result<Elapsed> {
     Ok(took)
 }
 
-/// The wall-clock time and the CPU time that some work took on this thread.
-#[derive(Debug, Default)]
-struct Elapsed {
-    clock: Duration,
-    cpu: Duration,
-}
-
-impl Elapsed {
-    fn add(&mut self, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<()> {
-        let (begun, before) = (Instant::now(), thread_cpu()?);
-        work()?;
-        self.cpu += thread_cpu()? - before;
-        self.clock += begun.elapsed();
-        Ok(())
-    }
-
-    fn describe(&self, samples: f64) -> String {
-        let (each, rate) =
-            (self.cpu.as_secs_f64() * 1e6 / samples, samples / self.clock.as_secs_f64());
-        format!("{each:.1} µs of CPU a sample; {rate:.0} samples per second")
-    }
+/// The CPU time that `work` takes on this thread.
+fn cpu_of(work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<Duration> {
+    let before = thread_cpu()?;
+    work()?;
+    Ok(thread_cpu()? - before)
 }
 
 fn thread_cpu() -> anyhow::Result<Duration> {
