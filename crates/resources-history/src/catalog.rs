@@ -14,8 +14,10 @@ const NEWEST_WITH_PREFIX: &str = "SELECT id FROM resource \
      CROSS JOIN host_series ON host_id = ?1 AND resource_id = id \
      WHERE name >= ?2 AND name < ?2 || char(0x10ffff) ORDER BY hour_s DESC, id LIMIT ?3";
 
-/// The same for all names, without looking at those of other hosts.
-const NEWEST: &str = "SELECT resource_id FROM host_series WHERE host_id = ?1 \
+/// The same for all names, without looking at those of other hosts. The subquery yields the latest
+/// names first, so that most others need not be sorted. Without a limit SQLite ignores its order.
+const NEWEST: &str = "SELECT resource_id FROM ( \
+         SELECT * FROM host_series WHERE host_id = ?1 ORDER BY resource_id DESC LIMIT -1) \
      ORDER BY hour_s DESC, resource_id LIMIT ?3";
 
 /// Records that a series has a value in the hour that begins at `hour_s`.

@@ -46,9 +46,9 @@ pub(super) fn refined(
     minutes: &[ReplayStep],
     budget: &mut usize,
 ) -> rusqlite::Result<Vec<ReplayStep>> {
-    let mut all = Vec::new();
+    let mut hours = Vec::new();
     for hour in minutes.chunk_by(|a, b| a.start_ms / HOUR_MS == b.start_ms / HOUR_MS).rev() {
-        let mut coarse = hour.to_vec();
+        let (mut coarse, mut refined) = (hour.to_vec(), Vec::<ReplayStep>::new());
         for tier in [Tier::Raw, Tier::TenSeconds] {
             if *budget == 0 || !coarse.iter().any(|step| replay.matters(step)) {
                 break;
@@ -67,12 +67,14 @@ pub(super) fn refined(
             {
                 if let Ok(at) = coarse.binary_search_by_key(&minute(&fine[0]), minute) {
                     coarse.remove(at);
-                    all.extend(fine);
+                    refined.extend(fine);
                 }
             }
         }
-        all.append(&mut coarse);
+        coarse.append(&mut refined);
+        coarse.sort_by_key(|step| step.start_ms);
+        hours.push(coarse);
     }
-    all.sort_by_key(|step| step.start_ms);
-    Ok(all)
+    hours.reverse();
+    Ok(hours.concat())
 }
