@@ -133,7 +133,7 @@ export class Stage {
       if (!['error', 'warning'].includes(message.type())) return;
       if (this.#expected.some((pattern) => pattern.test(message.text()))) return;
       // History learns of a new host a moment after the dashboard does.
-      if (/status of 404/.test(message.text()) && message.location().url.endsWith('/series'))
+      if (/status of 404/.test(message.text()) && message.location().url.includes('/series'))
         return;
       this.problems.push(`console: ${message.text()}`);
     });

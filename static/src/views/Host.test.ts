@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { Analysis, HostList } from '../lib/generated';
+import type { Analysis, HostList, HostSeries } from '../lib/generated';
 import { hostListOf } from '../lib/lists/fixtures';
 import { failure, historyOf, type ApiRequest } from '../testing/api';
 import {
@@ -231,6 +231,42 @@ describe('the page of a host', () => {
   it('says so when no observer has reported its thresholds', async () => {
     await open('#/hosts/web-1?tab=rules');
     expect(text()).toContain('This host’s thresholds are not known yet.');
+  });
+
+  describe('with more series in history than it needs', () => {
+    const SERIES = 'GET hosts/*/series';
+    const isOfSeries = ({ route }: ApiRequest) => route.endsWith('/series');
+
+    async function openCrowded(address: string) {
+      const lists = [hostListOf([{ name: 'db', state: 'ok' }], { timestamp_ms: NOW_MS })];
+      const old = [{ resource: 'container:ancient:memory', unit: 'B', last_hour_ms: HOUR_MS }];
+      const { api } = await open(address, {
+        hosts: [hostOf('web-1', { detail: { lists, list_kinds: ['container'] } })],
+        routes: (api) => {
+          api.on<HostSeries>(SERIES, ({ query: { limit } }) => ({
+            host: 'web-1',
+            series: limit ? [] : old,
+            truncated: limit !== undefined,
+          }));
+        },
+      });
+      await pass();
+      return () => api.requests.filter(isOfSeries).map(({ query }) => query);
+    }
+
+    it('loads the older ones when its removed items are opened', async () => {
+      const queries = await openCrowded('#/hosts/web-1?tab=lists&kind=container');
+      expect(queries()).toEqual([{ limit: '2000' }]);
+      await click(one('[data-removed] summary'));
+      await pass();
+      expect(text(one('[data-removed]'))).toContain('ancient');
+    });
+
+    it('loads only those of an old item for its page', async () => {
+      const queries = await openCrowded('#/hosts/web-1?tab=lists&item=container:ancient');
+      expect(queries()).toEqual([{ limit: '2000' }, { prefix: 'container:ancient:' }]);
+      expect(all('[data-chart="container-ancient:memory"]')).toHaveLength(1);
+    });
   });
 
   it('has facts about the host under System, without a tab', async () => {

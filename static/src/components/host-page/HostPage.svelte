@@ -14,9 +14,10 @@
   import { clock } from '../../lib/clock.svelte';
   import { clockOffsetOf, sampleIntervalMs } from '../../lib/fleet/detail';
   import { fleet } from '../../lib/fleet/fleet.svelte';
-  import type { HostSeries, StoredSeries } from '../../lib/generated';
+  import type { StoredSeries } from '../../lib/generated';
   import { hasOnlyCpu } from '../../lib/host-page/analysis';
   import { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
+  import { SeriesLoader } from '../../lib/host-page/series-loader.svelte';
   import {
     chartsOn,
     kindOf,
@@ -32,7 +33,6 @@
   import { stacksOf } from '../../lib/lists/stacks';
   import { connection } from '../../lib/live/connection.svelte';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
-  import { Loader } from '../../lib/loader.svelte';
   import { NO_SERVER } from '../../lib/messages/app';
   import { CSV } from '../../lib/messages/common';
   import { skippedValues } from '../../lib/messages/history';
@@ -119,13 +119,16 @@
 
   /** The items that the host reports, in one list for each kind, such as containers or drives. */
   const lists = $derived(detail?.lists ?? []);
-  const inHistory = new Loader<HostSeries>(
-    () => (hasHistory && exists ? `hosts/${encodeURIComponent(host)}/series` : undefined),
+  const inHistory = new SeriesLoader(
+    () =>
+      hasHistory && exists
+        ? { host, lists: detail ? lists : undefined, item: route.query.item }
+        : undefined,
     // Reload when the number of items changes. A removed item is recognised by its series in
     // history, and the previous response may be too old to have those series.
-    { version: () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join() },
+    () => [timeline.generation, ...lists.map(({ list }) => list.items.length)].join(),
   );
-  const stored = $derived(inHistory.response?.series ?? []);
+  const stored = $derived(inHistory.series);
   const removed = $derived(isLive ? removedOf(lists, stored) : []);
   const { tabLists, facts } = $derived(splitLists(lists, removed));
 
@@ -295,7 +298,15 @@
       />
     {:else if isOn('lists')}
       {#each tabList ? [tabList] : tabLists as hostList (hostList.list.kind)}
-        <ListPanel {host} {hostList} {removed} alerts={episodes.active} {isFresh} {nowMs} />
+        <ListPanel
+          {host}
+          {hostList}
+          {removed}
+          loadAllRemoved={inHistory.loadAll}
+          alerts={episodes.active}
+          {isFresh}
+          {nowMs}
+        />
       {/each}
     {/if}
 
@@ -339,6 +350,7 @@
         <RemovedItems
           heading={REMOVED.others}
           removed={removed.filter((one) => !listOf(one.kind, tabLists))}
+          loadAll={inHistory.loadAll}
           isMixed
         />
       {/if}

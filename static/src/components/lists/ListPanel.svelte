@@ -27,13 +27,15 @@
     hostList: HostList;
     /** All items that the host no longer reports. The panel picks those of its kind. */
     removed: readonly RemovedItem[];
+    /** Given while `removed` may lack older items, and loads those. */
+    loadAllRemoved?: (() => void) | undefined;
     alerts: readonly AlertEntry[];
     /** Whether the host's samples arrive on time. */
     isFresh: boolean;
     /** The current time by the host's clock. */
     nowMs: number;
   }
-  const { host, hostList, removed, alerts, isFresh, nowMs }: Props = $props();
+  const { host, hostList, removed, loadAllRemoved, alerts, isFresh, nowMs }: Props = $props();
 
   /** Rows shown before "Show all". A host may have 48 lists of 256 items, which render slowly. */
   const FIRST_ROWS = 25;
@@ -133,6 +135,7 @@
   <RemovedItems
     heading={hasParts(list) ? REMOVED.running : REMOVED.others}
     removed={gone.filter(({ name }) => wordsTest(search)([name]))}
+    loadAll={loadAllRemoved}
     isOpen={search !== ''}
   />
 </section>

@@ -12,11 +12,13 @@
   interface Props {
     heading: string;
     removed: readonly RemovedItem[];
+    /** Given while `removed` may lack older items. It is called when the section opens. */
+    loadAll?: (() => void) | undefined;
     isOpen?: boolean;
     /** Whether the items are of several kinds, in which case each name includes its kind. */
     isMixed?: boolean;
   }
-  const { heading, removed, isOpen = false, isMixed = false }: Props = $props();
+  const { heading, removed, loadAll, isOpen = false, isMixed = false }: Props = $props();
 
   const COLUMNS: Column<RemovedItem>[] = [
     { id: 'name', heading: HEADINGS.name, kind: 'name' },
@@ -28,11 +30,18 @@
   ];
 
   let open = $derived(isOpen);
+
+  $effect(() => {
+    if (open) loadAll?.();
+  });
 </script>
 
-{#if removed.length > 0}
+{#if removed.length > 0 || loadAll}
   <details class="screen-only" data-removed bind:open>
-    <summary>{heading} <small>{removed.length}</small></summary>
+    <summary
+      >{heading}
+      {#if !loadAll}<small>{removed.length}</small>{/if}</summary
+    >
     {#if open}
       <Table caption={heading} columns={COLUMNS} rows={removed} hasCards>
         {#snippet cell({ kind, name }: RemovedItem)}
