@@ -41,7 +41,7 @@ impl Subscription {
 
     /// The next message; `None` once the bus is closed. This is cancel safe.
     ///
-    /// While this call waits, it also sends the acknowledgements that have been pending for 20 ms.
+    /// While this call waits, it also sends the acknowledgements that have been pending for long.
     /// A reader that stops calling it must call [`flush`](Self::flush) to send them.
     pub async fn next(&mut self) -> Option<Delivery> {
         loop {
@@ -113,7 +113,8 @@ impl Subscription {
     /// those messages again.
     ///
     /// For a stream this only frees prefetch, and the reader must store where to resume.
-    /// Acknowledgements are sent in batches, or after 20 ms while [`next`](Self::next) waits.
+    /// Acknowledgements are sent in batches, or while [`next`](Self::next) waits: after 20 ms for a
+    /// queue, and after 5 s for a stream.
     pub async fn acknowledge_through(&mut self, receipt: Receipt) {
         // This acknowledgement covers the earlier skipped messages too.
         self.skipped.retain(|skipped| !skipped.is_before(&receipt));

@@ -23,12 +23,28 @@ use super::delivery::received;
 use crate::bus::session::Links;
 use crate::bus::{Delivery, Link, Receipt, Source};
 
-/// The maximum number of deliveries that one acknowledgement covers.
-const MAX_BATCH: u64 = 64;
+/// When acknowledgements are sent. Each one wakes the broker, so one covers many deliveries.
+#[derive(Debug)]
+struct Batching {
+    /// The number of deliveries that one acknowledgement covers.
+    deliveries: u64,
+    /// How long an acknowledgement waits for others to batch with.
+    linger: Duration,
+}
 
-/// How long an acknowledgement waits for others to batch with. Each batch costs the broker a write
-/// to the log of a quorum queue.
-const LINGER: Duration = Duration::from_millis(20);
+impl Batching {
+    fn new(source: &Source, prefetch: NonZeroU16) -> Self {
+        let prefetch = u64::from(prefetch.get());
+        if source.start().is_some() {
+            // On a stream an acknowledgement only frees prefetch, so it is needed only when that
+            // runs low, and before the broker's timeout for acknowledgements.
+            Self { deliveries: (prefetch / 4).max(1), linger: Duration::from_secs(5) }
+        } else {
+            // A queue redelivers what was not acknowledged when its reader dies.
+            Self { deliveries: (prefetch / 8).clamp(1, 64), linger: Duration::from_millis(20) }
+        }
+    }
+}
 
 /// Takes deliveries directly from lapin's consumer, because a task in between would cost one more
 /// wake-up for each message.
@@ -41,8 +57,7 @@ pub(in crate::bus) struct Subscription {
     is_ready: watch::Receiver<bool>,
     link: watch::Receiver<Link>,
     last_read: LastRead,
-    /// The number of deliveries that one acknowledgement covers.
-    batch: u64,
+    batching: Batching,
 }
 
 impl Subscription {
@@ -51,6 +66,7 @@ impl Subscription {
         let (ready, is_ready) = watch::channel(false);
         let last_read = LastRead::default();
         let closing = links.closing.child_token();
+        let batching = Batching::new(&source, prefetch);
         let worker = ConsumeWorker {
             names: links.connector.config.names.clone(),
             closing: closing.clone(),
@@ -69,7 +85,7 @@ impl Subscription {
             _closing: closing.drop_guard(),
             is_ready,
             last_read,
-            batch: (u64::from(prefetch.get()) / 8).clamp(1, MAX_BATCH),
+            batching,
         }
     }
 
@@ -92,7 +108,7 @@ impl Subscription {
                 // The session's remaining messages are delivered again in the next one.
                 () = session.over.cancelled() => continue,
                 delivered = session.consumer.next() => delivered,
-                () = sleep_until(due_since + LINGER), if due > acknowledged => {
+                () = sleep_until(due_since + self.batching.linger), if due > acknowledged => {
                     self.flush().await;
                     continue;
                 }
@@ -154,7 +170,7 @@ impl Subscription {
             session.due_since = Instant::now();
         }
         session.due = session.due.max(receipt.tag);
-        if session.due - session.acknowledged >= self.batch {
+        if session.due - session.acknowledged >= self.batching.deliveries {
             self.flush().await;
         }
     }

@@ -24,7 +24,7 @@ pub(super) const ACK_WAIT: Duration = Duration::from_secs(10);
 /// The limit on unacknowledged messages of all readers together. It exceeds the largest prefetch.
 const MAX_ACK_PENDING: u32 = 100_000;
 
-/// The limit on open pull requests of all readers together. Each reader has about 8.
+/// The limit on open pull requests of all readers together. Each reader has about 2.
 const MAX_WAITING: u32 = 4_096;
 
 /// The maximum number of unreadable messages that are rejected each time a reader connects.

@@ -88,12 +88,12 @@ impl Pull {
         })
     }
 
-    /// Requests more messages. To keep requests few, it waits until an eighth of the prefetch is
-    /// free, unless no request is open.
+    /// Requests more messages. To keep requests few, it waits until half of the prefetch is free,
+    /// unless no request is open.
     pub(super) async fn request(&mut self, connection: &Connection) -> Result<(), SessionError> {
         let window = self.prefetch.saturating_sub(self.unreleased).min(MAX_REQUESTED);
         let batch = window.saturating_sub(self.requested);
-        if batch == 0 || (self.requested > 0 && batch < self.prefetch.min(MAX_REQUESTED) / 8) {
+        if batch == 0 || (self.requested > 0 && batch < self.prefetch.min(MAX_REQUESTED) / 2) {
             return Ok(());
         }
         self.requested += batch;
