@@ -2,7 +2,6 @@
 checks=$folder/checks.toml
 # The folder of a checker in a container. In /run it would lose its owner at each boot.
 container_checker=/var/lib/resources/checker
-results_mount=var-lib-resources-checker-results.mount
 
 # write_checks GROUP: an example, which has the right mode before anybody writes a secret into it.
 write_checks() {

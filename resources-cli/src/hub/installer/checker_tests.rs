@@ -11,7 +11,6 @@ use super::*;
 
 const UNIT: &str = "resources-checker.service";
 const CONTAINER: &str = "resources-checker";
-const MOUNT: &str = "var-lib-resources-checker-results.mount";
 const FILE: &str = "etc/resources/checks.toml";
 
 #[test]
@@ -35,21 +34,19 @@ fn the_checker_comes_with_its_flag_and_an_upgrade_keeps_the_checks() {
 #[test]
 fn the_tracker_finds_the_one_checker_after_a_change_between_systemd_and_docker() {
     let host = TestHost::new();
-    let names_container = |file: &str| {
+    let names_container = |file| {
         let text = fs::read_to_string(host.path(file)).unwrap();
         text.contains("/var/lib/resources/checker/results")
     };
     host.install_with_checker(Runner::Linux);
     host.install(Runner::Docker);
-    assert!(host.has(UNIT) && !names_container("resources-tracker") && !host.has(MOUNT));
+    assert!(host.has(UNIT) && !names_container("resources-tracker"));
     host.install_with_checker(Runner::Docker);
     assert!(!host.has(UNIT) && names_container(CONTAINER) && names_container("resources-tracker"));
-    assert!(host.has(MOUNT) && names_container(&format!("etc/systemd/system/{MOUNT}")));
     host.install(Runner::Linux);
     assert!(host.has(CONTAINER) && names_container("etc/resources/hub.env"));
     host.install_with_checker(Runner::Linux);
     assert!(host.has(UNIT) && !host.has(CONTAINER) && !names_container("etc/resources/hub.env"));
-    assert!(!host.has(MOUNT) && !host.has(&format!("etc/systemd/system/{MOUNT}")));
 }
 
 #[test]

@@ -68,27 +68,6 @@ run_tracker() {
     $(relay_options) resources-tracker >/dev/null
 }
 
-# mount_results USER: puts the checker's results on a tmpfs, as rewriting them every 10 s wears out a disk.
-# They stay on the disk if that fails. No tracker may run meanwhile: it would report the checks as removed.
-mount_results() {
-  [ -n "$has_units" ] || return 0
-  write 644 "/etc/systemd/system/$results_mount" <<END
-[Unit]
-Description=Results of the Resources checker
-
-[Mount]
-What=tmpfs
-Where=$container_checker/results
-Type=tmpfs
-Options=size=4m,mode=0755,uid=${1%:*},gid=${1#*:},nosuid,nodev,noexec
-
-[Install]
-WantedBy=local-fs.target
-END
-  { systemctl daemon-reload && systemctl enable --quiet --now $results_mount; } ||
-    echo "resources: the checker's results stay on the disk" >&2
-}
-
 # run_checker USER
 run_checker() {
   bundle=$(authorities)

@@ -15,15 +15,12 @@ show_log() {
 has_users() { [ "$init" = systemd ] && command -v systemd-sysusers >/dev/null; }
 
 # It has another user than the tracker, so that neither can read the secrets of the other.
-add_checker_user() {
-  checker_user=10003:10003
-  has_users || return 0
-  add_user resources-checker || return
-  checker_user=$(id -u resources-checker):$(id -g resources-checker)
-}
-
 install_checker() {
-  add_checker_user || return
+  checker_user=10003:10003
+  if has_users; then
+    add_user resources-checker || return
+    checker_user=$(id -u resources-checker):$(id -g resources-checker)
+  fi
   write_checks "${checker_user#*:}" || return
   [ -e "$folder/checker.env" ] || write 600 "$folder/checker.env" </dev/null
   disable_service resources-checker
@@ -70,7 +67,6 @@ main() {
   chown -hR "$user" "$folder/tracker-broker-url" "$spool"
   results=/run/resources-checker
   [ -z "$hub_checker" ] && [ ! -d $container_checker ] || results=$container_checker/results
-  if [ -n "$hub_checker" ] && add_checker_user; then mount_results "$checker_user"; fi
   has_started=container
   run_tracker "$user" $results
   finish

@@ -46,8 +46,7 @@ install_checker() {
   add_user resources-checker && write_checks resources-checker || return
   has_package || { stage_program resources-checker && install_service resources-checker; } || return
   remove_checker_container
-  systemctl disable --now "$results_mount" >/dev/null 2>&1 || true
-  rm -rf "$container_checker" "/etc/systemd/system/$results_mount"
+  rm -rf "$container_checker"
   start_service resources-checker && started="$started resources-checker"
 }
 

@@ -7,7 +7,6 @@ folder=/etc/resources
 name=resources-tracker
 inspector=resources-inspector
 checker=resources-checker
-results_mount=var-lib-resources-checker-results.mount
 
 [ "$(id -u)" = 0 ] || {
   echo 'resources: only root can remove the tracker' >&2
@@ -47,10 +46,6 @@ remove_service() {
     systemctl disable --now $service.service >/dev/null 2>&1 || true
     [ ! -e $folder/start ] || stop_launched $service >/dev/null 2>&1 </dev/null || true
   done
-  if [ -e /etc/systemd/system/$results_mount ]; then
-    systemctl disable --now $results_mount >/dev/null 2>&1 || true
-    rm /etc/systemd/system/$results_mount
-  fi
   if dpkg-query --status $name >/dev/null 2>&1; then
     dpkg --purge $name >/dev/null
   elif rpm --query $name >/dev/null 2>&1; then

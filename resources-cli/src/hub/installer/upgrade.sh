@@ -93,12 +93,7 @@ swap_container() {
   set_aside "$1"
   running="$running $1"
   case $1 in
-  resources-tracker)
-    if [ -n "$hub_checker" ] && has_container resources-checker; then
-      mount_results "$(docker container inspect --format '{{.Config.User}}' resources-checker)"
-    fi
-    results=${results#/host} && run_tracker "$user" "${results:-/run/resources-checker}"
-    ;;
+  resources-tracker) results=${results#/host} && run_tracker "$user" "${results:-/run/resources-checker}" ;;
   resources-inspector) run_inspector "${user#*:}" ;;
   resources-checker) run_checker "$own_user" ;;
   esac
