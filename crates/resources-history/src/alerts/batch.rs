@@ -48,7 +48,8 @@ impl PendingWrites {
     }
 
     /// Whether the changes include an alert, an acknowledgement, a silence or a job.
-    pub(crate) fn has_events(&self) -> bool {
+    #[must_use]
+    pub fn has_events(&self) -> bool {
         !(self.entries.is_empty()
             && self.acknowledged.is_empty()
             && self.silences.is_empty()

@@ -58,7 +58,7 @@ async fn a_routine_update_is_stored_without_a_sync_and_undoes_no_later_change() 
         (Board::default(), AlertStore::open(&History::off()).unwrap());
     let mut write = |events: Vec<Event>| {
         events.into_iter().for_each(|event| board.apply(event, 1));
-        let is_synced = !board.pending().entries.is_empty();
+        let is_synced = board.pending().has_events();
         store.write(board.pending(), None).unwrap();
         board.mark_written();
         let stored = store.restore(1).unwrap().active.remove(0);
