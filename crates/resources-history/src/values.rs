@@ -94,7 +94,7 @@ struct Prefetched {
 }
 
 impl Values<'_> {
-    /// Speeds up further reads of these resources within `range_ms`. Each would otherwise pass over
+    /// Speeds up further reads of these resources within `range_ms`. Each would otherwise scan
     /// all fresh samples, whose rows mix all series of the host.
     pub(super) fn prefetch(
         &mut self,
@@ -153,7 +153,7 @@ impl Values<'_> {
 
     /// Reads whole series: all buckets in `range_ms`, oldest first, for the first few of
     /// `resource_ids`. It returns as many series as fit, with fewer than `limit` buckets in total.
-    /// They share one pass over the fresh samples, whose rows mix all series of the host.
+    /// They share one scan of the fresh samples, whose rows mix all series of the host.
     pub(super) fn whole_series(
         &self,
         tier: Tier,
@@ -253,7 +253,7 @@ impl Values<'_> {
         Ok(())
     }
 
-    /// Passes over the fresh and pending samples of these hours, and calls `each` with the index,
+    /// Scans the fresh and pending samples of these hours, and calls `each` with the index,
     /// the time and the value of each wanted value.
     fn scan(
         &self,

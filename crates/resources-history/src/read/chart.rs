@@ -36,7 +36,7 @@ pub struct Charts<'a> {
 }
 
 impl<'a> Charts<'a> {
-    /// Takes the snapshot. Charts of `resources` within `grid` then share one pass over the samples
+    /// Takes the snapshot. Charts of `resources` within `grid` then share one scan of the samples
     /// that are not packed yet; any other chart needs its own.
     pub fn of(
         view: View<'a>,

@@ -16,7 +16,7 @@ use crate::tier::Tier;
 use crate::values::View;
 
 /// How many pages of rows are read from the database at once, which takes a few MB. Every read has
-/// to pass over all of the host's samples that are not yet packed into blocks, as those are not
+/// to scan all of the host's samples that are not yet packed into blocks, as those are not
 /// separated by series. A separate read for each series would therefore take quadratic time.
 const PAGES_PER_READ: usize = 32;
 
