@@ -8,8 +8,8 @@
 //!
 //! The wait before the next session is random. Its upper bound starts at 0.1 s and doubles up to
 //! 3 s. In a cluster the next session uses the next node. Credentials that are refused at startup
-//! end the program, because somebody has to fix them. A later refusal is retried after at most
-//! 30 s.
+//! end the program, because somebody has to fix them. A later refusal is retried, with a bound
+//! that starts at 1 s and doubles up to 30 s while the refusals continue.
 
 mod outage_log;
 
@@ -37,8 +37,12 @@ use crate::telemetry::metrics::{self, LinkMetrics};
 /// A session that was up for this long counts as healthy, and resets the backoff.
 const HEALTHY_AFTER: Duration = Duration::from_secs(10);
 
-/// The longest wait before the next attempt after a refusal. It is long because a refusal usually
-/// lasts until somebody changes a setting.
+/// The longest wait after the first refusal in a row. It is short even after many outages, because
+/// a broker also refuses for a moment while it stops or reloads.
+const FIRST_WAIT_REFUSED: Duration = Duration::from_secs(1);
+
+/// The longest wait after many refusals in a row, which usually last until somebody changes a
+/// setting.
 const MAX_WAIT_REFUSED: Duration = Duration::from_secs(30);
 
 /// How long closing one connection may take.
@@ -312,13 +316,16 @@ impl LinkStatus {
 
 /// Runs one session after another, with a backoff between them, until the link is closed.
 async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker: impl Worker<C>) {
-    let mut backoff = Backoff::default();
+    let mut after_outage = Backoff::default();
+    let mut after_refusal =
+        Backoff::new(FIRST_WAIT_REFUSED, MAX_WAIT_REFUSED).expect("the bounds are in order");
     let mut node = None;
     while let Some(error) = run_session(connector, &link, &mut worker, &mut node).await {
         let up_time = link.take_up_time();
         let healthy_for = up_time.filter(|time| *time >= HEALTHY_AFTER);
         if healthy_for.is_some() {
-            backoff.reset();
+            after_outage.reset();
+            after_refusal.reset();
         }
         let (reason, is_refused) = match error {
             SessionError::Unreachable(reason) => (reason, false),
@@ -332,10 +339,12 @@ async fn run_sessions<C: Connector>(connector: &C, link: LinkStatus, mut worker:
             break;
         }
         link.show(LinkState::Down { reason });
-        let mut wait = backoff.next_wait();
-        if is_refused {
-            wait = (wait * 10).min(MAX_WAIT_REFUSED);
-        }
+        let wait = if is_refused {
+            after_refusal.next_wait()
+        } else {
+            after_refusal.reset();
+            after_outage.next_wait()
+        };
         if link.closing.run_until_cancelled(sleep(wait)).await.is_none() {
             break;
         }

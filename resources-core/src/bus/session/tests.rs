@@ -91,3 +91,29 @@ async fn a_refusal_is_retried_once_the_link_was_up() {
     until(&mut link, LinkState::Up).await;
     links.close().await;
 }
+
+/// The longest wait of 50 links that were up, and are then refused after these `errors`.
+async fn longest_wait_after(errors: &[SessionError]) -> Duration {
+    let mut longest = Duration::ZERO;
+    for _ in 0..50 {
+        let mut plan = vec![Ok(vec![Event::Unblocked])];
+        plan.extend(errors.iter().cloned().map(Err));
+        plan.extend([Err(SessionError::Refused("last".to_owned())), Ok(vec![Event::Unblocked])]);
+        let (links, mut link) = start(plan);
+        until(&mut link, LinkState::Down { reason: "last".to_owned() }).await;
+        let refused_at = tokio::time::Instant::now();
+        until(&mut link, LinkState::Up).await;
+        longest = longest.max(refused_at.elapsed());
+        links.close().await;
+    }
+    longest
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_refusals_in_a_row_make_a_link_wait_long() {
+    let (outages, refusals) = (vec![SessionError::unreachable("away"); 6], vec![refused(); 6]);
+    let (short, long) = (Duration::from_secs(2), Duration::from_secs(31));
+    assert!(longest_wait_after(&outages).await < short);
+    assert!(longest_wait_after(&[&refusals[..], &outages].concat()).await < short);
+    assert!((short..long).contains(&longest_wait_after(&refusals).await));
+}
