@@ -47,11 +47,9 @@ pub(super) struct PersistentEngine {
     removals: Vec<(usize, ReportMessage)>,
     /// Alerts that are not yet stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
-    /// Whether any of `alerts` is more than a *routine update*, which changes only the text or the
-    /// value of an open alert.
+    /// Whether any of `alerts` is more than a [routine update](AlertMessage::is_routine_update).
     has_urgent_alert: bool,
-    /// The last published episode of each open alert that recurs, by its id. An update that begins
-    /// or ends an episode may notify, so it is not routine.
+    /// The last published episode of each open alert that recurs, by its id.
     episodes: HashMap<Box<str>, Recurrence>,
     /// Whether the stored alerts may include any that are not routine updates.
     has_stored_urgent: bool,
@@ -201,7 +199,7 @@ impl PersistentEngine {
                 Some(episode) => self.episodes.insert(alert.id.clone(), episode),
                 None => self.episodes.remove(&alert.id),
             };
-            self.has_urgent_alert |= !alert.is_update || episode != episode_before;
+            self.has_urgent_alert |= !alert.is_routine_update(episode_before);
             self.alerts.push((alert, trace));
         }
     }

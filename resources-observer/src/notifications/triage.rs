@@ -198,7 +198,7 @@ impl Triage {
         }
         let revised = episode.revised.insert(alert.clone().into());
         (revised.is_update, revised.repeat) = (false, episode.raised.repeat);
-        if progress.recurrence == before.recurrence {
+        if alert.is_routine_update(before.recurrence) {
             self.episodes.revised.insert(alert.id.clone());
         } else {
             self.episodes.changed.insert(alert.id.clone());

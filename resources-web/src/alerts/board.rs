@@ -183,7 +183,7 @@ impl Board {
         {
             return;
         }
-        let is_routine = alert.is_update && progress.recurrence == before.recurrence;
+        let is_routine = alert.is_routine_update(before.recurrence);
         // An alert is dormant while its problem is absent but expected to return. It then keeps the
         // text and the values of the last episode.
         let mut entry = match progress.is_dormant() {

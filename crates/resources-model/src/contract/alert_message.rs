@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::decode::{is_false, or_default};
 use super::range::{time, written};
 use super::{
-    Alert, AlertItem, AlertProgress, AlertState, DisplayName, Labels, LogLines, Rejection,
-    parse_object,
+    Alert, AlertItem, AlertProgress, AlertState, DisplayName, Labels, LogLines, Recurrence,
+    Rejection, parse_object,
 };
 
 /// The whole message on `<host>.alert`. [`Alert`] reads the same bytes without the other fields.
@@ -157,6 +157,14 @@ impl AlertMessage {
     #[must_use]
     pub fn progress(&self) -> AlertProgress {
         self.progress.as_deref().copied().unwrap_or_default()
+    }
+
+    /// Whether this is a *routine update*, which changes only the text or the value of an open alert
+    /// and so need not be stored at once. An update that begins or ends an episode is not routine, as
+    /// it may notify. `before` is the recurrence in the alert's previous message.
+    #[must_use]
+    pub fn is_routine_update(&self, before: Option<Recurrence>) -> bool {
+        self.is_update && self.progress().recurrence == before
     }
 
     /// When the alert's latest episode began.
