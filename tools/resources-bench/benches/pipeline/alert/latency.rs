@@ -75,8 +75,7 @@ fn measures(context: &Context) -> anyhow::Result<(Vec<Message>, usize)> {
     Ok((messages, (0..count).filter(|number| is_busy(*number)).count()))
 }
 
-/// Runs one round of the baseline, which uses the same queues and writes to disk as often, but runs
-/// none of our programs.
+/// Runs one round of the baseline, which uses the same queues but runs none of our programs.
 async fn bare_round(context: &Context) -> anyhow::Result<Percentiles> {
     let (messages, wanted) = measures(context)?;
     let (url, exchange) = (context.broker.url(), unique_exchange());
