@@ -41,7 +41,7 @@ pub(crate) async fn backlog(url: &str, send_every: Duration) -> Span {
             }
         }
     };
-    in_time("the backlog is over", steady).await;
+    in_time("the backlog is over; stop other work, or lower CHAOS_HOSTS", steady).await;
     bus.close().await;
     span
 }
