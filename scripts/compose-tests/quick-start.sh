@@ -15,6 +15,8 @@ is_healthy() { anna 'docker compose ps --all' | awk '{ print } /Created|Exited|s
 
 check_ping() { answers checks "any(.checks[]; .name == \"router\" and .verdict == \"$1\")"; }
 
+shown_remedy() { get /api/v1/checks | jq -er '[.. | strings | capture("run on the host: (?<it>.*)").it][0]'; }
+
 boot_hub
 boot web-01 192.0.2.2
 start_phone
@@ -130,7 +132,9 @@ quiet on_phone curl -fsS --cacert "$machines/authority.pem" "$url"
 step 'ping, with the remedy that the check shows, and a reboot'
 printf '[check.router]\nurl = "ping://192.0.2.2"\nevery = "1s"\n' >>"$clone/deploy/checks.toml"
 wait_for 120 check_ping unknown
-remedy=$(get /api/v1/checks | jq -er '[.. | strings | capture("run on the host: (?<it>.*)").it][0]')
+# A check is also unknown before its first result.
+wait_for 120 shown_remedy
+remedy=$(shown_remedy)
 quiet on hub bash -c "$remedy"
 wait_for 120 check_ping up
 reboot hub
