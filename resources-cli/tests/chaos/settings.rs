@@ -89,7 +89,7 @@ impl Settings {
     /// A short run has no calm time: most of its episodes are after the last fault.
     pub(crate) fn calms(&self) -> Calms {
         let count = if self.duration + after(self.duration) >= LONG_RUN { 2 } else { 0 };
-        Calms { count, time: Duration::from_secs(25) + 2 * self.send_every.max_period() }
+        Calms { count, time: Duration::from_secs(45) + 2 * self.send_every.max_period() }
     }
 }
 

@@ -16,9 +16,16 @@ use crate::settings::LONG_RUN;
 /// As in [`RULES`](super::RULES).
 const OFFLINE_AFTER_MS: u64 = 8_000;
 
-/// After this long without a fault, an outage must have its alert. Links reconnect within 5 s,
-/// older samples may arrive after that, and the observer checks for offline hosts once a second.
-const NOTICED_AFTER_MS: u64 = OFFLINE_AFTER_MS + 12_000;
+/// Links reconnect within 5 s of a fault, older samples may arrive after that, and the observer
+/// checks for offline hosts once a second.
+const RECOVERED_AFTER_MS: u64 = 12_000;
+
+/// After this long without a fault, a busy time must have its alert.
+const BUSY_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + 8_000;
+
+/// The same for an outage. After a downtime, the observer compares the hosts' clocks with its own
+/// for 30 s before it reports any host as offline.
+const OUTAGE_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + 30_000;
 
 /// Engine and notifier may both raise an alert about the pipeline within this time.
 const SAME_TICK_MS: u64 = 1_000;
@@ -115,7 +122,7 @@ fn verify_threshold_alerts(
             episode.raised.since_ms < planned.from_ms
                 && cleared_ms.is_none_or(|cleared_ms| cleared_ms > planned.from_ms)
         };
-        let must_be_seen = longest_time_without_fault(planned, faults) >= NOTICED_AFTER_MS
+        let must_be_seen = longest_time_without_fault(planned, faults) >= BUSY_NOTICED_AFTER_MS
             && !all.iter().any(is_still_active);
         assert!(alert_count == 1 || !must_be_seen, "{planned:?} has no alert; faults {faults:?}");
         seen += alert_count;
@@ -135,7 +142,7 @@ fn verify_offline_alerts(
 ) -> String {
     // The last samples before an outage wait for one send period, and the observer waits for
     // another.
-    let noticed_after_ms = NOTICED_AFTER_MS + 2 * send_every.as_millis() as u64;
+    let noticed_after_ms = OUTAGE_NOTICED_AFTER_MS + 2 * send_every.as_millis() as u64;
     let absences_of = |host: &str| {
         let is = |planned: &&Planned| planned.kind == "away" && planned.host == host;
         planned.iter().filter(is).cloned().collect::<Vec<_>>()
