@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::Acknowledgement;
+use resources_model::contract::Acknowledgement;
 
 fuzz_target!(|body: &[u8]| {
     let Ok(message) = Acknowledgement::decode("web.acknowledgement", body) else { return };

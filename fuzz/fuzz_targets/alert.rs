@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::Alert;
+use resources_model::contract::Alert;
 
 fuzz_target!(|body: &[u8]| {
     let Ok(message) = Alert::decode("web.alert", body) else { return };

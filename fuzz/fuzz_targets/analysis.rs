@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::{Analysis, Coverage};
+use resources_model::contract::{Analysis, Coverage};
 
 fuzz_target!(|body: &[u8]| {
     assert!(Coverage::of_body(body).unreadable.len() <= Coverage::MAX_UNREADABLE);

@@ -3,7 +3,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::{Analysis, AnalysisMessage, Earlier};
+use resources_model::contract::{Analysis, AnalysisMessage, Earlier};
 
 const KEY: &str = "web.analysis";
 const NEWEST: &[u8] =

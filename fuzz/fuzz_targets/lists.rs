@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::List;
+use resources_model::contract::List;
 
 fuzz_target!(|body: &[u8]| {
     let lists = List::all_of_body(body);

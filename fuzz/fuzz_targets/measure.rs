@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::Measure;
+use resources_model::contract::Measure;
 
 fuzz_target!(|body: &[u8]| {
     let Ok(message) = Measure::decode("web.measure", body, 0) else { return };

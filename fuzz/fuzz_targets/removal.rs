@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::Removal;
+use resources_model::contract::Removal;
 
 fuzz_target!(|body: &[u8]| {
     let Ok(message) = Removal::decode("web.removal", body) else { return };

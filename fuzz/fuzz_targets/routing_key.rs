@@ -2,7 +2,7 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::contract::{RoutingKey, Topic};
+use resources_model::contract::{RoutingKey, Topic};
 
 fuzz_target!(|text: &str| {
     if let Ok(key) = text.parse::<RoutingKey>() {

@@ -2,8 +2,8 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use resources_core::calendar::TimeZone;
-use resources_core::contract::SilenceMessage;
+use resources_model::calendar::TimeZone;
+use resources_model::contract::SilenceMessage;
 
 /// A time zone that accepts any name, and whose offset changes every few months.
 struct Zone;

@@ -3,7 +3,7 @@
 
 use libfuzzer_sys::fuzz_target;
 use resources_core::bus::BrokerUrl;
-use resources_core::text;
+use resources_model::text;
 
 fuzz_target!(|value: &str| {
     drop((text::parse_duration(value), text::parse_size(value), text::parse_switch(value)));

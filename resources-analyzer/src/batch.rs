@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use futures_util::FutureExt as _;
 use futures_util::future::Either;
-use resources_core::contract::Topic;
+use resources_model::contract::Topic;
 use tokio::time::{Instant, sleep_until};
 
 use crate::config::Settings;

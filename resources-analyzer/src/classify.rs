@@ -1,10 +1,10 @@
 //! Computes the levels (LOW, MEDIUM or HIGH) of a measure, which is a tracker's sample, from its
 //! host's thresholds. This module does no I/O and reads no clock.
 
-use resources_core::contract::{
+use resources_model::contract::{
     Level, Levels, Measure, ReceivedMeasure, ResourceLevel, ResourceThresholds,
 };
-use resources_core::metric::{Family, Sample};
+use resources_model::metric::{Family, Sample};
 use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 
 /// Gives every resource of `measure` a level, according to its host's thresholds.

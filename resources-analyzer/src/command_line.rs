@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use clap::Parser;
-use resources_core::editing::SettingsDir;
 use resources_core::service::{self, ServiceArgs};
 use resources_service::ShortHelp as _;
+use resources_service::editing::SettingsDir;
 
 use crate::config::AnalyzerArgs;
 

@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::TypedValueParser as _;
-use resources_core::editing::{SettingsDir, watch_settings};
 use resources_core::service::Failure;
 use resources_core::service::reload::Source;
 use resources_rules::levels::LevelRules;
+use resources_service::editing::{SettingsDir, watch_settings};
 use tokio::sync::watch;
 
 use crate::hosts::{Hosts, HostsFile};

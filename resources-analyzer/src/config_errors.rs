@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{ConfigError, Heartbeat, Report, ReportMessage, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
+use resources_model::contract::{ConfigError, Heartbeat, Report, ReportMessage, Topic};
 use tokio::sync::watch;
 use tokio::time::timeout;
 

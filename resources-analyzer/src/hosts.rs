@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{HostName, Labels};
-use resources_core::editing::{EditError, Editable, ParseError, Part, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::Format;
 use resources_core::service::settings_file::{self, SettingsFileError, SpannedError};
+use resources_model::contract::{HostName, Labels};
+use resources_service::editing::{EditError, Editable, ParseError, Part, overlay};
 use serde::Deserialize;
 use toml::{Spanned, Table};
 

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::contract::{HostName, Labels, Measure, ReceivedMeasure, System};
+use resources_model::contract::{HostName, Labels, Measure, ReceivedMeasure, System};
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 

@@ -6,9 +6,9 @@ use std::process::ExitCode;
 
 use resources_analyzer::{CommandLine, report_config_errors, run_reloading};
 use resources_core::bus::Bus;
-use resources_core::editing;
 use resources_core::service::reload::Source;
 use resources_core::service::{self, Failure, Unit};
+use resources_service::editing;
 use tokio_util::sync::CancellationToken;
 
 /// mimalloc is used because each measure needs about 40 allocations, which are made on one thread

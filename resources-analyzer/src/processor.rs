@@ -3,9 +3,9 @@
 
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Message};
-use resources_core::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
 use resources_core::service::{RejectionLog, now_ms};
 use resources_core::telemetry::{Span, metrics};
+use resources_model::contract::{Kind, Levels, ReceivedMeasure, Rejection, RoutingKey, Topic};
 use resources_rules::levels::{HostLevelRules, LevelRules};
 use tokio::sync::watch;
 use tokio::time::Instant;

@@ -6,13 +6,13 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use resources_core::contract::Thresholds;
-use resources_core::editing::{EditError, Editable, ParseError, Part, overlay};
 use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
-use resources_core::text::parse_percentage;
+use resources_model::contract::Thresholds;
+use resources_model::text::parse_percentage;
 use resources_rules::join;
 use resources_rules::levels::{LevelRules, Resource};
+use resources_service::editing::{EditError, Editable, ParseError, Part, overlay};
 use serde_json::json;
 use toml::Table;
 

@@ -2,7 +2,7 @@
 //! alert may follow, so such an analysis does not wait for a batch.
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{HostName, Level, Levels};
+use resources_model::contract::{HostName, Level, Levels};
 
 /// Hosts are hashed into this many slots, so that memory does not grow with the fleet. A collision
 /// only affects how soon an analysis is published.
@@ -51,7 +51,7 @@ fn states_of_checks(body: &[u8]) -> Option<u32> {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::{List, Measure};
+    use resources_model::contract::{List, Measure};
     use serde_json::json;
 
     use super::*;

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use resources_core::bus::{BrokerUrl, Bus, BusArgs, BusConfig, LinkState, Protocol};
-use resources_core::contract::Topic;
 use resources_core::service::{self, Failure};
+use resources_model::contract::Topic;
 
 /// How long a command waits for its connections to close cleanly. It is short because the user is
 /// waiting for the prompt.

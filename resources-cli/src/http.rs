@@ -9,7 +9,7 @@ use reqwest::header::{ACCEPT, LOCATION};
 use reqwest::tls::TlsInfo;
 use reqwest::{Client, Response, StatusCode};
 use resources_core::service::{Failure, read_text};
-use resources_core::text::clean;
+use resources_model::text::clean;
 use resources_observer::http::{cause, client};
 use resources_web::protocol::ApiErrorCode;
 use serde::de::DeserializeOwned;

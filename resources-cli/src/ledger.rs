@@ -10,8 +10,8 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::Measure;
-use resources_core::text::{EncodingError, is_utf16, without_mark};
+use resources_model::contract::Measure;
+use resources_model::text::{EncodingError, is_utf16, without_mark};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::sequences::Sequences;

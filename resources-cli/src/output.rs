@@ -3,9 +3,9 @@
 use std::io::{ErrorKind, Write as _};
 use std::time::{Duration, UNIX_EPOCH};
 
-use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::Failure;
-use resources_core::text::{escape_direction_marks, is_direction_mark};
+use resources_model::contract::MAX_TIME_MS;
+use resources_model::text::{escape_direction_marks, is_direction_mark};
 use serde::Serialize;
 
 /// Prints `text` to standard output, and escapes characters that change the text direction. A

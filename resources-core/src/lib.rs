@@ -16,17 +16,13 @@
 //! all that they have in common.
 
 pub mod bus;
+mod model;
 pub mod service;
 pub mod telemetry;
 #[cfg(feature = "test-support")]
 pub mod test_support;
 
-pub use resources_model::{alerts, calendar, checks, contract, glob, metric, text, usual};
-/// Shared by the programs of Resources; may change at any time.
-#[doc(hidden)]
-pub use {
-    resources_model::threshold as limit, resources_service::editing, resources_service::trust,
-};
+pub use model::{alerts, calendar, checks, contract, glob, metric, text, usual};
 
 /// For fuzzing only; may change at any time.
 #[cfg(fuzzing)]

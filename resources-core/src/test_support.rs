@@ -28,7 +28,7 @@ pub use virtual_host::SHARED_BROKER_DIRECTORY as SHARED_BROKER_FOLDER;
 pub use virtual_host::{SHARED_BROKER_DIRECTORY, VirtualHost};
 
 use crate::bus::{BrokerUrl, Bus, BusConfig, BusFiles, Delivery, Names, Subscription, TlsFiles};
-use crate::contract::Report;
+use resources_model::contract::Report;
 
 /// URL of a broker that tests share: the one in `RESOURCES_TEST_BROKER_URL`, or a node started for
 /// them. Each test uses an exchange of its own, see [`unique_exchange`].

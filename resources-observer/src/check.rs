@@ -4,9 +4,9 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use resources_core::editing::{self, Part, SettingsDir};
 use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, read_text};
+use resources_service::editing::{self, Part, SettingsDir};
 
 use crate::alerts::Rules;
 use crate::notifications::{ActiveConfig, Channels};

@@ -4,10 +4,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Parser};
-use resources_core::editing::{self, SettingsDir};
 use resources_core::service::{self, Failure, ServiceArgs};
-use resources_core::text::Word;
+use resources_model::text::Word;
 use resources_service::ShortHelp as _;
+use resources_service::editing::{self, SettingsDir};
 use resources_store::Location;
 use tokio::sync::watch;
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{AlertMessage, HostName, TraceParent};
+use resources_model::contract::{AlertMessage, HostName, TraceParent};
 use resources_rules::Rules;
 use resources_store::FallbackReason;
 

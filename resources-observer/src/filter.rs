@@ -34,8 +34,8 @@ mod value;
 
 use std::fmt;
 
-use resources_core::contract::{AlertKind, Kind};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{AlertKind, Kind};
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 

@@ -4,11 +4,11 @@
 use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
-use resources_core::contract::{
-    ConfigError, Heartbeat, MAX_BODY_BYTES, Report, ReportMessage, Topic,
-};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
+use resources_model::contract::{
+    ConfigError, Heartbeat, MAX_BODY_BYTES, Report, ReportMessage, Topic,
+};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep};
 
@@ -104,7 +104,7 @@ pub(crate) fn message(status: WorkerStatus, timestamp_ms: u64) -> Option<Message
 #[cfg(test)]
 mod tests {
     use resources_core::bus::{Bus, BusConfig, Source, Start};
-    use resources_core::contract::{ChannelStatus, CheckRule};
+    use resources_model::contract::{ChannelStatus, CheckRule};
     use resources_rules::Rules;
     use tokio::time::timeout;
 

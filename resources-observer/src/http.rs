@@ -4,7 +4,7 @@ use std::error::Error;
 use std::time::Duration;
 
 use reqwest::{Client, ClientBuilder, redirect};
-use resources_core::trust::Trust;
+use resources_service::trust::Trust;
 
 /// A client whose requests end after `timeout`. It trusts the system's certificate authorities, or
 /// those in the file that `SSL_CERT_FILE` names. It follows no redirects, and ignores proxy

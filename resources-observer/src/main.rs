@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use resources_core::service::{self, Failure};
-use resources_core::text::escape_direction_marks;
+use resources_model::text::escape_direction_marks;
 use resources_observer::{CommandLine, check_rules_with_dashboard};
 use tokio_util::sync::CancellationToken;
 

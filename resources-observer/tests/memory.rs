@@ -3,7 +3,7 @@
 
 use std::alloc::System;
 
-use resources_core::contract::{Alert, AlertKind, AlertState, Analysis};
+use resources_model::contract::{Alert, AlertKind, AlertState, Analysis};
 use resources_observer::alerts::{Engine, Rules};
 use stats_alloc::{INSTRUMENTED_SYSTEM, StatsAlloc};
 

@@ -43,7 +43,7 @@ use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{
+use resources_model::contract::{
     Coverage, CpuModes, HostName, MAX_INTEGER, Measure, Memory, System, Usage,
 };
 
@@ -224,7 +224,7 @@ impl HostReader {
     /// Reports which sources could not be read for `measure`, the latest reading.
     #[cfg(target_os = "linux")]
     pub(crate) fn coverage(&self, measure: &Measure) -> Coverage {
-        use resources_core::contract::{Unreadable, UnreadableCode};
+        use resources_model::contract::{Unreadable, UnreadableCode};
 
         let cpu = (!self.backend.is_cpu_counted()).then_some(UnreadableCode::CpuMissing);
         let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
@@ -389,7 +389,7 @@ mod tests {
     #[cfg(target_os = "linux")]
     #[test]
     fn a_cpu_without_counters_is_named_as_unreadable() {
-        use resources_core::contract::UnreadableCode;
+        use resources_model::contract::UnreadableCode;
 
         let mut host_reader = HostReader::new(&CollectSettings::default());
         let is_named = |host_reader: &mut HostReader| {

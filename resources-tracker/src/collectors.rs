@@ -36,7 +36,7 @@ pub fn collector_descriptions() -> Vec<Description> {
 
 /// The list of each collector without items, in the order of their names. Unlike
 /// [`Description::list`], each has the fields that the collector's `annotate` adds.
-pub fn collector_outlines() -> Vec<resources_core::contract::List> {
+pub fn collector_outlines() -> Vec<resources_model::contract::List> {
     let outline = |collector: Box<dyn Collector>| {
         let mut list = collector.describe().list();
         collector.annotate(&mut list);
@@ -47,7 +47,7 @@ pub fn collector_outlines() -> Vec<resources_core::contract::List> {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::ItemState;
+    use resources_model::contract::ItemState;
 
     use super::*;
     use crate::lists::{Host, ReadError};

@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use resources_core::checks;
-use resources_core::contract::{HostName, Labels, List};
-use resources_core::glob::Glob;
 use resources_core::service::{Failure, parse_duration};
-use resources_core::text::{Word, list, parse_percentage, parse_size};
+use resources_model::checks;
+use resources_model::contract::{HostName, Labels, List};
+use resources_model::glob::Glob;
 use resources_model::millis::HOUR_MS;
+use resources_model::text::{Word, list, parse_percentage, parse_size};
 
 use crate::collect::{BackendKind, CollectSettings, CollectorArgs, ProcessSettings, services};
 use crate::collectors::collector_descriptions;

@@ -17,7 +17,7 @@ mod wanted;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use resources_core::contract::{Column, Item, List, MAX_INTEGER};
+use resources_model::contract::{Column, Item, List, MAX_INTEGER};
 
 use self::line::{Line, Series};
 use self::wanted::MAX_UNIT;

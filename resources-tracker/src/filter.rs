@@ -1,6 +1,6 @@
 //! Filters the names of disks, interfaces and collectors by include and exclude globs.
 
-use resources_core::glob::{Glob, GlobError};
+use resources_model::glob::{Glob, GlobError};
 
 /// Admits a name that matches one of the included globs (all names when there are none) and
 /// none of the excluded ones.

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 /// The current hostname.
 ///

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::{Item, List, LogLines};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, List, LogLines};
 
 use crate::regular_file::{self, modified_ms};
 

@@ -32,8 +32,8 @@ mod textfile;
 mod windows;
 
 use resources_core::bus::Bus;
-use resources_core::contract::List;
 use resources_core::service::Failure;
+use resources_model::contract::List;
 use resources_model::quantity::size;
 use tokio_util::sync::CancellationToken;
 
@@ -58,7 +58,7 @@ pub use self::windows::service::{run_service, stop_with_service};
 /// Entry points for the fuzz targets. They may change at any time.
 #[doc(hidden)]
 pub mod fuzz {
-    use resources_core::contract::List;
+    use resources_model::contract::List;
 
     use crate::textfile::{Content, Format};
 
@@ -84,7 +84,7 @@ pub mod fuzz {
         let mut list = List::new("ups", 1000);
         let devices = crate::nut::converse(responses, std::io::sink()).ok()?;
         list.items =
-            devices.iter().map(|it| resources_core::contract::Item::new(&it.name)).collect();
+            devices.iter().map(|it| resources_model::contract::Item::new(&it.name)).collect();
         Some(list)
     }
 

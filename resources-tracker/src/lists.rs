@@ -14,7 +14,7 @@ mod store;
 use std::fmt;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::List;
+use resources_model::contract::List;
 
 use self::kinds::Kinds;
 use self::readers::{Progress, Readers};

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use resources_core::service::{self, Failure};
-use resources_core::text::escape_direction_marks;
+use resources_model::text::escape_direction_marks;
 use resources_tracker::{CommandLine, message_once};
 
 const NAME: &str = "resources-tracker";

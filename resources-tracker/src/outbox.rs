@@ -27,8 +27,8 @@ use futures_util::StreamExt as _;
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, Bus, Link, LinkState, PublishError, Publisher};
-use resources_core::contract::{HostName, RoutingKey};
 use resources_core::service::{PartHealth, now_ms};
+use resources_model::contract::{HostName, RoutingKey};
 use tokio::sync::watch;
 use tokio::time::Instant;
 

@@ -1,7 +1,7 @@
 //! Defines [`Sample`], an encoded measure on its way from the sampler to the broker.
 
 use resources_core::bus::Message;
-use resources_core::contract::{
+use resources_model::contract::{
     Coverage, HostName, Kind, List, Measure, MeasureMessage, RoutingKey, Topic,
 };
 

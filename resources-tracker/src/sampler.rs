@@ -5,12 +5,12 @@ mod timer;
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Link, Message};
-use resources_core::contract::{
+use resources_core::service::now_ms;
+use resources_core::telemetry::begin_trace;
+use resources_model::contract::{
     Coverage, HostName, Kind, Labels, List, MAX_BODY_BYTES, Measure, MeasureMessage, RoutingKey,
     Topic,
 };
-use resources_core::service::now_ms;
-use resources_core::telemetry::begin_trace;
 use tokio::sync::watch;
 
 use self::timer::Timer;

@@ -7,7 +7,7 @@ mod target;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 
 use self::fetch::fetch;
 use crate::exposition::SeriesSet;

@@ -10,9 +10,9 @@ mod congestion;
 
 use std::time::Duration;
 
-use resources_core::contract::MeasureMessage;
 use resources_core::service::parse_duration;
-use resources_core::text::clean;
+use resources_model::contract::MeasureMessage;
+use resources_model::text::clean;
 
 use self::changes::ChangeDetector;
 use self::congestion::Congestion;

@@ -15,8 +15,8 @@ mod watch;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState, List};
 
 use self::content::{RESEND, is_skipped, kind_and_format};
 use self::file::{Change, File, FileReading, GRACE_MS, unreadable};

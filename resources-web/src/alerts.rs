@@ -8,7 +8,7 @@
 mod board;
 
 use resources_core::bus::Delivery;
-use resources_core::contract::{
+use resources_model::contract::{
     Acknowledgement, AlertMessage, Heartbeat, HostSettings, Kind, Rejection, Removal, Report,
     ReportMessage, RoutingKey, SilenceMessage,
 };

@@ -38,7 +38,7 @@ mod uptime;
 mod users;
 mod usual;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 use crate::error::{ApiError, ApiResult};
 

@@ -15,11 +15,11 @@ use std::collections::BTreeMap;
 use std::num::NonZeroU16;
 use std::sync::Arc;
 
-use resources_core::checks::{
+use resources_model::checks::{
     CauseCode, DISPLAY_NAME, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET,
     Verdict, Vote, agree,
 };
-use resources_core::contract::{DisplayName, Item, ItemState, List};
+use resources_model::contract::{DisplayName, Item, ItemState, List};
 use resources_model::jobs::PREFIX;
 
 pub(crate) use self::jobs::{ReportedJobs, result_of_run};

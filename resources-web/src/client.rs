@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 use crate::protocol::{
     Alerts, Changes, DEFAULT_INTERVAL_MS, Field, HostMetrics, Info, MAX_ACTIVE, Message, PROTOCOL,

@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use axum::http::HeaderName;
 use clap::Args;
-use resources_core::editing::SettingsDir;
 use resources_core::service::{Failure, file_parser, parse_duration};
-use resources_core::text::{parse_listen_address, parse_switch};
 use resources_history::defaults::MAX_HOSTS;
 use resources_history::{Location, Retention};
+use resources_model::text::{parse_listen_address, parse_switch};
+use resources_service::editing::SettingsDir;
 use resources_service::hub_layout::HubLayout;
 
 use crate::base_path::BasePath;

@@ -15,10 +15,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use resources_core::bus::{Bus, Delivery, Position, Receipt, Source, Start, Subscription};
-use resources_core::contract::{Analysis, AnalysisMessage, Kind, Rejection, Removal};
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::{Span, metrics};
 use resources_history::handover::{Handover, Received};
+use resources_model::contract::{Analysis, AnalysisMessage, Kind, Rejection, Removal};
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 

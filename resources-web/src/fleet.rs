@@ -30,7 +30,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_core::contract::{AnalysedSample, Analysis, DisplayName, HostName, List};
+use resources_model::contract::{AnalysedSample, Analysis, DisplayName, HostName, List};
 
 use crate::protocol::{
     Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker,

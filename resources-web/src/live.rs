@@ -30,9 +30,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use resources_core::bus::{Link, LinkState};
-use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName, List};
 use resources_core::service::now_ms;
 use resources_history::HistoryState;
+use resources_model::contract::{AnalysedSample, AnalysisMessage, HostName, List};
 use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::MAX_TIME_MS;
+use resources_model::contract::MAX_TIME_MS;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde_json::{Value, json};
 

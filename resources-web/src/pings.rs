@@ -13,8 +13,8 @@ use std::sync::{Mutex, OnceLock};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Message, PublishError, Publisher};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
+use resources_model::contract::{Topic, TraceParent};
 use resources_model::jobs::{HEARTBEAT_MS, Output, PING_KEY, Ping, PingMessage, Signal};
 use resources_service::lock;
 use tokio::sync::Notify;

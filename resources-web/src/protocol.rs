@@ -66,7 +66,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use resources_core::bus::Link;
-use resources_core::contract::{
+use resources_model::contract::{
     Analysis, HostName, Labels, Process, ResourceThresholds, System, Unreadable, UnreadableCode,
 };
 use serde::{Deserialize, Serialize, Serializer};

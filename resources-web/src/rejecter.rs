@@ -6,8 +6,8 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use resources_core::bus::{Bus, Delivery, PublishError, Publisher};
-use resources_core::contract::Rejection;
 use resources_core::service::{RejectionLog, within};
+use resources_model::contract::Rejection;
 use tokio::time::Instant;
 
 /// The maximum number of rejections in flight. Further invalid messages are only counted, and stay

@@ -10,10 +10,10 @@ mod steps;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use resources_core::contract::{HostName, Labels};
-use resources_core::metric::MetricName;
 use resources_history::read::{Charts, Grid, Series};
 use resources_history::{Tier, View};
+use resources_model::contract::{HostName, Labels};
+use resources_model::metric::MetricName;
 use resources_rules::levels::{HostLevelRules, LevelRules, Resource};
 use resources_rules::replay::{Draft, Outcome, Replay, ReplayStep};
 use resources_rules::{HostRules, Rules};

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use resources_accounts::oidc::Provider;
 use resources_core::bus::Bus;
-use resources_core::editing::Part;
 use resources_history::{History, Reader};
+use resources_service::editing::Part;
 use resources_status::Cache;
 use tokio::sync::{Mutex, Semaphore, watch};
 use tokio_util::sync::CancellationToken;

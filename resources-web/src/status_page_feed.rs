@@ -11,9 +11,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::checks::Verdict;
 use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
+use resources_model::checks::Verdict;
 use resources_model::jobs;
 use resources_service::atomic_file;
 use resources_status::{

@@ -15,11 +15,11 @@ mod timeline;
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
-use resources_core::checks::Verdict;
-use resources_core::contract::HostName;
 use resources_history::Reader;
 use resources_history::alerts::{absences, job_spans};
 use resources_history::spans::{check_names, host_names};
+use resources_model::checks::Verdict;
+use resources_model::contract::HostName;
 use resources_model::jobs::PREFIX;
 
 use crate::defaults::MAX_REPORTED_OUTAGES;

@@ -7,8 +7,8 @@
 
 use std::ops::Range;
 
-use resources_core::contract::Alert;
-use resources_core::metric::{Family, MetricName};
+use resources_model::contract::Alert;
+use resources_model::metric::{Family, MetricName};
 use resources_model::millis::DAY_MS;
 use rusqlite::{Connection, OptionalExtension as _};
 

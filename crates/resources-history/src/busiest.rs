@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{Analysis, Process};
+use resources_model::contract::{Analysis, Process};
 use serde_json::json;
 
 /// Width of a bucket, in seconds.

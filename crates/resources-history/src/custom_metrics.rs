@@ -1,6 +1,6 @@
 //! Keeps the last value of each custom metric that the scripts of a host send.
 
-use resources_core::contract::{Analysis, CustomMetric};
+use resources_model::contract::{Analysis, CustomMetric};
 
 use crate::defaults::CUSTOM_METRIC_SHOWN_MS;
 use serde::{Deserialize, Serialize};

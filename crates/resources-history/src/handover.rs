@@ -16,7 +16,7 @@ use std::sync::{Mutex, PoisonError};
 
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position};
-use resources_core::contract::{AnalysedSample, AnalysisMessage};
+use resources_model::contract::{AnalysedSample, AnalysisMessage};
 use tokio::sync::Notify;
 
 use crate::service_metrics::METRICS;

@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use resources_core::bus::Position;
-use resources_core::contract::{AnalysedSample, Analysis, AnalysisMessage, Kind, List, Removal};
+use resources_model::contract::{AnalysedSample, Analysis, AnalysisMessage, Kind, List, Removal};
 use resources_store::{Database, Location, OpenError, SteadyClock, begin_write};
 use rusqlite::Connection;
 

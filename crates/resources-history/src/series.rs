@@ -7,8 +7,8 @@
 
 use std::fmt::Write as _;
 
-use resources_core::contract::{Analysis, Column, CustomMetric, List, Network};
-use resources_core::metric::{Family, Metric, Sample};
+use resources_model::contract::{Analysis, Column, CustomMetric, List, Network};
+use resources_model::metric::{Family, Metric, Sample};
 
 use crate::defaults::{MAX_CHECK_SERIES, MAX_LIST_SERIES, MAX_SERIES, MAX_SERIES_NAME_BYTES};
 

@@ -9,7 +9,7 @@
 mod checks;
 mod hosts;
 
-use resources_core::contract::{Analysis, List};
+use resources_model::contract::{Analysis, List};
 use rusqlite::Connection;
 
 pub use checks::{CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, locations_of};

@@ -1,6 +1,6 @@
 //! The types in which the API lists the series that history stores for a host.
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
 
 /// The series that history stores for one host.

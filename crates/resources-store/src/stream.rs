@@ -149,8 +149,8 @@ fn spawn<F: Future<Output = ()>>(
 #[cfg(test)]
 mod tests {
     use resources_core::bus::{BusConfig, Message, Start};
-    use resources_core::contract::{Topic, TraceParent};
     use resources_core::test_support::in_time;
+    use resources_model::contract::{Topic, TraceParent};
 
     use super::*;
 

@@ -1,5 +1,5 @@
 use proptest::prelude::*;
-use resources_core::contract::{
+use resources_model::contract::{
     Analysis, Disk, HostName, Inodes, Memory, ReceivedMeasure, Rejection, System, Thresholds, Usage,
 };
 use resources_rules::levels::LevelTable;
@@ -162,7 +162,7 @@ fn a_measure_cannot_bring_levels_of_its_own() {
 
 #[test]
 fn an_analysis_over_the_limit_is_rejected() {
-    let limit = resources_core::contract::MAX_BODY_BYTES;
+    let limit = resources_model::contract::MAX_BODY_BYTES;
     let body = |bytes: usize| {
         let start = r#"{"cpu_percentage":1,"more":""#;
         format!("{start}{}\"}}", "x".repeat(bytes - start.len() - 2))
@@ -215,7 +215,7 @@ proptest! {
 
 #[test]
 fn an_earlier_sample_gets_the_levels_that_it_would_get_alone() {
-    use resources_core::contract::{Analysis, AnalysisMessage, Earlier};
+    use resources_model::contract::{Analysis, AnalysisMessage, Earlier};
 
     let text = "[default]\ncpu = { medium = 5, high = 30 }\ndisk = { medium = 1, high = 85 }";
     let rules = LevelRules::parse("t.toml", text).unwrap();

@@ -1,4 +1,4 @@
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 use super::*;
 

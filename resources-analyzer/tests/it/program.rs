@@ -4,11 +4,11 @@ use std::io::{BufRead as _, BufReader};
 use std::process::{Command, Output, Stdio};
 
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::{check_health, read_config_errors};
 use resources_core::test_support::{
     eventually, in_time, open_bus, served_metrics, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Topic, TraceParent};
 
 fn analyzer(arguments: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_resources-analyzer"))

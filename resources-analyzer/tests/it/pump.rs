@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use resources_analyzer::{Hosts, LevelRules, Settings};
 use resources_core::bus::{Bus, Message, Source};
-use resources_core::contract::{HostName, Kind, Level, MAX_BODY_BYTES, Measure, RoutingKey};
-use resources_core::contract::{Topic, TraceParent};
+use resources_model::contract::{HostName, Kind, Level, MAX_BODY_BYTES, Measure, RoutingKey};
+use resources_model::contract::{Topic, TraceParent};
 
 use crate::support::{
     Analyzer, analyses, in_memory, listen, next, next_analysis, over_rabbitmq, publish,

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use resources_analyzer::{LevelRules, Settings};
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source, Start, Subscription};
-use resources_core::contract::{Analysis, Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
 use resources_core::test_support;
+use resources_model::contract::{Analysis, Topic, TraceParent};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;

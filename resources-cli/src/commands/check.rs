@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use futures_util::stream::{self, StreamExt as _};
 use resources_checker::{Check, ChecksFile, DEFAULT_FILE, Outcome, Status, allow_open_files};
-use resources_core::checks::{CERTIFICATE_LEFT_PERCENT, Number};
-use resources_core::editing::{self, SettingsDir};
 use resources_core::service::reload::Source;
 use resources_core::service::{Failure, Unit, now_ms};
-use resources_core::text::number;
+use resources_model::checks::{CERTIFICATE_LEFT_PERCENT, Number};
 use resources_model::quantity::counted;
+use resources_model::text::number;
+use resources_service::editing::{self, SettingsDir};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 

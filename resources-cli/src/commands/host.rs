@@ -21,8 +21,8 @@ use std::path::PathBuf;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Args, Subcommand};
 use resources_core::bus::BusArgs;
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use tokio_util::sync::CancellationToken;
 
 use self::add::AddRequest;

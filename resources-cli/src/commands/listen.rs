@@ -12,8 +12,8 @@ use std::time::Duration;
 
 use clap::Args;
 use resources_core::bus::BusArgs;
-use resources_core::contract::Kind;
 use resources_core::service::{Failure, parse_duration};
+use resources_model::contract::Kind;
 use resources_model::quantity::counted;
 use resources_observer::filter::Filter;
 use tokio_util::sync::CancellationToken;

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use resources_core::bus::{BusArgs, BusConfig};
-use resources_core::contract::{HostName, Labels};
-use resources_core::editing::SettingsDir;
 use resources_core::service::Failure;
+use resources_model::contract::{HostName, Labels};
 use resources_observer::{Checked, check_rules_with_dashboard};
+use resources_service::editing::SettingsDir;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 

@@ -7,8 +7,8 @@ mod table;
 
 use clap::{Args, Subcommand};
 use resources_core::bus::{BusArgs, Delivery, Message, PublishError};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
+use resources_model::contract::{Topic, TraceParent};
 use serde::Deserialize;
 use tokio_util::sync::CancellationToken;
 

@@ -7,8 +7,8 @@ use std::time::SystemTime;
 
 use clap::Args;
 use resources_core::service::{Failure, Unit};
-use resources_core::text::Word;
 use resources_model::quantity::counted;
+use resources_model::text::Word;
 use resources_store::OpenError;
 use resources_store::repair::{DatabaseKind, Repaired};
 
@@ -83,7 +83,7 @@ fn examine_and_repair(database: &Database, name: &str, only_check: bool) -> Resu
     let Some(damage) = database.kind.examine(&path).map_err(Failure::failed)? else {
         return print(&format!("ok        {name}\n")).map(|()| true);
     };
-    print(&format!("damaged   {name}: {}\n", resources_core::text::plain_line(&damage)))?;
+    print(&format!("damaged   {name}: {}\n", resources_model::text::plain_line(&damage)))?;
     if only_check {
         return Ok(false);
     }

@@ -10,12 +10,12 @@ use std::time::Duration;
 use clap::Args;
 use resources_analyzer::{LevelRules, classify};
 use resources_core::bus::{BusArgs, Message, Protocol, PublishError};
-use resources_core::contract::{
+use resources_core::service::{Failure, now_ms, parse_duration};
+use resources_model::contract::{
     Acknowledgement, Alert, Analysis, AnalysisMessage, Kind, MAX_BODY_BYTES, Measure,
     ReceivedMeasure, Rejection, Removal, RoutingKey, Silence, Topic, TraceParent,
 };
-use resources_core::service::{Failure, now_ms, parse_duration};
-use resources_core::text::decode;
+use resources_model::text::decode;
 use tokio_util::sync::CancellationToken;
 
 use crate::broker::{self, Broker};

@@ -14,7 +14,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use resources_accounts::{Edit, Role, Users};
 use resources_core::service::{Failure, Unit, file_parser};
-use resources_core::text::clean;
+use resources_model::text::clean;
 use resources_web::{BasePath, Network};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};

@@ -14,7 +14,7 @@ use std::time::Duration;
 use clap::Args;
 use resources_core::bus::BusArgs;
 use resources_core::service::{Failure, file_parser, parse_duration};
-use resources_core::text::parse_percentage;
+use resources_model::text::parse_percentage;
 use resources_tracker::{Outbox, OutboxSettings, SendEvery};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;

@@ -16,8 +16,8 @@ use std::path::{Path, PathBuf};
 
 use resources_accounts::Secret;
 use resources_core::bus::{BusConfig, Protocol};
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use serde::Serialize;
 
 pub(crate) use self::nats::reload_nats;

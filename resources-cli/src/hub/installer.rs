@@ -9,7 +9,7 @@ mod programs;
 pub(crate) mod windows;
 
 use resources_core::bus::{RELAY_PATH, Via};
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 pub(crate) use self::programs::Programs;
 use super::HubLayout;

@@ -9,8 +9,8 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use resources_core::bus::BusConfig;
-use resources_core::editing::Part;
 use resources_core::service::{Failure, FileLock, Unit};
+use resources_service::editing::Part;
 
 use super::all_in_one::{self, volume};
 use super::backup::contents::{self, DROP_IN_DIR, Root};

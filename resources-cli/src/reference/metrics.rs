@@ -1,7 +1,7 @@
 //! Generates `metrics.md` and `collectors.md`, which describe the metrics that a host reports.
 
-use resources_core::contract::{Column, Item, ItemState, List};
-use resources_core::metric::Family;
+use resources_model::contract::{Column, Item, ItemState, List};
+use resources_model::metric::Family;
 use resources_service::test_support::generated::{Page, code, codes, escaped, link};
 use resources_tracker::{Description, collector_descriptions};
 use resources_web::{HostMetric, host_metrics};

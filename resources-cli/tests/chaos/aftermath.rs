@@ -5,9 +5,9 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Pattern, Source, Subscription};
-use resources_core::contract::{Alert, AlertKind, AlertState};
 use resources_core::service::now_ms;
 use resources_core::test_support::{in_time, open_bus};
+use resources_model::contract::{Alert, AlertKind, AlertState};
 
 use super::faults::Span;
 use super::ledger::Reading;

@@ -8,9 +8,9 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Message, Source, Start};
-use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time, open_bus, past_reports};
+use resources_model::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use serde_json::json;
 use tokio::time::timeout;
 

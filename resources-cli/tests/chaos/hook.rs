@@ -9,7 +9,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::routing::post;
 use axum::{Json, Router};
-use resources_core::contract::{Alert, AlertState};
+use resources_model::contract::{Alert, AlertState};
 use serde::Deserialize;
 use tokio::net::TcpListener;
 

@@ -5,8 +5,8 @@ use std::num::NonZeroU16;
 use std::path::Path;
 
 use resources_core::bus::{Message, Source, Start};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{in_time, open_bus};
+use resources_model::contract::{Topic, TraceParent};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -15,10 +15,10 @@ use std::time::Duration;
 
 use resources_analyzer::{LevelRules, Settings};
 use resources_core::bus::{Bus, Message, PublishError, Publisher, Source, Subscription, TlsFiles};
-use resources_core::contract::TraceParent;
 use resources_core::test_support::{
     RabbitMq, ServerTls, bus_config, full_measure, in_time, open_bus,
 };
+use resources_model::contract::TraceParent;
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::{Child, Command};

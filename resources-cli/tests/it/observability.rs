@@ -11,12 +11,12 @@ use std::num::NonZeroU16;
 use opentelemetry_proto::tonic::trace::v1::Span;
 use opentelemetry_proto::tonic::trace::v1::span::SpanKind;
 use resources_core::bus::{Message, Source, Start, Subscription};
-use resources_core::contract::{Alert, AlertKind, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::telemetry::TelemetryArgs;
 use resources_core::test_support::{
     Nats, bus_config, eventually, in_time, past_reports, shared_broker,
 };
+use resources_model::contract::{Alert, AlertKind, Topic, TraceParent};
 
 use crate::support::{Broker, Running, must_fit_nats, over_both_brokers, run};
 use installation::Installation;

@@ -3,8 +3,8 @@
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, Message, Source};
-use resources_core::contract::{Measure, Topic, TraceParent};
 use resources_core::test_support::{Mode, Proxy, eventually, in_time};
+use resources_model::contract::{Measure, Topic, TraceParent};
 
 use crate::support::{Broker, errors, over_both_brokers, run};
 

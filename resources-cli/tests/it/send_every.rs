@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use resources_analyzer::{LevelRules, classify};
-use resources_core::contract::{
+use resources_model::contract::{
     AlertState, AnalysisMessage, Column, Coverage, Earlier, Item, ItemState, List, MeasureMessage,
     ReceivedMeasure,
 };

@@ -9,7 +9,7 @@ use url::Url;
 
 use super::host::Host;
 use super::via::Via;
-use crate::text::clean;
+use resources_model::text::clean;
 
 /// The default interval of AMQP heartbeats. A dead peer is detected within twice this time.
 /// RabbitMQ recommends 5–20 s.

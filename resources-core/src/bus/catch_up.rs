@@ -88,7 +88,7 @@ impl CatchUp {
 mod tests {
     use super::*;
     use crate::bus::{Bus, BusConfig, Message, Source, Start};
-    use crate::contract::{Topic, TraceParent};
+    use resources_model::contract::{Topic, TraceParent};
 
     #[tokio::test(start_paused = true)]
     async fn catching_up_ends_with_a_new_message_or_silence_or_the_time_limit() {

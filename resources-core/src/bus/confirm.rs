@@ -1,7 +1,7 @@
 //! Defines what all transports share about confirms: how many may be pending, and why publishing
 //! fails.
 
-use crate::contract::Topic;
+use resources_model::contract::Topic;
 
 /// The maximum number of unconfirmed messages, which is called the *window*. Throughput rises with
 /// the window up to about 1,000 messages, and falls beyond that.

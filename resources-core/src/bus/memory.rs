@@ -20,7 +20,7 @@ use resources_service::lock;
 use super::link::{Link, LinkState};
 use super::topology::{ListenerName, Queue};
 use super::{Delivery, Message, PublishError, Source};
-use crate::contract::{Kind, Report};
+use resources_model::contract::{Kind, Report};
 
 /// A handle to the in-process broker, which is also its publisher.
 #[derive(Debug, Clone)]

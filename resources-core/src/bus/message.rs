@@ -4,8 +4,8 @@ use bytes::Bytes;
 use resources_model::fingerprint;
 use serde::Serialize;
 
-use crate::contract::{Topic, TraceParent};
 use crate::telemetry::MessageInfo;
+use resources_model::contract::{Topic, TraceParent};
 
 /// A message to publish.
 #[derive(Debug, Clone)]

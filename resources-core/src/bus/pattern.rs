@@ -2,7 +2,7 @@
 
 use resources_model::checked_text;
 
-use crate::contract::Kind;
+use resources_model::contract::Kind;
 
 /// A binding pattern: words between dots, where `*` stands for exactly one word and `#` for zero or
 /// more words.

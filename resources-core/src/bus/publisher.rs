@@ -6,8 +6,8 @@ use tokio::sync::watch;
 
 use super::confirm::PublishError;
 use super::{Backoff, Delivery, Link, Message, Transport, amqp, memory, nats, over_transport};
-use crate::contract::Rejection;
 use crate::telemetry::{Span, metrics};
+use resources_model::contract::Rejection;
 
 /// Publishes messages and waits for the broker to confirm each.
 ///

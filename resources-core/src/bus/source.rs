@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::topology::Queue;
 use super::{ListenerName, Pattern, Position};
-use crate::contract::Kind;
+use resources_model::contract::Kind;
 
 /// Where a subscription receives its messages from.
 #[derive(Debug, Clone)]

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use resources_model::checked_text;
 
-use crate::contract::Kind;
+use resources_model::contract::Kind;
 
 /// Names of exchanges and queues, all made from the exchange's name.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -15,7 +15,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::{Failure, config_errors, file_parser, now_ms, problems};
 use crate::bus::Link;
-use crate::contract::ConfigError;
+use resources_model::contract::ConfigError;
 
 /// How often the file is written while nothing changes.
 const REFRESH: Duration = Duration::from_secs(5);

@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use crate::bus::Delivery;
-use crate::contract::{Rejection, TraceParent};
+use resources_model::contract::{Rejection, TraceParent};
 
 /// The minimum time between two log lines about the same sender and kind of reason.
 const QUIET: Duration = Duration::from_secs(10);

@@ -24,7 +24,7 @@ use url::Url;
 use self::client::Client;
 use super::metrics::DROPPED_SPANS;
 use super::{Exchanges, StepError, TelemetryError};
-use crate::contract::TraceParent;
+use resources_model::contract::TraceParent;
 
 static EXPORTER: OnceLock<Exporter> = OnceLock::new();
 

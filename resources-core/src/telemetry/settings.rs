@@ -10,7 +10,7 @@ use url::Url;
 
 use super::export::Exporter;
 use super::{Exchanges, Telemetry, TelemetryError, listen};
-use crate::text::{clean, parse_listen_address, parse_percentage};
+use resources_model::text::{clean, parse_listen_address, parse_percentage};
 
 /// OpenTelemetry's standard environment variable for the endpoint. Our own setting takes
 /// precedence.

@@ -12,7 +12,7 @@ use opentelemetry::trace::SpanKind;
 
 use super::export::{Exporter, FinishedSpan, exporter};
 use super::{Exchanges, StepError};
-use crate::contract::{TraceParent, last_word};
+use resources_model::contract::{TraceParent, last_word};
 
 /// The maximum number of links of a span, as in OpenTelemetry.
 const MAX_LINKS: usize = 128;

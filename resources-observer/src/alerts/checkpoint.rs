@@ -11,10 +11,10 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use resources_core::bus::{Message, Position};
-use resources_core::contract::{
+use resources_core::telemetry::{begin_trace, next_of};
+use resources_model::contract::{
     self, Alert, AlertMessage, HostName, Report, ReportMessage, RoutingKey, Topic, TraceParent,
 };
-use resources_core::telemetry::{begin_trace, next_of};
 use resources_rules::Rules;
 use resources_store::repair::DatabaseKind;
 use resources_store::{

@@ -37,11 +37,11 @@ mod unreadable;
 
 use std::ops::Range;
 
-use resources_core::contract::{
+use resources_model::alert_subject::{AlertOwner, AlertSubject};
+use resources_model::contract::{
     Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
     Removal, is_in_seconds,
 };
-use resources_model::alert_subject::{AlertOwner, AlertSubject};
 use resources_model::jobs::{PingMessage, TokenDigest};
 use resources_rules::Rules;
 use resources_rules::alert_slot::RaisedAlert;

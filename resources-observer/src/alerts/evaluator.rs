@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use resources_core::bus::{Delivery, Start};
-use resources_core::contract::Heartbeat;
+use resources_model::contract::Heartbeat;
 use resources_model::jobs::PING_KEY;
 use resources_store::{COMMIT_INTERVAL, Chunk, FallbackReason, Location, OpenError, batch_time};
 use tokio::time::Instant;

@@ -4,7 +4,7 @@
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, Delivery, ListenerName, Pattern, Source, Subscription};
-use resources_core::contract::{HostName, parse_object};
+use resources_model::contract::{HostName, parse_object};
 use resources_model::jobs::PING_KEY;
 use resources_rules::Rules;
 use serde::Deserialize;

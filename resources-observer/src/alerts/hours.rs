@@ -4,8 +4,8 @@
 //! current hour. This module stores each hour that ends, and gives the engine the usual range for
 //! the next.
 
-use resources_core::contract::HostName;
-use resources_core::usual::{self, HOURS_BACK, Timescale};
+use resources_model::contract::HostName;
+use resources_model::usual::{self, HOURS_BACK, Timescale};
 use rusqlite::Connection;
 
 use super::engine::{Engine, NewHour};

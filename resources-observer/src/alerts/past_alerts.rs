@@ -5,10 +5,10 @@ use std::num::NonZeroU16;
 use std::ops::Range;
 use std::time::Duration;
 
-use resources_core::alerts::{ActiveAlerts, Raised};
 use resources_core::bus::{Bus, CatchUp, Delivery, Link, Source, Start, Subscription};
-use resources_core::contract::{Alert, AlertMessage, AlertState, Removal, Report, ReportMessage};
 use resources_core::service::{Failure, now_ms};
+use resources_model::alerts::{ActiveAlerts, Raised};
+use resources_model::contract::{Alert, AlertMessage, AlertState, Removal, Report, ReportMessage};
 use resources_model::jobs::{JobUpdate, JobsMessage, RunOutcome};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -215,7 +215,7 @@ async fn read_past(
 #[cfg(test)]
 mod tests {
     use resources_core::bus::{BusConfig, LinkState, Message};
-    use resources_core::contract::{Topic, TraceParent};
+    use resources_model::contract::{Topic, TraceParent};
     use tokio::time::sleep;
 
     use super::*;

@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
-use resources_core::contract::{
+use resources_core::telemetry::{Span, metrics};
+use resources_model::contract::{
     AlertMessage, AlertState, AnalysisMessage, Kind, Recurrence, Removal, ReportMessage, Skipped,
     TraceParent, parse_object,
 };
-use resources_core::telemetry::{Span, metrics};
 use resources_model::jobs::{PING_KEY, PingMessage};
 use resources_rules::Rules;
 use resources_store::{Location, OpenError};

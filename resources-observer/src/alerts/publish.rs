@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, Message, PublishError, Publisher};
-use resources_core::contract::Report;
+use resources_model::contract::Report;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 

@@ -11,9 +11,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError, Publisher};
-use resources_core::contract::{HostSettings, Report, ReportMessage, RuleText, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
+use resources_model::contract::{HostSettings, Report, ReportMessage, RuleText, Topic};
 use resources_rules::{Findings, HostRules};
 use tokio::sync::{mpsc, watch};
 
@@ -113,7 +113,7 @@ fn host_settings(rules: &HostRules) -> HostSettings {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::{HostName, Labels};
+    use resources_model::contract::{HostName, Labels};
     use resources_rules::Rules;
     use serde_json::{Value, json};
 

@@ -1,12 +1,12 @@
 //! Checks that a filter can match one of our own message types, so that a misspelt field or value
 //! is reported instead of silently matching nothing.
 
-use resources_core::contract::{
+use resources_core::service::settings_file::is_mount_point;
+use resources_model::contract::{
     Acknowledgement, Alert, AlertResource, Analysis, CustomMetric, Kind, Levels, List, Measure,
     Removal, ResourceScope, Silence,
 };
-use resources_core::metric::{Family, MetricName};
-use resources_core::service::settings_file::is_mount_point;
+use resources_model::metric::{Family, MetricName};
 use serde_json::Value;
 
 use super::reflection::has_field;

@@ -6,8 +6,8 @@
 //! no field `role`. The dashboard's search and this module are tested with the same cases, in
 //! `static/src/lib/cases/filters.json`.
 
-use resources_core::metric::MetricName;
 use resources_model::filter_syntax;
+use resources_model::metric::MetricName;
 
 use super::Filter;
 use super::fields::ALERT;

@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt::{self, Write as _};
 
-use resources_core::contract::Level;
+use resources_model::contract::Level;
 use serde::Deserialize;
 use serde_json::{Number, Value};
 

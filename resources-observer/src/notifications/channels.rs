@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Link, Publisher};
-use resources_core::contract::{HostName, Labels, RuleText};
-use resources_core::editing::Trial;
 use resources_core::service::Failure;
 use resources_core::service::settings_file::SettingsFileError;
+use resources_model::contract::{HostName, Labels, RuleText};
 use resources_model::jobs::TokenDigest;
 use resources_rules::{HostRules, Rules};
+use resources_service::editing::Trial;
 use tokio::sync::watch;
 
 use super::config::{self, Channel, Config};

@@ -5,10 +5,10 @@ use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::calendar::TimeZone as _;
 use resources_core::service::settings_file::{SettingsFileError, SpannedError};
-use resources_core::text::{Word, parse_duration};
+use resources_model::calendar::TimeZone as _;
 use resources_model::serde_error::SerdeErrorKind;
+use resources_model::text::{Word, parse_duration};
 use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use resources_rules::bounded::{DurationWithin, NumberWithin};

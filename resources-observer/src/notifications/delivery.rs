@@ -20,7 +20,7 @@ use std::time::Duration;
 use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
 use resources_core::bus::{Backoff, PublishError, Publisher};
-use resources_core::contract::Topic;
+use resources_model::contract::Topic;
 use resources_service::lock;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep, sleep_until, timeout};

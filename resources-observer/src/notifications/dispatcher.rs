@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::Start;
-use resources_core::contract::{AlertMessage, Heartbeat};
+use resources_model::contract::{AlertMessage, Heartbeat};
 use resources_rules::Rules;
 use resources_store::{Chunk, Disk, FallbackReason, Location, OpenError};
 use tokio::time::Instant;

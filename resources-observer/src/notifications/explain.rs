@@ -5,8 +5,10 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use humantime::format_duration;
-use resources_core::contract::{Alert, AlertKind, AlertMessage, HostName, Labels, Level, RuleText};
 use resources_model::alert_subject::{checks_host, hub_host};
+use resources_model::contract::{
+    Alert, AlertKind, AlertMessage, HostName, Labels, Level, RuleText,
+};
 use resources_rules::{HostRules, Rules};
 
 use super::config::{Channel, Config, PERIODS};

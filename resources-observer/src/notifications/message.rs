@@ -1,9 +1,9 @@
 //! Serializes a notification as JSON, and wraps it in a message for the broker.
 
 use resources_core::bus::Message;
-use resources_core::contract::{MAX_BODY_BYTES, Topic};
 use resources_core::service::now_ms;
 use resources_core::telemetry::{begin_trace, next_of};
+use resources_model::contract::{MAX_BODY_BYTES, Topic};
 use serde::Serialize;
 
 use super::notification::{Notification, Outcome};

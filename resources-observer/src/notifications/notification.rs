@@ -10,13 +10,13 @@ mod text;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use resources_core::contract::{
+use resources_model::alert_text::{WORSE, duration, is_worsened_warning, title};
+use resources_model::contract::{
     Alert, AlertKind, AlertMessage, AlertState, CustomMetric, EndReason, HostName, Level, LogLines,
     TraceParent,
 };
-use resources_core::text::without_direction_marks;
-use resources_model::alert_text::{WORSE, duration, is_worsened_warning, title};
 use resources_model::quantity::counted;
+use resources_model::text::without_direction_marks;
 use serde::{Deserialize, Serialize};
 use url::Url;
 

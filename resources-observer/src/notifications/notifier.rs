@@ -31,11 +31,11 @@ use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Position, Start};
-use resources_core::contract::{
+use resources_core::telemetry::{Span, metrics};
+use resources_model::contract::{
     Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, ReportMessage,
     RoutingKey, SilenceMessage, TraceParent,
 };
-use resources_core::telemetry::{Span, metrics};
 use resources_model::silences::MAX_SILENCES;
 use resources_model::zone::Zone;
 use resources_store::{COMMIT_INTERVAL, Disk, FallbackReason, Location, OpenError, is_new_stream};

@@ -15,7 +15,7 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use resources_core::contract::{AlertMessage, AlertState};
+use resources_model::contract::{AlertMessage, AlertState};
 use serde::{Deserialize, Serialize};
 use url::Url;
 

@@ -3,8 +3,8 @@
 
 use std::ops::RangeInclusive;
 
-use resources_core::contract::{Alert, AlertMessage, AlertState, Kind, RoutingKey};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{Alert, AlertMessage, AlertState, Kind, RoutingKey};
 use serde_json::Value;
 
 use crate::defaults::{self, GROUP_MS};

@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 use resources_core::bus::Publisher;
 use resources_core::service::settings_file::SpannedError;
 use resources_core::telemetry::{Span, StepError, metrics};
-use resources_core::text::plain_line;
+use resources_model::text::plain_line;
 use serde::Deserialize;
 use toml::Spanned;
 use toml::de::DeValue;

@@ -4,9 +4,9 @@
 use std::sync::{Arc, LazyLock};
 
 use resources_core::bus::{Bus, Message, PublishError, Source};
-use resources_core::contract::{AlertMessage, Heartbeat, Kind, RoutingKey};
 use resources_core::service::Failure;
 use resources_core::telemetry::begin_trace;
+use resources_model::contract::{AlertMessage, Heartbeat, Kind, RoutingKey};
 use resources_rules::Rules;
 use resources_service::hub_layout::ISSUED_CERTIFICATES;
 use resources_store::{Chunk, Disk, Location, Stopped, StreamReader};

@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use std::fmt;
 use std::time::Duration;
 
-use resources_core::calendar::{self, DAY_MS, Days};
-use resources_core::contract::{Alert, AlertKind, AlertMessage, Removal};
-use resources_core::usual::HOUR_MS;
 use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::{duration, owner_name, recurring_title, title};
+use resources_model::calendar::{self, DAY_MS, Days};
+use resources_model::contract::{Alert, AlertKind, AlertMessage, Removal};
 use resources_model::quantity::counted;
 use resources_model::text::plain_line;
+use resources_model::usual::HOUR_MS;
 use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Publisher};
-use resources_core::editing::Trial;
 use resources_core::service::{Failure, now_ms};
+use resources_service::editing::Trial;
 use tokio::time::timeout;
 
 use super::config::{Channel, Config, channel_index};

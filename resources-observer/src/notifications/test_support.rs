@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Message, Publisher, Start};
-use resources_core::contract::AlertMessage;
+use resources_model::contract::AlertMessage;
 use resources_service::lock;
 use resources_store::{Chunk, Disk, Location, OpenError};
 use tokio::runtime::{Builder, Runtime};

@@ -17,8 +17,8 @@ mod silences;
 
 use std::collections::BTreeSet;
 
-use resources_core::alerts::{Cleared, Raised};
-use resources_core::contract::{
+use resources_model::alerts::{Cleared, Raised};
+use resources_model::contract::{
     Acknowledgement, AlertKind, AlertMessage, AlertState, EndReason, HostName, Report, TraceParent,
 };
 

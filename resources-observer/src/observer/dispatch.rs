@@ -17,9 +17,9 @@ use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use resources_core::bus::{
     Backoff, Delivery, ListenerName, PublishError, Publisher, Receipt, Subscription,
 };
-use resources_core::contract::{MAX_BODY_BYTES, Rejection};
 use resources_core::service::{RejectionLog, within};
 use resources_core::telemetry::metrics::{Counter, counter};
+use resources_model::contract::{MAX_BODY_BYTES, Rejection};
 use tokio::time::{Instant, interval, sleep};
 use tokio_util::sync::CancellationToken;
 

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use resources_core::bus::{Delivery, Message, PublishError, Publisher};
-use resources_core::contract::{
-    AnalysisMessage, List, MAX_BODY_BYTES, Rejection, Topic, TopicError, TraceParent,
-};
 use resources_core::service::now_ms;
 use resources_core::telemetry::{begin_trace, next_of};
+use resources_model::contract::{
+    AnalysisMessage, List, MAX_BODY_BYTES, Rejection, Topic, TopicError, TraceParent,
+};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 use futures_util::FutureExt as _;
 use futures_util::future::BoxFuture;
 use resources_core::bus::{Backoff, Pattern};
-use resources_core::contract::Kind;
 use resources_core::telemetry::metrics::{self, Histogram};
 use resources_core::telemetry::{Span, StepError};
+use resources_model::contract::Kind;
 use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
@@ -298,7 +298,7 @@ mod tests {
     use std::num::NonZeroU16;
 
     use resources_core::bus::{Bus, BusConfig, Message, Source};
-    use resources_core::contract::{Topic, TraceParent};
+    use resources_model::contract::{Topic, TraceParent};
 
     use super::*;
 

@@ -11,7 +11,7 @@
 //! This module checks only these restrictions, and the shapes that merging relies on. Other errors
 //! are found when the merged rules are parsed.
 
-use resources_core::editing::EditError;
+use resources_service::editing::EditError;
 use toml::{Table, Value};
 
 use crate::notifications::reads_environment;

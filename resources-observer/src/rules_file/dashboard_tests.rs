@@ -1,8 +1,8 @@
 //! Tests how the dashboard's rules are joined with the operator's.
 
-use resources_core::contract::Labels;
-use resources_core::editing::{EditError, Editable as _};
 use resources_core::service::reload::Format as _;
+use resources_model::contract::Labels;
+use resources_service::editing::{EditError, Editable as _};
 use serde_json::Value;
 
 use super::RulesFile;

@@ -1,8 +1,8 @@
 //! Makes the rules editable in the dashboard: says how the dashboard's rules are merged with the
 //! operator's hand-written rules file, and which keys are secrets.
 
-use resources_core::editing::{EditError, Editable, Hint, ParseError, Part, Trial};
 use resources_rules::join;
+use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, Trial};
 use toml::{Table, Value};
 use url::Url;
 

@@ -1,9 +1,9 @@
 //! Tests the whole service, from the check results of three locations to a notification.
 
 use resources_core::bus::{Bus, BusConfig, Source, Start};
-use resources_core::contract::{CheckRule, Kind, ReportMessage, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::in_time;
+use resources_model::contract::{CheckRule, Kind, ReportMessage, TraceParent};
 use resources_observer::alerts::Rules;
 use resources_observer::notifications::Channels;
 use resources_observer::{Location, Settings};

@@ -3,9 +3,9 @@
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Message, PublishError, Source, Start};
-use resources_core::contract::{Alert, AlertKind, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{VirtualHost, eventually, in_time, open_bus};
+use resources_model::contract::{Alert, AlertKind, Topic, TraceParent};
 use resources_observer::Location;
 use resources_observer::alerts::{self, Rules};
 use tokio_util::sync::CancellationToken;

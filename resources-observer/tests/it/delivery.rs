@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
-use resources_core::contract::AlertState::{Cleared, Raised};
+use resources_model::contract::AlertState::{Cleared, Raised};
 
 use crate::notifications::{Running, alert};
 use crate::receivers::{Mail, Web};

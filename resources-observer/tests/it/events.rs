@@ -3,9 +3,9 @@
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, BusConfig, Message, Source, Start, Subscription};
-use resources_core::contract::{Alert, AlertKind, AlertState, Report, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{in_time, open_bus, shared_broker, unique_exchange};
+use resources_model::contract::{Alert, AlertKind, AlertState, Report, Topic, TraceParent};
 use resources_observer::alerts::Rules;
 use resources_observer::notifications::Channels;
 use resources_observer::{Location, ObserverArgs, Settings};

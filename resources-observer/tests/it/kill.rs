@@ -7,12 +7,12 @@ use std::process::{Child, Command};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Message, Publisher, Source, Start};
-use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
     ExclusiveNode, Mode, Proxy, eventually, in_time, open_bus, past_reports, shared_broker,
     unique_exchange,
 };
+use resources_model::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use tokio::time::timeout;
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).unwrap();

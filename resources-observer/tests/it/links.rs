@@ -4,9 +4,9 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Link, LinkState, Message, Publisher, Source, Start, Subscription};
-use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{VirtualHost, in_time, open_bus};
+use resources_model::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_observer::Location;
 use resources_observer::alerts::{self, Rules};
 use tokio::sync::watch;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, BusConfig, Message, Source, Start};
-use resources_core::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{in_time, open_bus, shared_broker, unique_exchange};
+use resources_model::contract::{Alert, AlertKind, AlertState, Topic, TraceParent};
 use resources_observer::Location;
 use resources_observer::alerts::{self, Rules};
 use tokio_util::sync::CancellationToken;

@@ -9,12 +9,12 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Publisher, Source};
-use resources_core::contract::{
+use resources_core::service::now_ms;
+use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
+use resources_model::contract::{
     Acknowledgement, Alert, AlertKind, AlertState, HostName, Kind, Level, RoutingKey, Silence,
     Topic, TraceParent,
 };
-use resources_core::service::now_ms;
-use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
 use resources_observer::Location;
 use resources_observer::notifications::{self, Channels, Mode};
 use ring::hmac;

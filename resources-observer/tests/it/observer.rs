@@ -7,10 +7,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source};
-use resources_core::contract::{Alert, Topic, TraceParent};
 use resources_core::test_support::{
     VirtualHost, bus_config, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Alert, Topic, TraceParent};
 use resources_observer::{Event, Events, Observer, ObserverError, Reject, SendError};
 use serde_json::json;
 use tokio::sync::{Barrier, Semaphore, mpsc, oneshot};

@@ -7,9 +7,9 @@ use std::time::{Duration, Instant};
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig};
-use resources_core::contract::AlertState::{Cleared, Raised};
-use resources_core::contract::{Alert, AlertState};
 use resources_core::test_support::in_time;
+use resources_model::contract::AlertState::{Cleared, Raised};
+use resources_model::contract::{Alert, AlertState};
 use resources_observer::notifications::Channels;
 use serde_json::{Value, json};
 

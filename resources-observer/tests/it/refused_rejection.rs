@@ -2,8 +2,8 @@
 //! rejected must affect only its own channel.
 
 use resources_core::bus::Source;
-use resources_core::contract::{AlertState, Kind, TraceParent};
 use resources_core::test_support::{VirtualHost, eventually, in_time, open_bus};
+use resources_model::contract::{AlertState, Kind, TraceParent};
 
 use crate::notifications::{alert, has_started, publish, silence_channel_alerts};
 use crate::receivers::Web;

@@ -7,9 +7,9 @@ use std::process::{Child, Command};
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Message, Publisher, Source, Start, Subscription};
-use resources_core::contract::{Alert, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{VirtualHost, in_time, open_bus, past_reports};
+use resources_model::contract::{Alert, Topic, TraceParent};
 
 const PREFETCH: NonZeroU16 = NonZeroU16::new(100).unwrap();
 

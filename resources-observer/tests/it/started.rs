@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 
 use resources_core::bus::{Bus, Source, Subscription};
-use resources_core::contract::{Alert, Kind, TraceParent};
 use resources_core::test_support::{eventually, open_bus, shared_broker, unique_exchange};
+use resources_model::contract::{Alert, Kind, TraceParent};
 use tempfile::TempDir;
 
 use crate::notifications::{has_started, publish, silence_channel_alerts};

@@ -4,11 +4,11 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
     Nats, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Topic, TraceParent};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 
 /// The path of the example program. It is built here if `cargo test` has not built it.

@@ -2,8 +2,8 @@
 //! OpenTelemetry collector.
 
 use opentelemetry_proto::tonic::trace::v1::Span;
-use resources_core::contract::{AlertState, TraceParent};
 use resources_core::test_support::{eventually, in_time};
+use resources_model::contract::{AlertState, TraceParent};
 
 use crate::notifications::alert;
 use crate::receivers::Web;

@@ -6,10 +6,12 @@ use std::time::Duration;
 use axum::http::StatusCode;
 use axum::response::IntoResponse as _;
 use resources_core::bus::{Bus, BusConfig, Source, Start, Subscription};
-use resources_core::contract::{AlertMessage, Heartbeat, Kind, Report, ReportMessage, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
     Mode, Nats, Proxy, in_time, open_bus, past_reports, shared_broker, unique_exchange,
+};
+use resources_model::contract::{
+    AlertMessage, Heartbeat, Kind, Report, ReportMessage, TraceParent,
 };
 use resources_observer::alerts::Rules;
 use resources_observer::notifications::Channels;
@@ -95,7 +97,7 @@ async fn assert_not_repeated(bus: &Bus, kind: &str, web: &mut Web) {
             break;
         }
     }
-    let last = alert("last", "web", resources_core::contract::AlertState::Raised);
+    let last = alert("last", "web", resources_model::contract::AlertState::Raised);
     publish(&bus.publisher(), &last.host, Kind::Alert, &last, TraceParent::begin()).await;
     loop {
         let body = web.next().await.body();

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::time::Instant;
 
-use resources_core::contract::{BlockDevice, Disk, Network, Process, Temperature, Unreadable};
+use resources_model::contract::{BlockDevice, Disk, Network, Process, Temperature, Unreadable};
 
 use super::{CpuUse, MemoryUse, ProcessUse};
 

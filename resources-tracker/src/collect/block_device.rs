@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use resources_core::contract::BlockDevice;
+use resources_model::contract::BlockDevice;
 
 use super::proc_file::ProcFile;
 use super::{MAX_LISTED, counter, round, usable};

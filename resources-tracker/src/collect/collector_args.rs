@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use clap::{Args, ValueEnum};
-use resources_core::text::{list, parse_size};
+use resources_model::text::{list, parse_size};
 
 use crate::filter::NameFilter;
 use crate::loopback;

@@ -5,7 +5,7 @@
 
 use std::time::{Duration, Instant};
 
-use resources_core::contract::CpuModes;
+use resources_model::contract::CpuModes;
 
 use super::counter::UNREADABLE;
 use super::proc_file::ProcFile;

@@ -13,7 +13,7 @@ use std::os::fd::AsFd as _;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Disk, Inodes, MAX_INTEGER, Unreadable, UnreadableCode, Usage};
+use resources_model::contract::{Disk, Inodes, MAX_INTEGER, Unreadable, UnreadableCode, Usage};
 use rustix::event::{PollFd, PollFlags, poll};
 
 use self::mounts::DiskMount;

@@ -6,7 +6,7 @@ use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::Memory;
+use resources_model::contract::Memory;
 
 use self::huge_pages::{HugePages, POOLS};
 use super::proc_file::ProcFile;
@@ -139,7 +139,7 @@ fn parse(text: &str, zfs: ZfsCache) -> MemoryUse {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::Usage;
+    use resources_model::contract::Usage;
 
     use super::*;
 

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
 use std::time::Instant;
 
-use resources_core::contract::{BlockDevice, Disk, Network, Temperature, Unreadable};
+use resources_model::contract::{BlockDevice, Disk, Network, Temperature, Unreadable};
 
 use super::backend::{Backend, ProcessTable, SystemNames};
 use super::block_device::BlockDevices;

@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::time::Instant;
 
-use resources_core::contract::Network;
+use resources_model::contract::Network;
 
 #[cfg(target_os = "linux")]
 use self::links::Links;

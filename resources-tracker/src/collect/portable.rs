@@ -10,7 +10,7 @@ mod os;
 
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{
+use resources_model::contract::{
     BlockDevice, Disk, Network, Process, Temperature, Unreadable, Usage,
 };
 use sysinfo::{

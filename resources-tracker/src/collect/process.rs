@@ -12,7 +12,7 @@ mod table;
 
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{MAX_INTEGER, Process};
+use resources_model::contract::{MAX_INTEGER, Process};
 
 use super::backend::ProcessTable;
 use super::{CpuUse, ProcessUse, is_due, round, usable};

@@ -9,7 +9,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Unreadable, UnreadableCode};
+use resources_model::contract::{Unreadable, UnreadableCode};
 
 use super::is_due;
 

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::{Component, Path, PathBuf};
 
-use resources_core::contract;
+use resources_model::contract;
 
 use super::backend::SystemNames;
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Temperature, Unreadable, UnreadableCode};
+use resources_model::contract::{Temperature, Unreadable, UnreadableCode};
 
 use super::background::{Background, WAIT};
 use super::sensors::{self, Chip, Sleep, SleepGuard};

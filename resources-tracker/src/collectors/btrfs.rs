@@ -9,8 +9,8 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState};
 use resources_model::millis::DAY_MS;
 
 use crate::lists::{

@@ -4,9 +4,9 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant, SystemTime};
 
-use resources_core::checks::{FILE, Number};
-use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
+use resources_model::checks::{FILE, Number};
+use resources_model::contract::{Item, ItemState, List};
 
 use crate::collect::CollectSettings;
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
@@ -145,7 +145,7 @@ impl Collector for Check {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::checks::outline;
+    use resources_model::checks::outline;
 
     use super::*;
 

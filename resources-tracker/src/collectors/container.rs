@@ -18,8 +18,8 @@ use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState, List};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState, List};
 
 use self::kills::{Kills, Unexplained};
 use self::runs::{NameSource, Run, Runs};

@@ -7,7 +7,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 use crate::collect::sensors::{Chip, Sensor, SleepGuard};
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};

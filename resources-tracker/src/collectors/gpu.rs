@@ -8,7 +8,7 @@ use std::fs::File;
 use std::io::Read as _;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 
 use crate::collect::sensors::{Chip, SleepGuard};
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 use crate::lists::{Collector, Description, Host, Inspection, ReadError};
 
@@ -81,7 +81,7 @@ impl Collector for Inspector {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::List;
+    use resources_model::contract::List;
 
     use super::*;
 

@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState};
 
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use resources_core::contract::Item;
+use resources_model::contract::Item;
 
 use crate::lists::{Collector, ColumnDescription, Description, Host, ReadError, column};
 

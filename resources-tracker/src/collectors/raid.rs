@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 
 use crate::lists::{
     Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,

@@ -3,8 +3,8 @@
 
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState};
 
 use crate::collect::services::{KIND, UnconfirmedRecovery, Unit};
 use crate::lists::{Collector, Description, Host, ReadError, shell_word};
@@ -217,7 +217,7 @@ mod tests {
     fn a_unit_in_a_restart_loop_gets_the_log_lines_of_an_earlier_crash() {
         let (_root, mut host) =
             Host::with_files(&[("inspector/journal.logs", r#"{"a": ["oops"]}"#)]);
-        let mut list = resources_core::contract::List::new(JOURNAL, 600_000);
+        let mut list = resources_model::contract::List::new(JOURNAL, 600_000);
         list.items.push(Item::new("a"));
         list.items[0].since_ms = Some(1000);
         host.write_inspection(&list);
@@ -274,7 +274,7 @@ mod tests {
         host.write("inspector/journal.logs", r#"{"a": ["disk full"]}"#);
         assert!(service.has_update(&host));
         for (since_ms, lines) in [(1000, ""), (8990, "disk full")] {
-            let mut list = resources_core::contract::List::new(JOURNAL, 600_000);
+            let mut list = resources_model::contract::List::new(JOURNAL, 600_000);
             list.items.push(Item::new("a"));
             list.items[0].since_ms = Some(since_ms);
             host.write_inspection(&list);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 use crate::lists::{
     Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,

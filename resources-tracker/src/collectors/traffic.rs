@@ -10,8 +10,8 @@ mod interfaces;
 
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState, List, MAX_INTEGER};
 use resources_core::service::now_ms;
+use resources_model::contract::{Item, ItemState, List, MAX_INTEGER};
 use resources_model::quantity::decimal_size;
 
 use self::count::{Count, Month, Reading};

@@ -11,7 +11,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 
 use self::status::Trend;
 use crate::collect::CollectSettings;

@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 
 use crate::lists::{
     Collector, ColumnDescription, Description, Host, ReadError, column, shell_word,
@@ -132,7 +132,7 @@ fn merge(items: &mut Vec<Item>, name: &str, state: &str) {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::ItemState::{Failed, Ok, Unknown};
+    use resources_model::contract::ItemState::{Failed, Ok, Unknown};
 
     use super::*;
 

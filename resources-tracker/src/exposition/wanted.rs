@@ -1,6 +1,6 @@
 //! Parses and matches the patterns that select an exporter's series.
 
-use resources_core::glob::Glob;
+use resources_model::glob::Glob;
 
 use super::line::Series;
 

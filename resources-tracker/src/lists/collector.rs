@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Column, Item, ItemState, List, LogLines};
+use resources_model::contract::{Column, Item, ItemState, List, LogLines};
 
 use super::Source;
 use super::host::{Host, ReadError};

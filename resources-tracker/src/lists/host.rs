@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
 use std::time::SystemTime;
 
-use resources_core::contract::Item;
+use resources_model::contract::Item;
 
 use super::store::Store;
 use crate::collect::sensors::{self, Chip, Sensor};
@@ -210,7 +210,7 @@ impl Host {
 
     /// Writes `list` as the inspector of a fake host would.
     #[cfg(test)]
-    pub(crate) fn write_inspection(&self, list: &resources_core::contract::List) {
+    pub(crate) fn write_inspection(&self, list: &resources_model::contract::List) {
         let path = format!("inspector/{}.json", list.kind);
         self.write(&path, &serde_json::to_string(list).unwrap());
     }

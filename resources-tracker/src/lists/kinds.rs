@@ -5,7 +5,7 @@
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, List};
+use resources_model::contract::{Item, List};
 
 /// Even an unchanged list is sent again after this time, for hub services that have just started.
 const MAX_PAUSE: Duration = Duration::from_secs(60);

@@ -8,7 +8,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use resources_core::contract::List;
+use resources_model::contract::List;
 
 use super::Source;
 use crate::collect::background::Background;

@@ -1,7 +1,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
-use resources_core::contract::{Column, Item, ItemState};
+use resources_model::contract::{Column, Item, ItemState};
 
 use super::*;
 

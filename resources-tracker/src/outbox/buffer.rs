@@ -9,7 +9,7 @@ use std::io;
 use std::time::Duration;
 
 use resources_core::bus::Message;
-use resources_core::contract::{Earlier, HostName};
+use resources_model::contract::{Earlier, HostName};
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 

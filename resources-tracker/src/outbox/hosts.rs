@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use resources_core::contract::Topic;
+use resources_model::contract::Topic;
 use tokio::time::Instant;
 
 /// The newest sample and the deferred samples of each host.

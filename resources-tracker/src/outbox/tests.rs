@@ -3,8 +3,8 @@ use std::path::Path;
 
 use proptest::prelude::*;
 use resources_core::bus::{BusConfig, Message, Pattern, Source, Subscription};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::full_measure;
+use resources_model::contract::{Topic, TraceParent};
 use tempfile::TempDir;
 
 use super::*;

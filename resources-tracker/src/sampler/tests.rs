@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 use resources_core::bus::{Bus, BusConfig};
-use resources_core::contract::{Disk, Item, ItemState, Temperature};
+use resources_model::contract::{Disk, Item, ItemState, Temperature};
 
 use super::*;
 use crate::collect::CollectSettings;
@@ -201,7 +201,7 @@ fn the_sample_interval_survives_a_new_name() {
 #[test]
 fn the_coverage_is_published_also_after_a_new_name() {
     let coverage =
-        Coverage::new([resources_core::contract::UnreadableCode::DbusAbsent.into()], true);
+        Coverage::new([resources_model::contract::UnreadableCode::DbusAbsent.into()], true);
     let measure = resources_core::test_support::full_measure("old", 1);
     let topic = "old.measure".parse().unwrap();
     let message =

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::net::SocketAddr;
 
-use resources_core::contract::List;
+use resources_model::contract::List;
 
 use crate::exposition::SeriesPattern;
 use crate::loopback;

@@ -8,7 +8,7 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
-use resources_core::contract::{ItemState, List, Measure, MeasureMessage};
+use resources_model::contract::{ItemState, List, Measure, MeasureMessage};
 
 /// The default hold time, both for raising an alert and for clearing it.
 const HOLD_MS: u64 = 60_000;

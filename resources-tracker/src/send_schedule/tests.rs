@@ -1,4 +1,4 @@
-use resources_core::contract::{
+use resources_model::contract::{
     Coverage, FailedService, Item, ItemState, List, Measure, Memory, UnreadableCode, Usage,
 };
 

@@ -6,7 +6,7 @@
 //! key, and the body. All numbers are little-endian.
 
 use resources_core::bus::Message;
-use resources_core::contract::{MAX_BODY_BYTES, Topic, TraceParent};
+use resources_model::contract::{MAX_BODY_BYTES, Topic, TraceParent};
 
 use crate::sample::Sample;
 

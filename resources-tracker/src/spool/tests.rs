@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use proptest::prelude::*;
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
+use resources_model::contract::{Topic, TraceParent};
 use tempfile::TempDir;
 
 use super::unsynced::SYNC_PERIOD;

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use resources_core::contract::List;
-use resources_core::text::{decode, parse_duration};
+use resources_model::contract::List;
+use resources_model::text::{decode, parse_duration};
 
 use super::{json, lines};
 use crate::exposition::{Parser, SeriesSet};

@@ -6,7 +6,7 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::contract::List;
+use resources_model::contract::List;
 
 use super::content::{Content, Format, RESEND};
 use crate::exposition::SeriesSet;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{Column, Item, ItemState, List, classified_object};
+use resources_model::contract::{Column, Item, ItemState, List, classified_object};
 use resources_model::serde_error::SerdeErrorKind;
 use serde::Deserialize;
 

@@ -1,7 +1,7 @@
 //! Parses a script's `.txt` file, whose lines are `name number [unit]` or `name state [text]`. An
 //! item may have one line of each form.
 
-use resources_core::contract::{Item, List};
+use resources_model::contract::{Item, List};
 
 use super::json::state;
 use crate::exposition::{known, value_column};

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use clap::Parser;
 use resources_core::bus::{Bus, BusConfig, Delivery, Pattern, Source, Subscription};
-use resources_core::contract::Measure;
 use resources_core::service::{GRACE, now_ms};
 use resources_core::test_support::{
     Mode, Proxy, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::Measure;
 use resources_tracker::{Settings, TrackerArgs};
 use tokio_util::sync::CancellationToken;
 

@@ -7,8 +7,8 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use resources_core::bus::Source;
-use resources_core::contract::Measure;
 use resources_core::test_support::{VirtualHost, eventually, in_time, open_bus};
+use resources_model::contract::Measure;
 
 pub(crate) fn tracker(line: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_resources-tracker"));

@@ -6,8 +6,8 @@ use std::num::NonZeroU16;
 
 use clap::Parser;
 use resources_core::bus::{Bus, BusConfig, Source, Subscription};
-use resources_core::contract::List;
 use resources_core::test_support::in_time;
+use resources_model::contract::List;
 use resources_tracker::TrackerArgs;
 use tokio_util::sync::CancellationToken;
 

@@ -9,10 +9,10 @@ use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Message, Source, Subscription};
-use resources_core::contract::{HostName, Measure, Topic, TraceParent};
 use resources_core::test_support::{
     Mode, Proxy, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::{HostName, Measure, Topic, TraceParent};
 use tempfile::TempDir;
 
 use crate::over_the_bus::samples_of;

@@ -14,17 +14,17 @@ mod updates;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use resources_core::alerts::{Cleared, Raised};
 use resources_core::bus::{Message, Position};
-use resources_core::checks::Quorums;
-use resources_core::contract::{
-    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, HostSettings, Removal, Report,
-    SilenceMessage,
-};
 use resources_history::alerts::{
     Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, host_settings,
 };
 use resources_model::alert_subject::AlertSubject;
+use resources_model::alerts::{Cleared, Raised};
+use resources_model::checks::Quorums;
+use resources_model::contract::{
+    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, HostSettings, Removal, Report,
+    SilenceMessage,
+};
 use resources_model::silences::KnownSilence;
 use resources_store::is_new_stream;
 

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
-use resources_core::contract::{ConfigError, Heartbeat, Report, ReportMessage};
 use resources_core::service::{Failure, config_errors, now_ms};
+use resources_model::contract::{ConfigError, Heartbeat, Report, ReportMessage};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 

@@ -4,9 +4,9 @@
 use std::path::Path;
 
 use resources_core::bus::{Delivery, Message, Start};
-use resources_core::contract::Removal;
 use resources_history::alerts::{Filter, Page, read_cleared};
 use resources_history::{Limits, Location, Recorder, Recording, read};
+use resources_model::contract::Removal;
 use resources_model::jobs::{Ping, PingMessage};
 use rusqlite::Connection;
 

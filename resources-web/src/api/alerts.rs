@@ -5,9 +5,9 @@ use std::collections::HashSet;
 
 use axum::Json;
 use axum::extract::Path;
-use resources_core::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
+use resources_model::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
 use resources_model::serde_error;
 
 use super::events::publish;
@@ -321,7 +321,7 @@ pub(super) fn describe_alerting() -> Operation {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::HostName;
+    use resources_model::contract::HostName;
 
     use super::*;
 

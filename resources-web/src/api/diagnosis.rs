@@ -8,10 +8,10 @@
 use axum::Json;
 use axum::extract::Path;
 use resources_accounts::Role;
-use resources_core::contract::Alert;
 use resources_core::service::now_ms;
 use resources_history::alerts::{read_begun, read_deliveries, read_episodes};
 use resources_history::read::{self, MovedMetrics};
+use resources_model::contract::Alert;
 
 use super::request::{Context, HostPath};
 use super::{alerts, unknown_host};

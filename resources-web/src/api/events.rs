@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use resources_core::bus::{Message, PublishError};
-use resources_core::contract::{HostName, Kind, RoutingKey, Topic, TraceParent};
+use resources_model::contract::{HostName, Kind, RoutingKey, Topic, TraceParent};
 use serde::Serialize;
 use tokio::time::timeout;
 

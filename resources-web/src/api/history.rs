@@ -4,13 +4,13 @@
 
 use axum::Json;
 use axum::response::IntoResponse;
-use resources_core::contract::{CustomMetric, HostName};
 use resources_core::service::now_ms;
 use resources_history::defaults::{ITEMS_IN_STACK, MAX_METRIC_NAMES_IN_RESPONSE};
 use resources_history::read::{
     self, Decimal, Grid, Overview, Plan, Range, Rollup, Runs, Samples, Series, SeriesFilter,
 };
 use resources_history::{HistoryState, Tier};
+use resources_model::contract::{CustomMetric, HostName};
 use serde::Serialize;
 
 use super::query::Query;

@@ -15,8 +15,8 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::Path;
 use axum::http::StatusCode;
-use resources_core::contract::{HostName, Kind, Removal};
 use resources_core::service::now_ms;
+use resources_model::contract::{HostName, Kind, Removal};
 
 use self::address::DashboardAddress;
 use self::hub::{call_hub, try_call_hub};

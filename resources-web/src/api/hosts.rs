@@ -6,9 +6,9 @@ mod sheet;
 use axum::Json;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse as _;
-use resources_core::contract::HostName;
 use resources_core::service::now_ms;
 use resources_history::alerts::read_rules;
+use resources_model::contract::HostName;
 
 use super::request::{Context, HostPath};
 use super::run_blocking;

@@ -7,8 +7,8 @@
 use std::cmp::{Ordering, Reverse};
 use std::collections::BTreeMap;
 
-use resources_core::contract::{Column, DisplayName, HostName, Item, ItemState};
 use resources_core::service::now_ms;
+use resources_model::contract::{Column, DisplayName, HostName, Item, ItemState};
 
 use super::query::{Query, SearchTerms};
 use super::request::Context;

@@ -11,9 +11,9 @@ use axum::body::{Body, Bytes};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse;
 use futures_util::stream::try_unfold;
-use resources_core::checks::Verdict;
 use resources_core::service::now_ms;
 use resources_core::telemetry::metrics::{self, Gauge};
+use resources_model::checks::Verdict;
 use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 

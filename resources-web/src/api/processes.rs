@@ -1,8 +1,8 @@
 //! Serves the busiest processes of a host, from history or from its newest sample
 //! (`/api/v1/hosts/{host}/processes`).
 
-use resources_core::contract::{Analysis, HostName};
 use resources_history::read::{self, Busiest};
+use resources_model::contract::{Analysis, HostName};
 use serde::Serialize;
 
 use super::query::Query;

@@ -1,11 +1,11 @@
 //! Parses and validates the query parameters of a request.
 
-use resources_core::contract::MAX_TIME_MS;
 use resources_core::service::now_ms;
-use resources_core::usual::HOUR_MS;
 use resources_history::Tier;
 use resources_history::read::Range;
+use resources_model::contract::MAX_TIME_MS;
 use resources_model::time_text::parse_time;
+use resources_model::usual::HOUR_MS;
 use url::form_urlencoded;
 
 use crate::defaults::{MAX_NAMES, MAX_SEARCH_WORDS};

@@ -12,7 +12,7 @@ use axum::extract::rejection::BytesRejection;
 use axum::extract::{FromRequest, FromRequestParts, Path, Request};
 use axum::http::request::Parts;
 use axum::http::{Extensions, HeaderMap, StatusCode};
-use resources_core::contract::{HostName, parse_object};
+use resources_model::contract::{HostName, parse_object};
 use serde::de::DeserializeOwned;
 
 use super::query::Query;

@@ -18,8 +18,8 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
-use resources_core::editing::exchange::{self, ExchangeError};
-use resources_core::editing::{
+use resources_service::editing::exchange::{self, ExchangeError};
+use resources_service::editing::{
     self, Change, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
 };
 use serde_json::json;

@@ -16,10 +16,10 @@ use axum::Json;
 use axum::extract::Path;
 use axum::http::StatusCode;
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use resources_core::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_core::service::now_ms;
 use resources_history::alerts::Filter;
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_model::zone::Zone;
 
 use super::events;

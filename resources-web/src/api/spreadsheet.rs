@@ -9,7 +9,7 @@ use std::net::Ipv4Addr;
 use axum::Json;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse as _;
-use resources_core::text::escape_direction_marks;
+use resources_model::text::escape_direction_marks;
 use resources_model::time_text::in_table;
 use serde::Serialize;
 

@@ -2,13 +2,13 @@
 //! (`/api/v1/limit-replay`).
 
 use axum::Json;
-use resources_core::contract::{HostName, Labels};
-use resources_core::editing::Part;
-use resources_core::metric::MetricName;
 use resources_core::service::now_ms;
+use resources_model::contract::{HostName, Labels};
+use resources_model::metric::MetricName;
 use resources_rules::replay::Draft;
 use resources_rules::resolver::Values;
 use resources_rules::scope::{Hosts, Scope};
+use resources_service::editing::Part;
 
 use super::host_name;
 use super::query::Query;

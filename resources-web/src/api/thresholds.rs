@@ -3,11 +3,11 @@
 
 use axum::Json;
 use axum::extract::Path;
-use resources_core::editing::{Change, EditError, Part};
-use resources_core::metric::MetricName;
+use resources_model::metric::MetricName;
 use resources_rules::resolver::{
     EffectiveThreshold, Resolver, Tables, ThresholdDetail, ThresholdTarget, Values,
 };
+use resources_service::editing::{Change, EditError, Part};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -1,9 +1,9 @@
 //! Serves the usual range of one metric of a host, hour by hour (`/api/v1/hosts/{host}/usual`).
 
 use axum::Json;
-use resources_core::contract::HostName;
-use resources_core::usual::HOUR_MS;
 use resources_history::read::{self, Band};
+use resources_model::contract::HostName;
+use resources_model::usual::HOUR_MS;
 use serde::Serialize;
 
 use super::request::{Context, HostPath};

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use resources_core::checks::Verdict;
+use resources_model::checks::Verdict;
 use resources_model::jobs::{JobRun, JobStatus, PREFIX, RunOutcome};
 
 use crate::alerts::Jobs;

@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use resources_core::calendar::DAY_MS;
-use resources_core::checks::{Verdict, Vote};
+use resources_model::calendar::DAY_MS;
+use resources_model::checks::{Verdict, Vote};
 use serde::{Deserialize, Serialize};
 
 use super::is_failure;

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use clap::Args;
 use resources_core::service::{Failure, parse_duration};
-use resources_core::text::{Word, parse_size};
 use resources_history::defaults::MIN_RETENTION;
 use resources_history::{Location, Retention, Tier};
+use resources_model::text::{Word, parse_size};
 
 use crate::defaults::{MAX_RETENTION, MIN_HISTORY_BYTES};
 

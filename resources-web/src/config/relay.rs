@@ -3,7 +3,7 @@
 use std::fmt;
 
 use clap::Args;
-use resources_core::text::clean;
+use resources_model::text::clean;
 use url::Host;
 
 use crate::defaults::{MAX_RELAYED, MAX_RELAYED_PER_ADDRESS};

@@ -5,10 +5,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use resources_core::contract::{AnalysisMessage, HostName, Kind, MAX_TIME_MS};
 use resources_core::service::now_ms;
 use resources_history::read::{Latest, LatestList};
 use resources_history::{History, ReadError, Reader, read};
+use resources_model::contract::{AnalysisMessage, HostName, Kind, MAX_TIME_MS};
 use tokio_util::sync::CancellationToken;
 
 use crate::defaults::UNKNOWN_LIST_KEPT_MS;

@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::{Item, ItemState, List};
-use resources_core::metric::Metric;
+use resources_model::contract::{Item, ItemState, List};
+use resources_model::metric::Metric;
 
 use crate::protocol::{HostList, MetricValue, Metrics, UnknownReason};
 

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, CustomMetric, HostName, Labels, Level, Process};
-use resources_core::metric::{Metric, Sample};
+use resources_model::contract::{Analysis, CustomMetric, HostName, Labels, Level, Process};
+use resources_model::metric::{Metric, Sample};
 
 use super::cached_list::{CachedList, insert};
 use super::row_metrics::row_metrics;

@@ -5,8 +5,8 @@
 //! of its sparkline.
 
 use bytes::Bytes;
-use resources_core::contract::{AnalysedSample, Analysis, Labels, Level};
 use resources_history::LatestCustomMetrics;
+use resources_model::contract::{AnalysedSample, Analysis, Labels, Level};
 
 use super::arrival::{Applied, Insertion, ReceiveTime};
 use super::clock::ClockOffset;

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::{Analysis, Labels, Process, ResourceThresholds, System};
+use resources_model::contract::{Analysis, Labels, Process, ResourceThresholds, System};
 
 /// A host that sent no processes for this long shows none. Trackers send them every ten seconds.
 const PROCESSES_MS: u64 = 60_000;

@@ -8,8 +8,8 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::{AnalysedSample, Analysis, HostName, Level, Memory, ResourceLevel};
 use resources_history::lateness::{LATE_INTERVALS, LATE_MS, lateness_allowance_ms};
+use resources_model::contract::{AnalysedSample, Analysis, HostName, Level, Memory, ResourceLevel};
 use serde::Serialize;
 
 use super::late::LateSamples;
@@ -180,7 +180,7 @@ impl Host {
 
     /// Whether the host's tracker would notice a failed service.
     pub(super) fn can_read_services(&self) -> bool {
-        use resources_core::contract::UnreadableCode::{DbusAbsent, DbusFailed, DbusRefused};
+        use resources_model::contract::UnreadableCode::{DbusAbsent, DbusFailed, DbusRefused};
         let mut sources = self.unreadable.as_deref().unwrap_or_default().iter();
         !sources.any(|source| matches!(source.code, DbusAbsent | DbusRefused | DbusFailed))
     }

@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use resources_core::contract::{AnalysedSample, Analysis, Earlier};
+use resources_model::contract::{AnalysedSample, Analysis, Earlier};
 
 /// A host counts as shown for this many of its intervals after a `detail` message.
 const SHOWN_INTERVALS: u64 = 3;

@@ -1,7 +1,7 @@
 //! Decides which levels of an analysis are really known. The message format requires both
 //! `cpu_result` and `level`, so a sender writes LOW even if it has measured nothing.
 
-use resources_core::contract::{Analysis, Level};
+use resources_model::contract::{Analysis, Level};
 
 /// The level of the CPU.
 pub(super) fn cpu_level(analysis: &Analysis) -> Option<Level> {

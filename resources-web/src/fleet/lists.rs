@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use resources_core::contract::{Column, FailedService, HostName, Item, ItemState, List, LogLines};
 use resources_history::defaults::LIST_DELAY_MS;
+use resources_model::contract::{Column, FailedService, HostName, Item, ItemState, List, LogLines};
 
 use super::cached_list::{CachedList, unknown};
 use crate::defaults::{

@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use resources_core::contract::Analysis;
-use resources_core::metric::{self, Family};
+use resources_model::contract::Analysis;
+use resources_model::metric::{self, Family};
 
 use super::arrival::Insertion;
 use super::short_time::ShortTime;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 /// The maximum number of remembered hosts. The oldest removal is evicted.
 const MAX_HOSTS: usize = 10_000;

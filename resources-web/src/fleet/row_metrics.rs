@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use resources_core::contract::Analysis;
-use resources_core::metric::{Family, Sample};
+use resources_model::contract::Analysis;
+use resources_model::metric::{Family, Sample};
 
 use super::levels::{cpu_level, host_level};
 use crate::protocol::{Field, HostMetrics};

@@ -1,7 +1,7 @@
 //! Stores a time in six bytes, which saves memory in the hundreds of samples that are kept for each
 //! host.
 
-use resources_core::contract::MAX_TIME_MS;
+use resources_model::contract::MAX_TIME_MS;
 
 const _: () = assert!(MAX_TIME_MS < 1 << 48, "every time of the contract fits");
 

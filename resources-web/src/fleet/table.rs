@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 use super::entry::Entry;
 use crate::protocol::Changes;

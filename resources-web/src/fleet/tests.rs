@@ -8,7 +8,7 @@ mod sent;
 mod shared_name;
 mod unknown;
 
-use resources_core::contract::{Coverage, Level, List};
+use resources_model::contract::{Coverage, Level, List};
 use serde_json::{Value, json};
 
 use super::*;

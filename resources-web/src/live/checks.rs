@@ -7,8 +7,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
-use resources_core::checks::Verdict;
 use resources_core::service::now_ms;
+use resources_model::checks::Verdict;
 use resources_service::atomic_file;
 use tokio::time::sleep;
 

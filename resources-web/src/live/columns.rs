@@ -9,9 +9,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::ws::Utf8Bytes;
-use resources_core::contract::HostName;
-use resources_core::metric::{MetricName, MetricPattern};
 use resources_core::service::now_ms;
+use resources_model::contract::HostName;
+use resources_model::metric::{MetricName, MetricPattern};
 use tokio::sync::{MutexGuard, mpsc};
 use tokio::time::{Instant, sleep, sleep_until};
 

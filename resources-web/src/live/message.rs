@@ -100,7 +100,7 @@ pub(super) fn text(message: &ServerMessage) -> Utf8Bytes {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::ConfigError;
+    use resources_model::contract::ConfigError;
 
     use super::*;
     use crate::protocol::Alerting;

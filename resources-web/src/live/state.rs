@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use axum::extract::ws::Utf8Bytes;
-use resources_core::contract::{Alert, HostName};
+use resources_model::contract::{Alert, HostName};
 use tokio::time::Instant;
 
 use super::journal::Journal;

@@ -6,7 +6,7 @@ mod properties;
 
 use std::sync::Arc;
 
-use resources_core::contract::Analysis;
+use resources_model::contract::Analysis;
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 

@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use resources_core::text::plain_line;
 use resources_model::jobs::{
     JobStatus, MAX_OUTPUT_BYTES, MAX_RUN_ID, Output, Ping, Signal, TOKEN_LENGTH,
 };
+use resources_model::text::plain_line;
 use ring::digest::{SHA256, digest};
 
 use crate::alerts::Jobs;

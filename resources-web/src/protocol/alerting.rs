@@ -1,6 +1,6 @@
 //! The messages that say whether alerts are being raised and notifications sent.
 
-use resources_core::contract::{ChannelStatus, ConfigError};
+use resources_model::contract::{ChannelStatus, ConfigError};
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerting`: the state of the observer, according to its heartbeats.

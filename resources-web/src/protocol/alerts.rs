@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use resources_core::contract::{self, AlertKind, EndReason, HostName, Repeat, SilenceMessage};
 use resources_history::alerts::AlertEntry;
+use resources_model::contract::{self, AlertKind, EndReason, HostName, Repeat, SilenceMessage};
 use serde::{Deserialize, Serialize};
 
 use super::{Alerting, HostStatus, StorageProblem};

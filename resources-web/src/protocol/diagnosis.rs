@@ -1,8 +1,8 @@
 //! The responses that help to diagnose one alert, or one range of time.
 
-use resources_core::contract::AlertDelivery;
 use resources_history::alerts::{AlertEntry, AlertEpisode};
 use resources_history::read::MovedMetrics;
+use resources_model::contract::AlertDelivery;
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerts/{id}`.

@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/machines`: the hosts with credentials, and the install command for a new one.

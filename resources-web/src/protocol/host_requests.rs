@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
 
 use super::enrollment::NewInstallCommand;

@@ -1,9 +1,9 @@
 //! Decides the status of a host from its alerts. The analyzer's level of usage plays no part: a
 //! busy host without an alert is healthy.
 
-use resources_core::contract::{AlertKind, Level};
 use resources_history::alerts::AlertEntry;
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{AlertKind, Level};
 use serde::{Deserialize, Serialize};
 
 /// The status that a host's active alerts give it. Later variants are worse.

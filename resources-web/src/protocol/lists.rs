@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use resources_core::contract::{Column, HostName, ItemState, List};
+use resources_model::contract::{Column, HostName, ItemState, List};
 use serde::{Deserialize, Serialize};
 
 use super::metrics::Metrics;

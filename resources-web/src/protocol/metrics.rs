@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use serde::{Deserialize, Serialize};
 
 /// Metrics by their names.

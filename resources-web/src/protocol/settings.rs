@@ -4,7 +4,7 @@
 //! applies. A part combines two TOML files: the operator's file, and the file that the dashboard
 //! edits.
 
-use resources_core::editing::{Change, Edit, Part};
+use resources_service::editing::{Change, Edit, Part};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use resources_core::contract::{
+use resources_model::contract::{
     Acknowledgement, Analysis, DisplayName, MAX_HOST_BYTES, MAX_TIME_MS, Silence,
 };
-use resources_core::metric::Family;
+use resources_model::metric::Family;
 use resources_service::test_support::generated::{NOTICE, keep_directory_current};
 use resources_status::defaults::MAX_LOGO_BYTES;
 use ts_rs::{Config, TS};

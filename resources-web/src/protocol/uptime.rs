@@ -3,8 +3,8 @@
 //! Each location that runs a check has a *vote*, which is its own result. The check's *verdict* is
 //! the state that these votes agree on.
 
-use resources_core::checks::{CauseCode, Verdict, Vote};
-use resources_core::contract::HostName;
+use resources_model::checks::{CauseCode, Verdict, Vote};
+use resources_model::contract::HostName;
 use resources_model::uptime::PeriodUptime;
 use serde::{Deserialize, Serialize};
 

@@ -4,10 +4,10 @@
 //! core, the hottest sensor, the busier direction of an interface, and the bytes of disks, memory
 //! and swap.
 
-use resources_core::contract::HostName;
-use resources_core::metric::{Metric, MetricName};
 use resources_history::View;
 use resources_history::read::{self, SeriesFilter};
+use resources_model::contract::HostName;
+use resources_model::metric::{Metric, MetricName};
 use resources_rules::replay::Draft;
 
 use crate::fleet::HostSnapshot;

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use if_addrs::{IfAddr, Interface};
-use resources_core::text::clean;
+use resources_model::text::clean;
 
 /// A set of IP addresses: one subnet, or the subnets of this host's interfaces.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use resources_accounts::{Digest, digest};
 use resources_core::service::{Failure, FileWatch};
-use resources_core::text::without_mark;
+use resources_model::text::without_mark;
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};

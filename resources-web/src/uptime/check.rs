@@ -8,9 +8,9 @@
 use std::num::NonZeroU16;
 use std::ops::Range;
 
-use resources_core::checks::{Verdict, Vote, agree};
-use resources_core::contract::HostName;
 use resources_history::spans::CheckSpan;
+use resources_model::checks::{Verdict, Vote, agree};
+use resources_model::contract::HostName;
 
 use super::timeline::{Downtime, Segment};
 use crate::checks::{NO_CAUSE, is_failure};

@@ -9,11 +9,11 @@ use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 use std::sync::Arc;
 
-use resources_core::checks::{Quorums, Verdict};
-use resources_core::contract::HostName;
 use resources_history::alerts::{Absence, JobSpan};
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
+use resources_model::checks::{Quorums, Verdict};
+use resources_model::contract::HostName;
 use rusqlite::Connection;
 
 use super::subject::{MaintenanceWindows, Subject};

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::Range;
 
-use resources_core::contract::{Alert, HostName};
 use resources_history::alerts::{Maintenance, maintenance};
 use resources_model::alert_subject::{AlertOwner, AlertSubject};
+use resources_model::contract::{Alert, HostName};
 use rusqlite::Connection;
 
 use crate::error::ApiError;

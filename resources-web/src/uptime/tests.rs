@@ -7,9 +7,9 @@ mod storage;
 
 use std::ops::Range;
 
-use resources_core::contract::HostName;
 use resources_history::alerts::Absence;
 use resources_history::{Limits, Location, Recorder};
+use resources_model::contract::HostName;
 use rusqlite::Connection;
 use serde_json::{Value, json};
 use tempfile::TempDir;

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 
 use crate::defaults::{MAX_REPORTED_OUTAGES, OUTAGE_BRIDGE_MS};
 use crate::protocol::{Outage, Period, PeriodUptime, Times};

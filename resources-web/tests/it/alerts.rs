@@ -11,9 +11,9 @@ pub(crate) mod reports;
 use std::num::NonZeroU16;
 
 use resources_core::bus::{Bus, BusConfig, Message, Source, Start};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time};
+use resources_model::contract::{Topic, TraceParent};
 use resources_web::protocol::{AlertEntry, AlertList, Alerts, AlertsStatus};
 use serde_json::{Value, json};
 

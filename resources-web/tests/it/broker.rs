@@ -5,11 +5,11 @@ use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
 use resources_core::bus::Source;
-use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::{
     ExclusiveNode, Mode, Proxy, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::Analysis;
 
 use crate::dashboard::{Dashboard, analysis, publish, publish_raw, sampled_ms};
 

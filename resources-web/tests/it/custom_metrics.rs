@@ -1,9 +1,9 @@
 //! Tests the custom metrics of users' scripts, and the usual range of a metric.
 
-use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
-use resources_core::usual::HOUR_MS;
+use resources_model::contract::Analysis;
+use resources_model::usual::HOUR_MS;
 use serde_json::{Value, json};
 
 use crate::dashboard::{Dashboard, analysis};

@@ -5,9 +5,9 @@ use std::num::NonZeroU16;
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Bus, BusConfig, Source};
-use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time};
+use resources_model::contract::Analysis;
 use serde_json::Value;
 
 use crate::dashboard::{Dashboard, analysis, publish, publish_raw, sampled_ms};

@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Message, Source};
-use resources_core::contract::{Analysis, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{
     Mode, Nats, Proxy, VirtualHost, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Analysis, Topic, TraceParent};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::task::{block_in_place, spawn_blocking};

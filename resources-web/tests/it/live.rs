@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use crate::client::View;
-use resources_core::contract::Level;
 use resources_core::test_support::{eventually, in_time};
+use resources_model::contract::Level;
 use resources_web::protocol::Field;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;

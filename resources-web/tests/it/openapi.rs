@@ -5,9 +5,9 @@ mod schemas;
 use std::collections::BTreeSet;
 
 use resources_core::bus::Message;
-use resources_core::contract::{Report, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
+use resources_model::contract::{Report, Topic, TraceParent};
 use serde_json::{Value, json};
 
 use crate::alerts::raise;

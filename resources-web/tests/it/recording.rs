@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use resources_core::bus::Bus;
-use resources_core::contract::Analysis;
 use resources_core::service::now_ms;
 use resources_core::test_support::{eventually, in_time, open_bus, shared_broker, unique_exchange};
 use resources_history::HistoryState;
+use resources_model::contract::Analysis;
 use rusqlite::Connection;
 
 use crate::dashboard::{Dashboard, analysis, publish};

@@ -8,10 +8,10 @@ use futures_util::{SinkExt as _, StreamExt as _};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{Bus, BusConfig, Message, Source, TlsFiles};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{
     Nats, bus_config, eventually, in_time, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Topic, TraceParent};
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tempfile::TempDir;

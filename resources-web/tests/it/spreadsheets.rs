@@ -1,9 +1,9 @@
 //! Tests the CSV form of the routes that return lists.
 
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
+use resources_model::contract::{Topic, TraceParent};
 use serde_json::json;
 
 use crate::alerts::raise;

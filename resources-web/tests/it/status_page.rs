@@ -7,9 +7,9 @@ use std::path::PathBuf;
 use std::process::Stdio;
 
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::{Nats, eventually, free_port, in_time, open_bus};
+use resources_model::contract::{Topic, TraceParent};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::net::TcpStream;

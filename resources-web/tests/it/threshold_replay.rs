@@ -1,9 +1,9 @@
 //! Tests the calculation of how often a threshold would have raised an alert.
 
 use resources_core::bus::Message;
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
+use resources_model::contract::{Topic, TraceParent};
 use serde_json::{Value, json};
 
 use crate::archive::{Archive, past_hour_s};

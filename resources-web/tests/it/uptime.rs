@@ -1,9 +1,9 @@
 //! Tests how checks and uptime get from the bus to the API, the WebSocket and `/metrics`.
 
 use resources_core::bus::Message;
-use resources_core::contract::{Report, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::eventually;
+use resources_model::contract::{Report, Topic, TraceParent};
 use serde_json::{Value, json};
 
 use crate::dashboard::Dashboard;

@@ -8,7 +8,7 @@ use std::hint::black_box;
 use std::time::Instant;
 
 use resources_analyzer::{LevelRules, classify};
-use resources_core::contract::{ReceivedMeasure, RoutingKey};
+use resources_model::contract::{ReceivedMeasure, RoutingKey};
 
 const ROUNDS: u32 = 15;
 const MESSAGES: u32 = 10_000;

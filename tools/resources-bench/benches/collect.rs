@@ -6,7 +6,7 @@ use std::hint::black_box;
 use std::io::{Read as _, Seek as _};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use resources_tracker::{CollectSettings, HostReader, ProcessSettings};
 
 const ROUNDS: u32 = 1_000;

@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
-use resources_core::contract::{Analysis, Column, Item, ItemState, List};
+use resources_model::contract::{Analysis, Column, Item, ItemState, List};
 use resources_observer::alerts::{Engine, Rules};
 
 const FULL: &[u8] = include_bytes!("../../../resources-core/tests/golden/analysis_full.json");

@@ -12,8 +12,8 @@ use std::num::NonZeroU16;
 use std::time::Instant;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Message, Source};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::telemetry::{Span, TelemetryArgs, begin_trace, metrics};
+use resources_model::contract::{Topic, TraceParent};
 
 const ROUNDS: u32 = 15;
 const MESSAGES: u32 = 10_000;

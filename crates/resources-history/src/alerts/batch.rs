@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use resources_core::bus::Position;
-use resources_core::contract::{
+use resources_model::contract::{
     AlertDelivery, CheckRule, HostName, HostSettings, Report, SilenceMessage,
 };
 use resources_model::jobs::{JobStatus, JobsMessage};

@@ -1,11 +1,11 @@
 //! Defines an alert as the database stores it and as the API returns it.
 
-use resources_core::contract::{
+use resources_model::alert_subject::AlertSubject;
+use resources_model::alert_text::AlertText;
+use resources_model::contract::{
     Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, AlertProgress, AlertState, EndReason,
     HostName, Level, LogLines,
 };
-use resources_model::alert_subject::AlertSubject;
-use resources_model::alert_text::AlertText;
 use serde::{Deserialize, Serialize};
 
 /// An alert, from raised to cleared.

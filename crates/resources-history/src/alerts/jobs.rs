@@ -1,7 +1,7 @@
 //! Stores jobs as the observer reports them: their status, their last runs, and the spans of time
 //! in which they were up or down. `defaults.rs` sets how many runs are kept.
 
-use resources_core::checks::Verdict;
+use resources_model::checks::Verdict;
 use resources_model::jobs::{JobRun, JobStatus, JobUpdate, JobsMessage, Output, RunOutcome};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Row};

@@ -1,6 +1,6 @@
 //! Selects alerts by host, resource, kind and time, and reads them from the database.
 
-use resources_core::contract::{AlertKind, HostName};
+use resources_model::contract::{AlertKind, HostName};
 use rusqlite::{Connection, OptionalExtension as _, named_params};
 
 use super::{AlertEntry, COLUMNS, LATEST_MS, entry, to_text};

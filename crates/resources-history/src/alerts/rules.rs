@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 
-use resources_core::contract::{HostName, HostSettings, Report, RuleText};
+use resources_model::contract::{HostName, HostSettings, Report, RuleText};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use resources_core::contract::{HostName, Silence, SilenceMessage};
+use resources_model::contract::{HostName, Silence, SilenceMessage};
 use resources_model::zone::Zone;
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, params};

@@ -1,4 +1,4 @@
-use resources_core::contract::{AlertKind, HostName, Removal};
+use resources_model::contract::{AlertKind, HostName, Removal};
 
 use super::*;
 use crate::{Limits, Recorder};

@@ -1,7 +1,7 @@
 //! Stores what uptime needs from the stream of alerts: when each host was offline (its *absences*),
 //! and the observer's rules for checks.
 
-use resources_core::contract::{AlertKind, CheckRule};
+use resources_model::contract::{AlertKind, CheckRule};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _};
 

@@ -2,7 +2,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use resources_core::bus::{BusConfig, Message, Subscription};
-use resources_core::contract::{Topic, TraceParent};
+use resources_model::contract::{Topic, TraceParent};
 use tokio::sync::mpsc::{self, Receiver};
 use tokio::task::JoinHandle;
 use tokio::time::timeout;

@@ -1,7 +1,7 @@
 //! Holds a series as the columns of a chart, and serialises it for the API. A *column* is one of
 //! the equal spans into which a chart divides its time range.
 
-use resources_core::metric::Family;
+use resources_model::metric::Family;
 use serde::{Serialize, Serializer};
 
 use crate::rollup::Rollup;

@@ -6,7 +6,7 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use resources_core::contract::{HostName, List};
+use resources_model::contract::{HostName, List};
 use rusqlite::{Connection, OptionalExtension as _, Row, params};
 
 use super::statements;

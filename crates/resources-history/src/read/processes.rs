@@ -1,6 +1,6 @@
 //! Reads the busiest processes that a host had in the past.
 
-use resources_core::contract::Process;
+use resources_model::contract::Process;
 use rusqlite::types::Type;
 use rusqlite::{Connection, Error, params};
 use serde::Serialize;

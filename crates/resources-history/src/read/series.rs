@@ -1,6 +1,6 @@
 //! Lists the series that a host has, with their units.
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::statements;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use resources_core::usual::{self, HOUR_MS, HOURS_BACK};
+use resources_model::usual::{self, HOUR_MS, HOURS_BACK};
 use serde::Serialize;
 
 use super::plan::Range;

@@ -9,7 +9,7 @@
 use std::collections::HashMap;
 
 use bytes::Bytes;
-use resources_core::contract::{Analysis, List};
+use resources_model::contract::{Analysis, List};
 use rusqlite::{Connection, OptionalExtension as _};
 
 use super::series::SeriesCache;

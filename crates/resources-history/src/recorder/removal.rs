@@ -3,7 +3,7 @@
 //! name.
 
 use resources_core::bus::Position;
-use resources_core::contract::{HostName, Removal};
+use resources_model::contract::{HostName, Removal};
 use resources_store::begin_write;
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 

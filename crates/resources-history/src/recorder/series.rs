@@ -3,7 +3,7 @@
 //! This is only a cache, and sets no limit on a host's series. So a series that is no longer sent
 //! never keeps a new one from being stored.
 
-use resources_core::contract::{Analysis, List};
+use resources_model::contract::{Analysis, List};
 use rusqlite::Connection;
 
 use crate::database::id_of;

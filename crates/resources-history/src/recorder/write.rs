@@ -5,7 +5,7 @@
 //! of all things of one kind, such as containers.
 
 use bytes::Bytes;
-use resources_core::contract::CustomMetric;
+use resources_model::contract::CustomMetric;
 use resources_store::Json;
 use rusqlite::{Connection, Transaction};
 

@@ -7,8 +7,8 @@
 
 use std::collections::HashMap;
 
-use resources_core::checks::{Reach, Vote};
-use resources_core::contract::{ItemState, List};
+use resources_model::checks::{Reach, Vote};
+use resources_model::contract::{ItemState, List};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
 use crate::defaults::{LIST_DELAY_MS, MAX_CHECKS_WITH_SPANS, MAX_SPANS};

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use resources_core::bus::{Bus, BusConfig, Message};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{eventually, in_time};
+use resources_model::contract::{Topic, TraceParent};
 use tokio_util::sync::CancellationToken;
 
 use super::*;

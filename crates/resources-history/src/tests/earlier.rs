@@ -1,6 +1,6 @@
 //! Tests messages that carry several samples.
 
-use resources_core::contract::{Analysis, Earlier};
+use resources_model::contract::{Analysis, Earlier};
 
 use super::*;
 

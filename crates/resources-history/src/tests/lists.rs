@@ -1,6 +1,6 @@
 //! Tests the metrics of lists, their units, and the limits on series.
 
-use resources_core::contract::{HostName, MAX_BODY_BYTES};
+use resources_model::contract::{HostName, MAX_BODY_BYTES};
 use serde_json::{Value, json};
 
 use super::*;

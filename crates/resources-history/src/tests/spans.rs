@@ -122,8 +122,8 @@ fn a_repair_keeps_the_spans() {
 
 #[test]
 fn every_value_of_a_thousand_checks_is_stored() {
-    use resources_core::checks::{Number, outline};
-    use resources_core::contract::{Item, ItemState, List};
+    use resources_model::checks::{Number, outline};
+    use resources_model::contract::{Item, ItemState, List};
     let mut list = outline(10_000);
     list.items.extend((0..List::MAX_CHECKS).map(|number| {
         let item = Item::new(&format!("c{number}")).with_state(ItemState::Ok);

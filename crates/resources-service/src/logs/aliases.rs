@@ -12,7 +12,7 @@ use tracing_subscriber::filter::Targets;
 /// Pairs of a module's former path, which a filter may still name, and its current path.
 const ALIASES: &[(&str, &str)] = &[
     // Code that lives in an internal crate.
-    ("resources_core::editing", "resources_service::editing"),
+    ("resources_service::editing", "resources_service::editing"),
     ("resources_core::service", "resources_service"),
     ("resources_web::handover", "resources_history::handover"),
     ("resources_web::history", "resources_history"),

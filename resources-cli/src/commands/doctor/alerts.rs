@@ -7,12 +7,12 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
-use resources_core::contract::{
+use resources_core::service::now_ms;
+use resources_model::alert_text::one_line;
+use resources_model::contract::{
     AlertKind, AlertMessage, AlertState, ChannelStatus, ConfigError, Heartbeat, Kind, Report,
     ReportMessage, RoutingKey,
 };
-use resources_core::service::now_ms;
-use resources_model::alert_text::one_line;
 use resources_model::time_text::in_table;
 use resources_web::protocol::{Alerting, AlertingState};
 use tokio::time::timeout;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use resources_core::bus::BusConfig;
-use resources_core::contract::{Unreadable, Usage};
+use resources_model::contract::{Unreadable, Usage};
 use resources_web::protocol::Tracker;
 use serde::Deserialize;
 

@@ -10,10 +10,10 @@ use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Pattern, Source};
-use resources_core::contract::{
+use resources_core::service::now_ms;
+use resources_model::contract::{
     Analysis, AnalysisMessage, Coverage, HostName, Kind, Measure, Unreadable,
 };
-use resources_core::service::now_ms;
 use resources_model::quantity::counted;
 use tokio::time::{Instant, timeout_at};
 

@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use resources_core::checks;
-use resources_core::contract::List;
 use resources_core::service::{Unit, check_health, read_config_errors};
+use resources_model::checks;
+use resources_model::contract::List;
 #[cfg(unix)]
 use resources_web::BasePath;
 use tokio::process::Command;

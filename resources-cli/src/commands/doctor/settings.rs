@@ -1,9 +1,9 @@
 //! Checks that the settings files are valid, and that the dashboard can change each part of the
 //! settings: rules, checks, levels, hosts and the status page.
 
-use resources_core::contract::ConfigError;
-use resources_core::editing::Part;
 use resources_core::service::Unit;
+use resources_model::contract::ConfigError;
+use resources_service::editing::Part;
 use resources_web::protocol::{Editing, PartSettings, SettingsOverview};
 use tokio::process::Command;
 

@@ -2,8 +2,8 @@
 //! and whether a database is damaged.
 
 use reqwest::StatusCode;
-use resources_core::contract::{Alert, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{Alert, AlertMessage, AlertState};
 use resources_model::quantity::{counted, size};
 use resources_model::remedy;
 use resources_web::protocol::{

@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 
 use reqwest::StatusCode;
 use resources_core::bus::BusConfig;
-use resources_core::contract::AlertMessage;
 use resources_core::service::{Failure, Unit, now_ms};
-use resources_core::text::parse_listen_address;
+use resources_model::contract::AlertMessage;
 use resources_model::remedy;
+use resources_model::text::parse_listen_address;
 use resources_web::BasePath;
 use resources_web::protocol::{AlertList, ApiErrorCode, Login, LoginState};
 use serde::de::IgnoredAny;

@@ -7,8 +7,8 @@ mod request;
 use std::pin::{Pin, pin};
 use std::time::Duration;
 
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use tokio::time::sleep;
 
 use self::handshake::wait_until_ready;

@@ -6,8 +6,8 @@
 
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
+use resources_model::contract::HostName;
 use resources_web::protocol::{EnrollmentChange, EnrollmentChanges, HostMove};
 use serde::{Deserialize, Serialize};
 

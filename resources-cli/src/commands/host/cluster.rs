@@ -1,8 +1,8 @@
 //! Implements `resources host add --kubernetes`, which creates one credential for all nodes of a
 //! cluster and prints it as the Secret that `deploy/kubernetes` expects.
 
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use serde_json::json;
 
 use super::in_use::NamesInUse;

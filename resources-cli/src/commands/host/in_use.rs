@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::{Glimpse, Inspector};
 use resources_core::bus::{Bus, BusConfig, CatchUp, Delivery, Source, Start};
-use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, now_ms};
 use resources_model::alert_subject::AlertOwner;
+use resources_model::contract::{HostName, Kind, RoutingKey};
 use tokio::time::timeout;
 
 use crate::hub::credentials::{CredentialStore, RegisteredHost};
@@ -240,7 +240,7 @@ impl Senders {
 #[cfg(test)]
 mod tests {
     use resources_core::bus::Message;
-    use resources_core::contract::TraceParent;
+    use resources_model::contract::TraceParent;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! Defines the progress events of adding or upgrading hosts, which a terminal or the dashboard
 //! displays.
 
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use resources_web::protocol::InstallCommandLines;
 
 use crate::hub::install_command::Purpose;

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{BrokerUrl, BusConfig, Protocol, Source, Subscription, TlsFiles, Via};
-use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, Unit};
+use resources_model::contract::{HostName, Kind, RoutingKey};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
 

@@ -1,8 +1,8 @@
 //! Revokes a host's credentials, and tells all services to forget the host.
 
 use resources_core::bus::{BusConfig, Message};
-use resources_core::contract::{HostName, Kind, Removal, RoutingKey, Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
+use resources_model::contract::{HostName, Kind, Removal, RoutingKey, Topic, TraceParent};
 use tokio_util::sync::CancellationToken;
 
 use crate::broker::Broker;

@@ -15,9 +15,9 @@ use std::sync::Arc;
 
 use clap::Args;
 use resources_core::bus::BusArgs;
-use resources_core::editing::SettingsDir;
-use resources_core::editing::exchange::{Changes, RequestDirectory};
 use resources_core::service::Failure;
+use resources_service::editing::SettingsDir;
+use resources_service::editing::exchange::{Changes, RequestDirectory};
 use resources_web::protocol::{HostRequest, HostRequestError};
 use tokio::sync::Mutex;
 use tokio::task::JoinSet;

@@ -4,8 +4,8 @@
 use std::fs;
 use std::net::IpAddr;
 
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use resources_web::protocol::InstallCommandLines;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;

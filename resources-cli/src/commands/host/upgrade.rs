@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use resources_core::bus::Subscription;
-use resources_core::contract::{AnalysedSample, AnalysisMessage, HostName};
 use resources_core::service::Failure;
+use resources_model::contract::{AnalysedSample, AnalysisMessage, HostName};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::progress::Progress;

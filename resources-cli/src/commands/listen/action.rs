@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_core::bus::Delivery;
-use resources_core::contract::RoutingKey;
+use resources_model::contract::RoutingKey;
 use resources_observer::program::{Program, ProgramError};
 use tokio::io::{AsyncWrite, AsyncWriteExt as _};
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::select_all;
 use resources_core::bus::{Bus, Delivery, Pattern, Source, Start, Subscription};
-use resources_core::contract::Kind;
+use resources_model::contract::Kind;
 use resources_observer::filter::Filter;
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use resources_core::bus::Pattern;
-use resources_core::contract::Kind;
+use resources_model::contract::Kind;
 use resources_observer::filter::Filter;
 use serde_json::Value;
 

@@ -76,7 +76,7 @@ const ALIKE: f64 = 0.88;
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use resources_core::contract::Measure;
+    use resources_model::contract::Measure;
 
     use super::*;
 

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum as _;
 use resources_accounts::{AccountKind, Users};
 use resources_core::service::{Failure, Unit};
-use resources_core::text::parse_switch;
+use resources_model::text::parse_switch;
 use tokio_util::sync::CancellationToken;
 
 use super::dashboard::{DashboardAccess, Https};

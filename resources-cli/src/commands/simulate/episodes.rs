@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use fastrand::Rng;
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use serde::Serialize;
 
 use crate::output::json_line;

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Link, Message};
-use resources_core::contract::{Coverage, HostName, Kind, MeasureMessage, RoutingKey, Topic};
 use resources_core::service::{Failure, now_ms};
 use resources_core::telemetry::begin_trace;
+use resources_model::contract::{Coverage, HostName, Kind, MeasureMessage, RoutingKey, Topic};
 use resources_tracker::{Outbox, OutboxSettings, Sample, SendEvery};
 use tokio::sync::watch;
 use tokio::time::Instant;

@@ -9,7 +9,7 @@ use std::f64::consts::TAU;
 use std::time::Duration;
 
 use fastrand::Rng;
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 use resources_tracker::{Description, collector_descriptions, collector_outlines};
 
 /// A value rises and falls once in this time.

@@ -6,7 +6,7 @@ use std::f64::consts::TAU;
 use std::time::Duration;
 
 use fastrand::Rng;
-use resources_core::contract::{
+use resources_model::contract::{
     BlockDevice, CpuModes, Disk, HostName, Inodes, Labels, Measure, Memory, Network, Temperature,
     Usage,
 };

@@ -3,8 +3,8 @@
 use std::io::{IsTerminal as _, Write as _};
 use std::time::Duration;
 
-use resources_core::text::number;
 use resources_model::quantity::counted;
+use resources_model::text::number;
 use resources_tracker::{Outbox, OutboxCounts};
 use tokio::time::{Instant, Interval, MissedTickBehavior};
 

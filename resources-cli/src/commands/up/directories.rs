@@ -3,8 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use resources_core::editing::SettingsDir;
 use resources_core::service::Failure;
+use resources_service::editing::SettingsDir;
 use resources_web::WebArgs;
 use tempfile::TempDir;
 

@@ -5,8 +5,8 @@ use std::fs::{self, File, Permissions, TryLockError};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 
 use super::parts::{PARTS, RUNTIME_DIR};
 use crate::hub::certificate_authority::TLS_DIR;

@@ -15,9 +15,9 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use resources_checker::{ChecksFile, DEFAULT_FILE};
-use resources_core::editing::{LOG_FILE, Part, read_shared};
 use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
+use resources_service::editing::{LOG_FILE, Part, read_shared};
 use resources_web::protocol::HostRequest;
 
 use super::{Entry, Kind, Manifest, Owner};

@@ -15,8 +15,8 @@ use std::path::{Path, PathBuf};
 
 use resources_core::bus::inspect::InspectError;
 use resources_core::bus::{BrokerUrl, BusConfig, NatsServer, TlsFiles};
-use resources_core::contract::{HostName, Kind, RoutingKey};
 use resources_core::service::{Failure, read_text};
+use resources_model::contract::{HostName, Kind, RoutingKey};
 
 use super::{BrokerCredentials, Connections, CredentialChanges, StoredCredential, user};
 use crate::hub::certificate_authority::CA_FILE;

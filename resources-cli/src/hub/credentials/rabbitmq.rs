@@ -10,8 +10,8 @@ use std::net::IpAddr;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use resources_core::bus::{BrokerUrl, BusConfig};
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use serde::Deserialize;
 
 use self::control::{parse, run, run_json};

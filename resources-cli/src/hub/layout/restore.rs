@@ -4,8 +4,8 @@
 use std::fs::TryLockError;
 use std::path::{Path, PathBuf};
 
-use resources_core::contract::HostName;
 use resources_core::service::{Failure, FileLock};
+use resources_model::contract::HostName;
 
 use super::{LocalHub, open_rabbitmq};
 use crate::hub::backup::Manifest;

@@ -9,7 +9,7 @@ use std::os::unix::fs::{PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
-use resources_core::text::parse_switch;
+use resources_model::text::parse_switch;
 
 use super::{PackageBroker, nats, rabbitmq};
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::contract::AlertKind;
+use resources_model::contract::AlertKind;
 use serde::Deserialize;
 
 use super::levels::BusyTime;

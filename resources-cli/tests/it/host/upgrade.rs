@@ -4,8 +4,8 @@ use std::fs;
 use std::future::ready;
 
 use resources_core::bus::{Bus, Message};
-use resources_core::contract::TraceParent;
 use resources_core::test_support::{eventually, full_measure};
+use resources_model::contract::TraceParent;
 
 use super::adding::through_relay;
 use super::test_host::TestHost;

@@ -2,9 +2,9 @@
 
 use clap::Parser;
 use resources_core::bus::{Bus, BusConfig, Message};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::service::{Failure, now_ms};
 use resources_core::test_support::{eventually, in_time};
+use resources_model::contract::{Topic, TraceParent};
 use resources_web::Server;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;

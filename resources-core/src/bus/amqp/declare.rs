@@ -21,7 +21,7 @@ use crate::bus::topology::{
     NAMED_DELIVERY_LIMIT, NAMED_MAX_BYTES, Names, Queue, REJECTED_DELIVERY_LIMIT,
     REJECTED_MAX_BYTES,
 };
-use crate::contract::{Kind, Report};
+use resources_model::contract::{Kind, Report};
 
 /// The kind of message whose binding is declared after all others, together with the binding for
 /// the observer's reports. A broker user whose permissions name individual routing keys may lack

@@ -6,7 +6,7 @@ use lapin::types::AMQPValue;
 use super::REASON_HEADER;
 use crate::bus::topology::DELIVERED_TOO_OFTEN;
 use crate::bus::{Delivery, Receipt};
-use crate::contract::{TRACE_HEADER, TraceParent};
+use resources_model::contract::{TRACE_HEADER, TraceParent};
 
 /// Converts a message that arrived in the session with the number `session`.
 pub(super) fn received(session: u64, delivery: AmqpDelivery) -> Delivery {

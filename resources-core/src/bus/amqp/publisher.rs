@@ -24,7 +24,7 @@ use super::{REASON_HEADER, RabbitMq};
 use crate::bus::confirm::WINDOW;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, PublishError};
-use crate::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
+use resources_model::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
 
 /// The shortest delay between a channel's first nack and its replacement. It gives a quorum queue
 /// whose node was lost the time to elect a new leader, which takes about 0.3 s. A channel that

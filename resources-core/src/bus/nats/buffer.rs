@@ -151,7 +151,7 @@ impl Shared {
 mod tests {
     use super::*;
     use crate::bus::Message;
-    use crate::contract::{Topic, TraceParent};
+    use resources_model::contract::{Topic, TraceParent};
 
     fn delivery(timestamp_ms: u64, body: Bytes) -> Delivery {
         let topic = Topic::new("event").unwrap();

@@ -38,7 +38,7 @@ use super::{Nats, api, headers, stream};
 use crate::bus::session::{LinkStatus, SessionError, Worker};
 use crate::bus::topology::{DELIVERED_TOO_OFTEN, MEASURES_DELIVERY_LIMIT};
 use crate::bus::{Pattern, Source};
-use crate::contract::Kind;
+use resources_model::contract::Kind;
 
 /// How often the link reports messages as in progress. It is well within their `ack_wait`.
 const TICK: Duration = Duration::from_secs(3);

@@ -6,7 +6,7 @@ use serde::de::IgnoredAny;
 
 use super::subjects::is_plain;
 use crate::bus::{Delivery, Receipt};
-use crate::contract::{TRACE_HEADER, TraceParent};
+use resources_model::contract::{TRACE_HEADER, TraceParent};
 
 const TRACE: HeaderName = HeaderName::from_static(TRACE_HEADER);
 

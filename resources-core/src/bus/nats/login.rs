@@ -17,7 +17,7 @@ use crate::bus::broker_url::ServerUrl;
 use crate::bus::host::Host;
 use crate::bus::relay::Tunnel;
 use crate::bus::session::SessionError;
-use crate::contract::MAX_BODY_BYTES;
+use resources_model::contract::MAX_BODY_BYTES;
 
 /// The timeout for connecting to one address, including TLS and the login.
 const ADDRESS_TIMEOUT: Duration = Duration::from_secs(5);

@@ -18,7 +18,7 @@ use crate::bus::confirm::WINDOW;
 use crate::bus::link::refused_key_reason;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
 use crate::bus::{Delivery, Link, Message, Names, PublishError};
-use crate::contract::{Kind, Topic};
+use resources_model::contract::{Kind, Topic};
 
 /// The interval of the check for missing confirms. If the same message is unconfirmed at two checks
 /// in a row, the session (the current connection) ends.

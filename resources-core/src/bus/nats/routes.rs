@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use super::subjects::{is_reserved, kind_subject, report_subject};
 use crate::bus::topology::Queue;
 use crate::bus::{Names, Pattern};
-use crate::contract::{Kind, Report};
+use resources_model::contract::{Kind, Report};
 
 /// A leading `#` is expanded into one subject for each number of words, up to this limit: `#.done`
 /// becomes `done`, `*.done`, `*.*.done` and so on. Using the single subject `>` instead would send

@@ -6,7 +6,7 @@
 
 use crate::bus::topology::Queue;
 use crate::bus::{ListenerName, Names};
-use crate::contract::{Kind, Report};
+use resources_model::contract::{Kind, Report};
 
 /// The words that follow the exchange in our subjects, apart from the message kinds.
 const REPORT: &str = "report";

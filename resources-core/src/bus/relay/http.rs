@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 
 use crate::bus::via::{RELAY_PATH, Via};
-use crate::text::plain_line;
+use resources_model::text::plain_line;
 
 /// The maximum size of a response's head. Sign-in services send long cookies.
 const MAX_HEAD_BYTES: usize = 32 * 1024;

@@ -8,7 +8,7 @@ use percent_encoding::percent_decode_str;
 use url::Url;
 
 use crate::bus::host::Host;
-use crate::text::clean;
+use resources_model::text::clean;
 
 /// The default port of a proxy. It is the same as in curl, because the install command uses curl
 /// with the same `HTTPS_PROXY`.

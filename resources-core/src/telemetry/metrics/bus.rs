@@ -10,7 +10,7 @@ use super::{
     Counter, Counters, Gauge, Gauges, Histogram, counters, counters_by, gauge, gauges_by,
     registered,
 };
-use crate::contract::last_word;
+use resources_model::contract::last_word;
 
 /// The values of the label `kind`: the last word of a routing key, or `other`.
 const KINDS: [&str; 7] =

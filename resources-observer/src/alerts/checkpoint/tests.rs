@@ -1,7 +1,7 @@
 use std::path::Path;
 
 use resources_core::bus::{Bus, BusConfig, Delivery, Source, Start};
-use resources_core::contract::{Alert, AlertKind, AlertState};
+use resources_model::contract::{Alert, AlertKind, AlertState};
 use resources_rules::Rules;
 use rusqlite::Connection;
 

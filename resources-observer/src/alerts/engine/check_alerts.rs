@@ -9,8 +9,8 @@
 mod cut_off;
 mod notes;
 
-use resources_core::checks::{Reach, Vote};
-use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
+use resources_model::checks::{Reach, Vote};
+use resources_model::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{Rules, severity};

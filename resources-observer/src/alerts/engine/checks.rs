@@ -13,8 +13,8 @@ mod tally;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::checks::{Reach, Verdict, Vote};
-use resources_core::contract::{Alert, AlertMessage, EndReason, HostName, Labels, List};
+use resources_model::checks::{Reach, Verdict, Vote};
+use resources_model::contract::{Alert, AlertMessage, EndReason, HostName, Labels, List};
 use resources_rules::alert_slot::{AlertContext, RaisedAlert, Subject};
 use resources_rules::condition::Condition;
 use resources_rules::{HostRules, Rules};

@@ -11,7 +11,7 @@ mod graph;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::contract::{HostName, Labels};
+use resources_model::contract::{HostName, Labels};
 use resources_rules::{Parent, ParentKind, Rules};
 
 pub(super) use self::graph::{Graph, Node};

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use resources_core::contract::{Analysis, HostName, Labels};
+use resources_model::contract::{Analysis, HostName, Labels};
 use resources_rules::Rules;
 use resources_rules::alert_slot::AlertSlot;
 use resources_store::SteadyClock;

@@ -34,8 +34,8 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::{Analysis, EndReason, Labels, List, Process};
-use resources_core::metric::Sample;
+use resources_model::contract::{Analysis, EndReason, Labels, List, Process};
+use resources_model::metric::Sample;
 use resources_rules::alert_slot::{AlertContext, AlertSlot};
 use resources_rules::condition::{Condition, is_default};
 use resources_rules::{Findings, HostRules};

@@ -5,8 +5,8 @@ use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-use resources_core::contract::{AlertMessage, EndReason, HostName, Labels, Removal};
 use resources_model::alert_subject::AlertOwner;
+use resources_model::contract::{AlertMessage, EndReason, HostName, Labels, Removal};
 use resources_rules::{Findings, HostRules, Membership, Rules};
 
 use super::fleet::Fleet;

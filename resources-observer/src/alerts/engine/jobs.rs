@@ -7,9 +7,9 @@ mod job;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::checks::Verdict;
-use resources_core::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::checks::Verdict;
+use resources_model::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level};
 use resources_model::jobs::{
     HEARTBEAT_MS, JobRun, JobStatus, JobUpdate, JobsMessage, PREFIX, PingMessage, RunOutcome,
     Signal, TokenDigest,

@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, HashSet};
 
-use resources_core::contract::{AlertMessage, Removal};
+use resources_model::contract::{AlertMessage, Removal};
 use resources_model::jobs::{JobStatus, RunOutcome};
 
 use super::Engine;

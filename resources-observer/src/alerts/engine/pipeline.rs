@@ -5,7 +5,7 @@
 //! alert is raised, no host is reported as offline. A host is *late* if its next sample should have
 //! arrived, but it does not count as offline yet.
 
-use resources_core::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, Subject};
 
 use super::fleet::Fleet;

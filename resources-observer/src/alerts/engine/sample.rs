@@ -4,7 +4,7 @@
 //! measures the time between arrivals must also allow for the time that a sample waits for its
 //! batch.
 
-use resources_core::contract::{AnalysedSample, Analysis, List};
+use resources_model::contract::{AnalysedSample, Analysis, List};
 
 use super::unreadable;
 

@@ -2,8 +2,8 @@
 
 use std::sync::LazyLock;
 
-use resources_core::contract::{AlertMessage, HostName};
 use resources_model::alert_subject::{checks_host, hub_host};
+use resources_model::contract::{AlertMessage, HostName};
 use resources_rules::Rules;
 use resources_rules::alert_slot::AlertContext;
 

@@ -31,7 +31,7 @@ mod worse;
 use std::collections::{BTreeMap, HashSet};
 use std::sync::LazyLock;
 
-use resources_core::contract::{AlertState, Level, Measure, ResourceLevel};
+use resources_model::contract::{AlertState, Level, Measure, ResourceLevel};
 
 use super::*;
 

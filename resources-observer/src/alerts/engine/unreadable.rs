@@ -5,7 +5,7 @@
 //! The list is only added while it has items. So if it is missing from later samples, nothing hangs
 //! any more. A collector's list would count as stale instead.
 
-use resources_core::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
+use resources_model::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
 use resources_rules::defaults::UNREADABLE_KINDS;
 
 pub(super) const DISKS: &str = UNREADABLE_KINDS[0];

@@ -1,5 +1,5 @@
 use resources_core::bus::Message;
-use resources_core::contract::{AlertMessage, TraceParent};
+use resources_model::contract::{AlertMessage, TraceParent};
 use resources_rules::Rules;
 use serde_json::json;
 

@@ -1,5 +1,5 @@
 use resources_core::bus::Message;
-use resources_core::contract::TraceParent;
+use resources_model::contract::TraceParent;
 use serde_json::json;
 
 use super::*;

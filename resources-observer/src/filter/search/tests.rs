@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use resources_core::contract::Kind;
+use resources_model::contract::Kind;
 use serde_json::Value;
 
 use super::*;

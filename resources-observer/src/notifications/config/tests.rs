@@ -279,7 +279,7 @@ fn settings_in_use_show_no_secret() {
 
 #[test]
 fn filters_know_the_fields_of_an_alert_and_their_words() {
-    use resources_core::contract::{Alert, AlertKind};
+    use resources_model::contract::{Alert, AlertKind};
 
     let example = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
     let alert = serde_json::to_value(Alert { repeat: Some(1), ..example }).unwrap();

@@ -2,9 +2,9 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use resources_core::bus::{Bus, BusConfig};
-use resources_core::contract::Alert;
 use resources_core::service::now_ms;
 use resources_core::test_support::in_time;
+use resources_model::contract::Alert;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
 

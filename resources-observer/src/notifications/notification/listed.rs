@@ -5,10 +5,10 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use resources_core::contract::{
+use resources_model::alert_subject::{AlertSubject, is_outage};
+use resources_model::contract::{
     AlertDelivery, AlertKind, AlertMessage, AlertState, HostName, TraceParent,
 };
-use resources_model::alert_subject::{AlertSubject, is_outage};
 use serde::{Deserialize, Serialize};
 
 /// An alert message in the list of a notification.

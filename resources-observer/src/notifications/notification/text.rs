@@ -1,8 +1,8 @@
 //! Writes the lines that describe one alert in a notification. The wording of the alert itself
 //! comes from `resources_model::alert_text`.
 
-use resources_core::contract::AlertMessage;
 use resources_model::alert_text::{duration, one_line};
+use resources_model::contract::AlertMessage;
 use resources_model::millis::MINUTE_MS;
 use resources_model::zone::Zone;
 

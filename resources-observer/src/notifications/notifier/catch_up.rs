@@ -7,7 +7,7 @@
 //! This module *adopts* those deliveries: it takes the delivered messages out of the outboxes
 //! again, so that nobody gets them twice.
 
-use resources_core::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
+use resources_model::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
 
 use super::publish_queue::PublishQueue;
 use super::receiver::listed_alert;

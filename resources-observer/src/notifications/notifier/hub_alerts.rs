@@ -5,10 +5,10 @@
 //! it expects samples from some host. The methods here return the messages. The notifier notifies
 //! of them at once, and publishes them when it can.
 
-use resources_core::contract::{
+use resources_model::alert_subject::{AlertSubject, hub_host};
+use resources_model::contract::{
     Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
 };
-use resources_model::alert_subject::{AlertSubject, hub_host};
 use resources_model::remedy;
 use resources_store::{Disk, FallbackReason};
 use serde::{Deserialize, Serialize};

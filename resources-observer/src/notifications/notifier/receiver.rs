@@ -14,7 +14,7 @@
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
-use resources_core::contract::{Alert, AlertMessage, AlertState, TraceParent};
+use resources_model::contract::{Alert, AlertMessage, AlertState, TraceParent};
 
 use super::status::Status;
 use crate::notifications::config::ReceiverConfig;

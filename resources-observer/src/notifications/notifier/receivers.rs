@@ -5,7 +5,7 @@
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
-use resources_core::contract::{AlertDelivery, ChannelStatus, Heartbeat};
+use resources_model::contract::{AlertDelivery, ChannelStatus, Heartbeat};
 use serde::{Deserialize, Serialize};
 
 use super::receiver::ReceiverState;

@@ -5,7 +5,7 @@
 //! the rules that depend on state: an alert's *end*, which clears it, goes to the receivers that
 //! got its *beginning*, and the alert about a failing channel goes to channels that work.
 
-use resources_core::contract::{AlertKind, AlertMessage, AlertState};
+use resources_model::contract::{AlertKind, AlertMessage, AlertState};
 
 use super::hub_alerts::failing_channel;
 use super::receivers::Receivers;

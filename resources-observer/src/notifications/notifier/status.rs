@@ -1,8 +1,8 @@
 //! Records whether deliveries to one receiver succeed or fail. A receiver is a notification
 //! channel, or one address of an email channel.
 
-use resources_core::contract::{AlertMessage, ChannelStatus};
-use resources_core::text::plain_line;
+use resources_model::contract::{AlertMessage, ChannelStatus};
+use resources_model::text::plain_line;
 use serde::{Deserialize, Serialize};
 
 /// The stored result of the last attempts to deliver to one receiver.

@@ -4,8 +4,8 @@
 //! silences, and the notifications that are not yet delivered. So a restart neither repeats nor
 //! loses a notification.
 
-use resources_core::alerts::MAX_ENDED;
 use resources_core::bus::Position;
+use resources_model::alerts::MAX_ENDED;
 use resources_store::repair::DatabaseKind;
 use resources_store::{
     Format, Json, Location, OpenError, State, begin_write, position_from_columns,

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::Removal;
+use resources_model::contract::Removal;
 use serde::{Deserialize, Serialize};
 
 use crate::engine_event::SummaryInput;

@@ -5,7 +5,7 @@ mod updates;
 use std::path::Path;
 
 use resources_core::bus::{Bus, BusConfig, Message, Source};
-use resources_core::contract::{Alert, AlertState, HostName, Topic};
+use resources_model::contract::{Alert, AlertState, HostName, Topic};
 
 use super::*;
 use crate::notifications::Channels;
@@ -235,9 +235,9 @@ async fn a_channel_that_got_an_alert_gets_its_end_after_a_restart() {
     let delivery = stream(1).await.remove(0);
     let raised = Alert::decode(&delivery.topic, &delivery.body).unwrap();
     let raised =
-        Alert { level: Some(resources_core::contract::Level::Low), timestamp_ms: 10, ..raised };
+        Alert { level: Some(resources_model::contract::Level::Low), timestamp_ms: 10, ..raised };
     let reminder = Alert {
-        level: Some(resources_core::contract::Level::High),
+        level: Some(resources_model::contract::Level::High),
         repeat: Some(1),
         timestamp_ms: 20,
         ..raised.clone()

@@ -1,5 +1,5 @@
 use proptest::prelude::*;
-use resources_core::contract::{Alert, TraceParent};
+use resources_model::contract::{Alert, TraceParent};
 
 use super::*;
 
@@ -196,7 +196,7 @@ fn an_end_that_waits_to_be_sent_again_is_not_overtaken_by_the_next_alert() {
 fn a_full_list_takes_an_alert_that_is_worse_than_all_in_it() {
     let (mut outbox, limits) = (Outbox::default(), Limits { listed: 2, ..NONE });
     let mut offline = entry(5, None, 0);
-    offline.listed.alert.kind = resources_core::contract::AlertKind::Silent;
+    offline.listed.alert.kind = resources_model::contract::AlertKind::Silent;
     for entry in [entry(1, None, 0), entry(2, None, 0), entry(4, None, 0), offline] {
         outbox.add(entry, 0, &limits);
     }

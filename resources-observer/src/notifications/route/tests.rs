@@ -1,6 +1,6 @@
-use resources_core::contract::AlertKind;
+use resources_model::contract::AlertKind;
 
-use resources_core::contract::Labels;
+use resources_model::contract::Labels;
 
 use super::*;
 use crate::notifications::notification::Notification;

@@ -213,7 +213,7 @@ mod tests {
 
     #[test]
     fn a_program_knows_why_an_alert_ended() {
-        let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
+        let gone = Notification::of_ends(&[resources_model::contract::EndReason::Gone]);
         let variables = BTreeMap::from_iter(variables(&gone));
         assert_eq!(
             [&variables["RESOURCES_OUTCOME"], &variables["RESOURCES_REASON"]],

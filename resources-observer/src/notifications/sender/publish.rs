@@ -2,8 +2,8 @@
 //! chooses.
 
 use resources_core::bus::{PublishError, Publisher};
-use resources_core::contract::{Kind, Topic};
 use resources_core::service::settings_file::SpannedError;
+use resources_model::contract::{Kind, Topic};
 use serde::Deserialize;
 use toml::Spanned;
 

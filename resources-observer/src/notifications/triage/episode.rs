@@ -7,9 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::alerts::{ActiveAlert, AlertKey};
-use resources_core::contract::{Alert, AlertMessage, AlertState, EndReason, HostName, TraceParent};
 use resources_model::alert_subject::is_outage;
+use resources_model::alerts::{ActiveAlert, AlertKey};
+use resources_model::contract::{
+    Alert, AlertMessage, AlertState, EndReason, HostName, TraceParent,
+};
 use resources_rules::condition::is_default;
 use serde::{Deserialize, Serialize};
 

@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use resources_core::alerts::{ActiveAlerts, MAX_ACTIVE};
-use resources_core::contract::{AlertMessage, HostName, TraceParent};
 use resources_model::alert_subject::is_outage;
+use resources_model::alerts::{ActiveAlerts, MAX_ACTIVE};
+use resources_model::contract::{AlertMessage, HostName, TraceParent};
 
 use super::episode::{Beginning, EndChannels, Episode, Notified};
 use super::silences::Silences;

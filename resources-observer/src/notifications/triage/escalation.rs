@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use resources_core::contract::{Alert, AlertMessage, EndReason};
+use resources_model::contract::{Alert, AlertMessage, EndReason};
 
 use super::episode::{Episode, Notified, NotifiedAlert, Occasion};
 use super::episodes::Episodes;

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use resources_core::contract::{AlertKind, AlertMessage, EndReason, HostName, TraceParent};
 use resources_model::alert_subject::hub_host;
+use resources_model::contract::{AlertKind, AlertMessage, EndReason, HostName, TraceParent};
 
 use super::episode::{Episode, NotifiedAlert, Occasion};
 use super::episodes::Episodes;

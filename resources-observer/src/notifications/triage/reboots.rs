@@ -1,8 +1,8 @@
 //! Recognizes checks that have failed for a common reason, such as the reboot of a host, so that
 //! they share notifications.
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::alert_subject::{AlertSubject, checks_host};
+use resources_model::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::jobs::PREFIX;
 
 use super::episode::Episode;

@@ -8,8 +8,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use resources_core::calendar::DAY_MS;
-use resources_core::contract::{Alert, HostName, Silence, SilenceMessage};
+use resources_model::calendar::DAY_MS;
+use resources_model::contract::{Alert, HostName, Silence, SilenceMessage};
 use resources_model::silences::{KnownSilence, Merged, SilenceSet};
 use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};

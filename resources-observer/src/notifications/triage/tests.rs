@@ -1,7 +1,7 @@
 use std::collections::HashMap;
 
 use proptest::prelude::*;
-use resources_core::contract::{Alert, Silence, SilenceMessage};
+use resources_model::contract::{Alert, Silence, SilenceMessage};
 use resources_model::silences::MAX_SILENCES;
 
 use super::AlertState::{Cleared, Raised};

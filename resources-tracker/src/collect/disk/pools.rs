@@ -16,7 +16,7 @@
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Disk, Item, MAX_INTEGER};
+use resources_model::contract::{Disk, Item, MAX_INTEGER};
 
 use super::mounts::{DiskMount, Mount};
 use crate::collect::is_due;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use resources_core::contract::{Disk, Unreadable, UnreadableCode};
+use resources_model::contract::{Disk, Unreadable, UnreadableCode};
 
 use super::mounts::{DiskMount, FALLBACK_DIR, MountKind};
 use super::{PERIOD, Space, disk, is_due};

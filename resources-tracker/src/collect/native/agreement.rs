@@ -8,7 +8,7 @@ use std::net::UdpSocket;
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::contract::Process;
+use resources_model::contract::Process;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! Interprets the values of sysinfo, whose meaning differs between operating systems. These rules
 //! do no I/O, so the rules for all systems are tested on every system.
 
-use resources_core::contract::Memory;
+use resources_model::contract::Memory;
 
 use crate::collect::{MemoryUse, usage};
 
@@ -88,7 +88,7 @@ impl Os {
 
 #[cfg(test)]
 mod tests {
-    use resources_core::contract::Usage;
+    use resources_model::contract::Usage;
 
     use super::*;
 

@@ -9,7 +9,7 @@ use std::fs::File;
 use std::io::{self, Read as _, Write as _};
 use std::path::Path;
 
-use resources_core::contract::Process;
+use resources_model::contract::Process;
 use rustix::fs::{Mode, OFlags, openat};
 
 use super::children::{LastReading, keep_unseen};

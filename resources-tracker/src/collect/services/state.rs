@@ -5,7 +5,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use resources_core::contract::{FailedService, UnreadableCode};
+use resources_model::contract::{FailedService, UnreadableCode};
 
 /// Why a unit still counts as failed although systemd does not list it as failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{FailedService, MAX_TIME_MS, Unreadable, UnreadableCode};
 use resources_core::service::now_ms;
+use resources_model::contract::{FailedService, MAX_TIME_MS, Unreadable, UnreadableCode};
 
 use super::dbus::{Argument, Call, Connection, Message};
 use super::recovery::Recoveries;

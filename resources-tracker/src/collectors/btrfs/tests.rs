@@ -1,4 +1,4 @@
-use resources_core::contract::ItemState::{Failed, Ok, Unknown, Warning};
+use resources_model::contract::ItemState::{Failed, Ok, Unknown, Warning};
 
 use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use resources_core::contract::ItemState;
+use resources_model::contract::ItemState;
 
 use crate::lists::{Description, column};
 

@@ -1,4 +1,4 @@
-use resources_core::contract::Column;
+use resources_model::contract::Column;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
-use resources_core::contract::ItemState::{Failed, Ok, Unknown, Warning};
+use resources_model::contract::ItemState::{Failed, Ok, Unknown, Warning};
 
 use super::*;
 

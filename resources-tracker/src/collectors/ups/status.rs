@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 use crate::nut::Device;
 

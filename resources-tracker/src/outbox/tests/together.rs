@@ -1,6 +1,6 @@
 //! Tests how the outbox joins several samples into one message.
 
-use resources_core::contract::Earlier;
+use resources_model::contract::Earlier;
 use serde_json::{Value, json};
 
 use super::*;

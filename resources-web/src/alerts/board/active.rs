@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashSet};
 use std::ops::Bound::{Excluded, Unbounded};
 
-use resources_core::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
-use resources_core::contract::{Alert, HostName};
 use resources_history::alerts::Filter;
+use resources_model::alerts::{ActiveAlert, ActiveAlerts, AlertKey, Cleared, Raised};
+use resources_model::contract::{Alert, HostName};
 
 use crate::protocol::{AlertEntry, HostStatus};
 

@@ -9,7 +9,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use resources_core::bus::{Message, fingerprint};
-use resources_core::contract::{
+use resources_model::contract::{
     Acknowledgement, HostName, Kind, RoutingKey, SilenceMessage, TraceParent,
 };
 use resources_model::silences::KnownSilence;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use resources_core::checks::Quorums;
-use resources_core::contract::{CheckRule, HostName};
+use resources_model::checks::Quorums;
+use resources_model::contract::{CheckRule, HostName};
 use resources_model::jobs::{JobStatus, JobUpdate};
 
 /// The maximum number of paused hosts that dashboards learn of. Any further paused hosts are shown

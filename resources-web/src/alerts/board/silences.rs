@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use resources_core::contract::{HostName, SilenceMessage};
 use resources_history::alerts::REMEMBERED_MS;
+use resources_model::contract::{HostName, SilenceMessage};
 use resources_model::silences::{KnownSilence, MAX_SILENCES, Merged, SilenceSet};
 
 use crate::protocol::{self, AlertEntry};

@@ -3,8 +3,8 @@ mod recurring;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use resources_core::contract::{Alert, AlertKind, Level, RuleText, Silence};
 use resources_history::alerts::REMEMBERED_MS;
+use resources_model::contract::{Alert, AlertKind, Level, RuleText, Silence};
 
 use super::*;
 use crate::client::View;

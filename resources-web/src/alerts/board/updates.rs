@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use resources_core::contract::EndReason;
+use resources_model::contract::EndReason;
 
 use super::active::{Active, ActiveEntry};
 use crate::protocol::{Alerts, MAX_ACTIVE};

@@ -1,5 +1,5 @@
 use resources_core::bus::{BusConfig, Message};
-use resources_core::contract::{ChannelStatus, Topic, TraceParent};
+use resources_model::contract::{ChannelStatus, Topic, TraceParent};
 use serde_json::json;
 use tokio::time::sleep;
 

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::io;
 
-use resources_core::text::escape_direction_marks;
 use resources_history::read::Row;
+use resources_model::text::escape_direction_marks;
 use resources_model::time_text::in_table;
 use serde::Serialize;
 

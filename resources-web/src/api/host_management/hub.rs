@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use resources_core::editing::exchange::{self, ExchangeError};
+use resources_service::editing::exchange::{self, ExchangeError};
 use serde::de::DeserializeOwned;
 use tokio::sync::Semaphore;
 

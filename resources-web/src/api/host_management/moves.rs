@@ -11,10 +11,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use resources_core::contract::HostName;
-use resources_core::editing::exchange::{self, Changes};
-use resources_core::editing::{Part, SettingsOperation};
 use resources_core::service::now_ms;
+use resources_model::contract::HostName;
+use resources_service::editing::exchange::{self, Changes};
+use resources_service::editing::{Part, SettingsOperation};
 use tokio::time::{Instant, sleep_until};
 
 use super::hub::call_hub;

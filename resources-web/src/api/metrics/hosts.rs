@@ -6,8 +6,8 @@
 use std::collections::HashSet;
 use std::fmt::{self, Display, Write as _};
 
-use resources_core::metric::{Family, Metric};
 use resources_core::telemetry::metrics::seconds_between;
+use resources_model::metric::{Family, Metric};
 
 use super::names::{HostMetric, Source, host_metrics};
 use crate::fleet::{HostSnapshot, ParsedSample};

@@ -3,7 +3,7 @@
 //! Most gauges come from a metric *family*: one metric of a host, or the same metric of each of its
 //! disks, interfaces or sensors.
 
-use resources_core::metric::Family;
+use resources_model::metric::Family;
 
 /// The names that cannot be derived from their family, without the prefix `resources_host_`.
 const SPECIAL_NAMES: &[(&str, &str)] = &[

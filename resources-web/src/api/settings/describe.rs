@@ -1,6 +1,6 @@
 //! Describes the routes under `/api/v1/settings` for the reference.
 
-use resources_core::editing::Change;
+use resources_service::editing::Change;
 
 use crate::operation::Operation;
 use crate::protocol::{

@@ -6,9 +6,9 @@
 
 use std::sync::Arc;
 
-use resources_core::editing::{Change, Part, Request, SettingsOperation};
 use resources_core::service::now_ms;
 use resources_model::jobs::PREFIX;
+use resources_service::editing::{Change, Part, Request, SettingsOperation};
 use serde_json::Map;
 
 use super::references::Moved;

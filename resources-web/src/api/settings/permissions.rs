@@ -3,7 +3,7 @@
 
 use axum::http::StatusCode;
 use resources_accounts::Role;
-use resources_core::editing::Part;
+use resources_service::editing::Part;
 use serde_json::{Map, Value};
 
 use crate::error::{ApiError, ApiResult};

@@ -1,8 +1,8 @@
 //! Finds every reference to a host or a check in the dashboard's settings, and computes the edits
 //! that update them after a rename or a removal.
 
-use resources_core::editing::Edit;
 use resources_model::filter_syntax;
+use resources_service::editing::Edit;
 use resources_status::slug;
 use serde_json::{Map, Value};
 

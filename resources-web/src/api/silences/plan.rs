@@ -1,9 +1,9 @@
 //! Validates a request for a silence, and turns it into the message that is published. It does no
 //! I/O.
 
-use resources_core::calendar::{TimeZone as _, time_of_day_ms};
-use resources_core::contract::{AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds};
 use resources_model::alert_subject::AlertOwner;
+use resources_model::calendar::{TimeZone as _, time_of_day_ms};
+use resources_model::contract::{AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds};
 use resources_model::zone::Zone;
 
 use crate::defaults::{MAX_PLANNED_AHEAD_MS, SILENCE_CLOCK_SLACK_MS};

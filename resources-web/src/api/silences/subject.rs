@@ -1,10 +1,10 @@
 //! Checks that some alert can have the host, resource and kind of a silence, so that a typo does
 //! not create a silence without effect. It does no I/O.
 
-use resources_core::contract::{Alert, AlertKind, AlertResource, ResourceScope};
-use resources_core::metric::MetricName;
 use resources_core::service::settings_file::is_mount_point;
 use resources_model::alert_subject::AlertOwner;
+use resources_model::contract::{Alert, AlertKind, AlertResource, ResourceScope};
+use resources_model::metric::MetricName;
 
 /// The kinds of alerts about a host as a whole.
 const HOST_KINDS: [AlertKind; 4] =

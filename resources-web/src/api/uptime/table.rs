@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use serde::Serialize;
 
 use crate::api::spreadsheet::{Format, Sheet, text, utc};

@@ -1,7 +1,7 @@
 use futures_util::FutureExt as _;
 use resources_core::bus::{BusConfig, Message};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::in_time;
+use resources_model::contract::{Topic, TraceParent};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 use resources_core::bus::{Bus, BusConfig, Link, LinkState, Message};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{eventually, in_time};
 use resources_history::{Limits, Location, Recording};
+use resources_model::contract::{Topic, TraceParent};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 

@@ -1,6 +1,6 @@
 //! Tests which lists the fleet keeps, and when their items are unknown.
 
-use resources_core::contract::{ItemState, List};
+use resources_model::contract::{ItemState, List};
 
 use super::*;
 use crate::defaults::{MAX_FLEET_LIST_BYTES, MIN_LIST_BYTES, UNKNOWN_LIST_KEPT_MS};

@@ -1,7 +1,7 @@
 //! Tests the alerts that browsers are sent.
 
 use proptest::prelude::*;
-use resources_core::contract::{Alert, AlertKind, AlertState};
+use resources_model::contract::{Alert, AlertKind, AlertState};
 
 use super::*;
 use crate::alerts::Event;

@@ -1,6 +1,6 @@
 //! Tests messages that carry several samples.
 
-use resources_core::contract::Earlier;
+use resources_model::contract::Earlier;
 
 use super::*;
 

@@ -1,10 +1,10 @@
 use std::num::NonZeroU16;
 
 use resources_core::bus::{BusConfig, Message, Source, Start};
-use resources_core::contract::{Topic, TraceParent};
 use resources_core::test_support::{
     full_measure, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Topic, TraceParent};
 use tokio::task::JoinHandle;
 
 use super::*;

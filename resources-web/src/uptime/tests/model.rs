@@ -1,7 +1,7 @@
 //! Tests random histories of three locations against a model that evaluates each second separately.
 
 use fastrand::Rng;
-use resources_core::checks::{Verdict, Vote, agree};
+use resources_model::checks::{Verdict, Vote, agree};
 
 use super::*;
 

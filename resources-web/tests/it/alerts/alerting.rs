@@ -1,6 +1,6 @@
 //! Tests how the server reports whether the observer runs, and whether its notifications fail.
 
-use resources_core::contract::{EndReason, Report};
+use resources_model::contract::{EndReason, Report};
 use resources_web::protocol::AlertingState;
 
 use super::*;

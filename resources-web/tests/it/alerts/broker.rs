@@ -4,10 +4,10 @@ use std::num::NonZeroU16;
 use std::path::Path;
 
 use resources_core::bus::{Message, Pattern, Source};
-use resources_core::contract::{Acknowledgement, Silence, Topic, TraceParent};
 use resources_core::test_support::{
     Mode, Proxy, VirtualHost, eventually, in_time, open_bus, shared_broker, unique_exchange,
 };
+use resources_model::contract::{Acknowledgement, Silence, Topic, TraceParent};
 use resources_web::protocol::AlertEntry;
 use serde_json::json;
 

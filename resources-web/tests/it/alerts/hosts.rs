@@ -1,6 +1,6 @@
 //! Tests how a host's alerts affect its entry in the list of hosts.
 
-use resources_core::contract::{Analysis, Level};
+use resources_model::contract::{Analysis, Level};
 
 use super::*;
 use crate::dashboard::analysis;

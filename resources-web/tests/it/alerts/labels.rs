@@ -1,7 +1,7 @@
 //! Tests silences for all hosts with a label.
 
-use resources_core::contract::{Analysis, Labels, System};
 use resources_core::test_support::eventually;
+use resources_model::contract::{Analysis, Labels, System};
 use serde_json::json;
 
 use crate::dashboard::{Dashboard, analysis};

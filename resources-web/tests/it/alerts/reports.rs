@@ -1,6 +1,6 @@
 //! Tests the cause of an alert and the rules of each host, as the observer reports them.
 
-use resources_core::contract::Report;
+use resources_model::contract::Report;
 
 use super::*;
 

@@ -18,8 +18,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail};
 use resources_core::bus::{Bus, Message, Subscription};
-use resources_core::contract::{Kind, Measure};
 use resources_core::test_support::past_reports;
+use resources_model::contract::{Kind, Measure};
 use tokio::time::timeout;
 
 use self::webhook::Webhook;

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use resources_core::bus::Message;
-use resources_core::contract::Kind;
 use resources_core::test_support::unique_exchange;
+use resources_model::contract::Kind;
 use tokio::time::sleep;
 
 use crate::broker::Broker;

@@ -11,8 +11,8 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
-use resources_core::checks::FILE;
-use resources_core::contract::{ItemState, List};
+use resources_model::checks::FILE;
+use resources_model::contract::{ItemState, List};
 use tokio::process::Command;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};

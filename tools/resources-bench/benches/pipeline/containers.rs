@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, bail, ensure};
 use resources_core::bus::Source;
-use resources_core::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List};
 use tokio::time::{sleep, timeout};
 
 use self::peers::{Containers, Cost, Engine};

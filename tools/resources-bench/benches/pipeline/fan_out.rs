@@ -12,8 +12,8 @@ use std::time::Duration;
 
 use anyhow::Context as _;
 use resources_core::bus::Message;
-use resources_core::contract::Kind;
 use resources_core::test_support::unique_exchange;
+use resources_model::contract::Kind;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::time::{Instant, timeout};
 

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use resources_core::bus::Message;
-use resources_core::contract::Kind;
 use resources_core::test_support::unique_exchange;
+use resources_model::contract::Kind;
 use resources_web::client::View;
 use tokio::time::{Instant as Deadline, timeout_at};
 

@@ -9,11 +9,11 @@ use anyhow::Context as _;
 use futures_util::stream::{self, FuturesUnordered, StreamExt as _, TryStreamExt as _};
 use resources_analyzer::{LevelRules, classify};
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{
-    HostName, Kind, Labels, Measure, ReceivedMeasure, RoutingKey, Topic, TraceParent,
-};
 use resources_core::service::now_ms;
 use resources_core::test_support::full_measure;
+use resources_model::contract::{
+    HostName, Kind, Labels, Measure, ReceivedMeasure, RoutingKey, Topic, TraceParent,
+};
 use serde::Deserialize;
 use tokio::time::MissedTickBehavior;
 

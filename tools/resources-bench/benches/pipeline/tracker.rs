@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, bail};
 use resources_core::bus::{Source, Subscription};
-use resources_core::contract::Measure;
+use resources_model::contract::Measure;
 use tokio::time::{sleep, timeout};
 
 use crate::amqp;

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_core::bus::{Delivery, Message};
-use resources_core::contract::{
+use resources_model::contract::{
     Acknowledgement, Alert, AlertMessage, Removal, Silence, TraceParent,
 };
 use resources_model::jobs::{PING_KEY, Ping, Signal};

@@ -15,8 +15,8 @@ mod truth;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use resources_core::contract::Alert;
 use resources_history::alerts::AlertEntry;
+use resources_model::contract::Alert;
 
 use self::subject::Subject;
 use self::truth::Truth;

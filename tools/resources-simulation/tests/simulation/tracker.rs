@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::fmt::Write as _;
 
 use resources_core::bus::Message;
-use resources_core::contract::TraceParent;
+use resources_model::contract::TraceParent;
 
 use crate::story::{DAY, Host, Setup};
 use crate::world::{EPOCH_MS, STARTING, State};

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use resources_core::contract::AlertMessage;
 use resources_history::alerts::AlertEntry;
+use resources_model::contract::AlertMessage;
 use resources_observer::test_support::Request;
 use serde::Deserialize;
 

@@ -1,5 +1,5 @@
-use resources_core::calendar::DAY_MS;
-use resources_core::contract::Removal;
+use resources_model::calendar::DAY_MS;
+use resources_model::contract::Removal;
 use resources_model::test_support::silences::{daily, ms, series};
 use resources_store::Location;
 use serde_json::json;

@@ -1,5 +1,5 @@
 use resources_core::bus::Message;
-use resources_core::contract::{TraceParent, UnreadableCode};
+use resources_model::contract::{TraceParent, UnreadableCode};
 use serde_json::json;
 
 use super::super::findings::{Finding, Status};

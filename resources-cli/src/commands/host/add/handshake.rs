@@ -13,8 +13,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_accounts::Secret;
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use tokio::time::{Instant, sleep_until};
 
 use super::{AddRequest, LOG_ADVICE};

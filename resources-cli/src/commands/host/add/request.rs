@@ -1,8 +1,8 @@
 //! Describes the host that is to be added or renamed, and checks that its name does not conflict
 //! with another host's.
 
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 
 use crate::commands::host::in_use::NamesInUse;
 

@@ -3,8 +3,8 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::HostName;
 use resources_core::service::{Failure, now_ms};
+use resources_model::contract::HostName;
 use resources_web::protocol::{
     EnrolledHost, EnrolledHosts, HostRequest, HostRequestError, InstallCommand, InstallStage,
     NewInstallCommand,

@@ -7,8 +7,8 @@
 use std::path::PathBuf;
 
 use resources_core::bus::BusArgs;
-use resources_core::contract::HostName;
 use resources_core::service::Failure;
+use resources_model::contract::HostName;
 use resources_web::protocol::HostRequest;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;

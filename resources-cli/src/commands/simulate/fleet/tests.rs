@@ -1,8 +1,8 @@
 use std::num::NonZeroU16;
 
 use resources_core::bus::Source;
-use resources_core::contract::List;
 use resources_core::test_support::{in_time, open_bus};
+use resources_model::contract::List;
 
 use super::*;
 

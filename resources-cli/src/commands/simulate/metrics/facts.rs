@@ -1,7 +1,7 @@
 //! Generates the labels, system information and processes of a simulated host.
 
 use fastrand::Rng;
-use resources_core::contract::{Labels, Process, System};
+use resources_model::contract::{Labels, Process, System};
 
 /// A role's name, and the programs that use the most CPU on its hosts.
 type Role = (&'static str, [&'static str; 5]);

@@ -1,5 +1,5 @@
 use resources_analyzer::{LevelRules, classify};
-use resources_core::contract::Level;
+use resources_model::contract::Level;
 
 use super::*;
 

@@ -4,7 +4,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use resources_core::service::Failure;
-use resources_core::text::clean;
+use resources_model::text::clean;
 use serde::Deserialize;
 use tokio::process::Command;
 use tokio::time::timeout;

@@ -5,8 +5,8 @@
 //! checks fail while another location reaches one of the targets. Otherwise the targets count as
 //! down.
 
-use resources_core::checks::{Reach, Verdict, Vote};
-use resources_core::contract::{EndReason, HostName};
+use resources_model::checks::{Reach, Verdict, Vote};
+use resources_model::contract::{EndReason, HostName};
 
 use super::{Assessment, notes};
 use crate::alerts::engine::checks::{Check, Location, Reading, Tally, is_failure};

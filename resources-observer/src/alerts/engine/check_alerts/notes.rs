@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use resources_core::checks::Vote;
-use resources_core::text::{number, plain_line};
+use resources_model::checks::Vote;
+use resources_model::text::{number, plain_line};
 use resources_rules::Rules;
 
 use crate::alerts::engine::checks::{Certificate, Reading, Tally, is_failure};

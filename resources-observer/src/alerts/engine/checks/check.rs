@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::checks::{
+use resources_model::checks::{
     DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Vote, is_disconnected,
 };
-use resources_core::contract::{DisplayName, HostName, Item, List};
+use resources_model::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
 use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};

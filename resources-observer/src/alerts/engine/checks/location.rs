@@ -7,8 +7,8 @@
 //! The *delay* of a list is the observer's time at its arrival minus the location's time when it
 //! was sent. The usual delay serves as the estimate of the clock offset.
 
-use resources_core::checks::Reach;
-use resources_core::contract::List;
+use resources_model::checks::Reach;
+use resources_model::contract::List;
 use resources_rules::condition::Condition;
 use serde::{Deserialize, Serialize};
 

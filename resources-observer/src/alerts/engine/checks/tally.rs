@@ -3,8 +3,8 @@
 //! A location that has not reported yet may vote either way. So a verdict only counts if no such
 //! location can change it.
 
-use resources_core::checks::{Verdict, Vote, agree};
-use resources_core::contract::HostName;
+use resources_model::checks::{Verdict, Vote, agree};
+use resources_model::contract::HostName;
 
 use super::check::{Check, Reading, is_failure};
 

@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::quantity::counted;
 
 use super::graph::{Graph, Node, Walk};

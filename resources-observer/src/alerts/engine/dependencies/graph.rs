@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_core::contract::HostName;
+use resources_model::contract::HostName;
 use resources_rules::{Parent, ParentKind, Rules};
 
 use super::Dependencies;

@@ -3,10 +3,10 @@
 
 use std::cmp::Reverse;
 
-use resources_core::contract::{
+use resources_model::contract::{
     AlertDetails, AlertKind, AlertMessage, AlertState, Analysis, Process, Usage,
 };
-use resources_core::metric::MetricName;
+use resources_model::metric::MetricName;
 use thin_vec::ThinVec;
 
 use super::Host;

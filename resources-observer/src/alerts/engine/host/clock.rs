@@ -8,7 +8,7 @@
 
 use std::num::NonZeroU64;
 
-use resources_core::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{ConditionRule, longest_pause_ms};
 

@@ -3,7 +3,7 @@
 //! previous one, or at the times of a *schedule*. Times are by the observer's clock.
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::{EventRule, HostRules};

@@ -7,8 +7,8 @@
 use std::ops::Range;
 use std::sync::LazyLock;
 
-use resources_core::contract::{AlertDetails, AlertKind, Analysis, EndReason};
-use resources_core::metric::{Family, Metric, MetricName, Sample};
+use resources_model::contract::{AlertDetails, AlertKind, Analysis, EndReason};
+use resources_model::metric::{Family, Metric, MetricName, Sample};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::{HostRules, ThresholdRule, severity};

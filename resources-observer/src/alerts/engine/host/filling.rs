@@ -1,6 +1,6 @@
 //! Estimates how fast a disk is filling up, and raises an alert if it will run out of space soon.
 
-use resources_core::contract::{AlertDetails, AlertKind, Disk, EndReason};
+use resources_model::contract::{AlertDetails, AlertKind, Disk, EndReason};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use resources_core::contract::{Alert, AlertKind, AlertMessage, EndReason};
+use resources_model::contract::{Alert, AlertKind, AlertMessage, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 use resources_rules::{HostRules, usage_metric};
 

@@ -11,8 +11,8 @@
 mod evaluation;
 mod watched;
 
-use resources_core::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
-use resources_core::metric::MetricName;
+use resources_model::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
+use resources_model::metric::MetricName;
 use resources_rules::alert_slot::AlertContext;
 use resources_rules::condition::is_default;
 use resources_rules::defaults::SOURCE_KINDS;

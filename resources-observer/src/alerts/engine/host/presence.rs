@@ -5,7 +5,7 @@
 //! intervals without a sample. A *parent* is a host or check that it depends on, according to
 //! `depends_on`. A *tick* is the evaluation that happens once a second, without a sample.
 
-use resources_core::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 

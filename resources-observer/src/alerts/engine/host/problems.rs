@@ -8,10 +8,10 @@
 
 use std::mem::discriminant;
 
-use resources_core::contract::{
+use resources_model::contract::{
     Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
 };
-use resources_core::metric::MetricName;
+use resources_model::metric::MetricName;
 use resources_rules::alert_slot::{AlertContext, RaisedAlert, Subject};
 use resources_rules::condition::{Condition, ConditionRule, Unconfirmed, is_default};
 use resources_rules::{HostRules, SERVICE, ThresholdRule, severity};

@@ -1,7 +1,7 @@
 //! Evaluates the usage of one resource that has a level: CPU, memory, swap or a disk.
 
 use compact_str::CompactString;
-use resources_core::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel};
+use resources_model::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{HostRules, severity};

@@ -7,7 +7,7 @@
 //! run has sent alone for a while.
 
 use resources_core::bus::fingerprint;
-use resources_core::contract::Analysis;
+use resources_model::contract::Analysis;
 use resources_rules::alert_slot::AlertContext;
 use resources_rules::condition::Unconfirmed;
 use serde::{Deserialize, Serialize};

@@ -4,7 +4,7 @@
 //! Collectors report their items in lists, which most samples do not include. So the few largest
 //! values of each list are kept until the next list arrives.
 
-use resources_core::contract::{Analysis, List};
+use resources_model::contract::{Analysis, List};
 use resources_model::quantity::amount;
 use thin_vec::ThinVec;
 

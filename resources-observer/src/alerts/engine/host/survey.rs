@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{Analysis, List};
+use resources_model::contract::{Analysis, List};
 use resources_rules::{Findings, HostRules, SERVICE};
 
 use super::fields::sample_of;

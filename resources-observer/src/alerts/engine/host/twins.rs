@@ -8,7 +8,7 @@
 
 use std::borrow::Cow;
 
-use resources_core::contract::{
+use resources_model::contract::{
     AlertKind, AlertMessage, Analysis, EndReason, FailedService, ResourceLevel,
 };
 use resources_model::quantity::amount;

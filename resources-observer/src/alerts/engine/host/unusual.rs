@@ -8,12 +8,12 @@
 use std::ops::RangeInclusive;
 
 use compact_str::CompactString;
-use resources_core::contract::{
+use resources_model::contract::{
     AlertDetails, AlertKind, EndReason, HostName, Item, ItemState, List,
 };
-use resources_core::metric::{Metric, MetricName, Sample};
-use resources_core::text::number;
-use resources_core::usual::{HOUR_MS, Timescale};
+use resources_model::metric::{Metric, MetricName, Sample};
+use resources_model::text::number;
+use resources_model::usual::{HOUR_MS, Timescale};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule, is_default};

@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use resources_core::checks::Verdict;
-use resources_core::contract::{AlertMessage, LogLines};
 use resources_model::alert_text::duration;
+use resources_model::checks::Verdict;
+use resources_model::contract::{AlertMessage, LogLines};
 use resources_model::jobs::{JobRun, JobStatus, Ping, RunOutcome, Signal, TokenDigest};
 use resources_rules::alert_slot::{AlertSlot, RaisedAlert};
 use resources_rules::{EventRule, JobRule, Window};

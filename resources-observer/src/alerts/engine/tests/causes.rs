@@ -1,6 +1,6 @@
 //! Tests of the items that an alert about CPU or memory names as its cause.
 
-use resources_core::contract::{Column, Item};
+use resources_model::contract::{Column, Item};
 use serde_json::json;
 
 use super::fields::sample_with;

@@ -1,6 +1,6 @@
 //! Tests that locations which report late, or return one by one, raise no false alerts.
 
-use resources_core::checks::DISCONNECTED;
+use resources_model::checks::DISCONNECTED;
 
 use super::checks::{ALL, NONE, THREE};
 use super::world::World;

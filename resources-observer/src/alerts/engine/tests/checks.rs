@@ -1,7 +1,7 @@
 //! Tests of how locations agree on checks, and of the alerts about checks, certificates and
 //! locations.
 
-use resources_core::checks::DISCONNECTED;
+use resources_model::checks::DISCONNECTED;
 
 use super::world::World;
 use super::*;
@@ -168,7 +168,7 @@ fn a_certificate_is_one_alert_that_survives_missing_values_and_a_roll_out() {
 fn certificate_days_of_a_check_override_the_percentage_of_the_rule() {
     for (days, percent, expected) in [("30", 30.0, &["+certificate:shop"][..]), ("3", 5.0, &[])] {
         let mut world = World::new("check.mail.certificate = 'off'", &["hub: shop mail"]);
-        world.at("hub").facts = vec![(resources_core::checks::RENEW_DAYS, days)];
+        world.at("hub").facts = vec![(resources_model::checks::RENEW_DAYS, days)];
         world.at("hub").certificate = Some(percent);
         assert_eq!(world.run(20), expected);
     }
@@ -176,7 +176,7 @@ fn certificate_days_of_a_check_override_the_percentage_of_the_rule() {
 
 #[test]
 fn an_alert_waits_for_enough_failures_and_outlasts_a_new_count() {
-    let pending = || vec![(resources_core::checks::FAILURES, "1 of 3")];
+    let pending = || vec![(resources_model::checks::FAILURES, "1 of 3")];
     let mut world = World::new("", &["hub: shop"]);
     world.at("hub").facts = pending();
     for cause in ["status 503", "", "status 503"] {
@@ -258,7 +258,7 @@ fn the_alert_of_a_location_begins_and_ends_only_after_enough_failures() {
         ("hub", &["+hub cut-off"][..]),
         ("paris", &["+check:mail", "+check:shop", "-hub cut-off Replaced"]),
     ] {
-        world.at(location).facts = vec![(resources_core::checks::FAILURES, "1 of 5")];
+        world.at(location).facts = vec![(resources_model::checks::FAILURES, "1 of 5")];
         world.fail(location, "*", "timed out");
         assert_eq!(world.run(60), NONE, "{location}");
         world.at(location).facts.clear();

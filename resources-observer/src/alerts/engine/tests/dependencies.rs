@@ -1,6 +1,6 @@
 //! Tests that a parent that is down raises one alert, instead of one for each dependent.
 
-use resources_core::checks::{DISCONNECTED, FAILURES, HOLD_MS};
+use resources_model::checks::{DISCONNECTED, FAILURES, HOLD_MS};
 
 use super::checks::NONE;
 use super::world::World;

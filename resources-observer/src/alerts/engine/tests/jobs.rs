@@ -1,6 +1,6 @@
 //! Tests of jobs, which report their runs to a ping URL.
 
-use resources_core::checks::Verdict;
+use resources_model::checks::Verdict;
 use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, Signal};
 
 use super::*;

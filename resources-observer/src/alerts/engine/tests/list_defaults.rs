@@ -1,6 +1,6 @@
 //! Tests of the default rules for particular kinds of lists.
 
-use resources_core::contract::{Column, Item, ItemState};
+use resources_model::contract::{Column, Item, ItemState};
 
 use super::lists::list;
 use super::*;

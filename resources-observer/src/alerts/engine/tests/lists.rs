@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use resources_core::contract::EndReason::{Gone, Recovered, Replaced, RuleRemoved};
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::EndReason::{Gone, Recovered, Replaced, RuleRemoved};
+use resources_model::contract::{Item, ItemState};
 use serde_json::{Value, json};
 
 use super::fields::{about, sample_with, script_sample};
@@ -379,7 +379,7 @@ fn adopted_alerts_of_lists_wait_for_their_list() {
     let rules = "[default]\nstates.machine.raise = 'warning'\nlists.backup = {}\nmetrics.'machine:*:cpu'.raise = 50";
     let lists = |state, cpu, backup: List| {
         let mut hosts = list("machine", [Item::new("a:b").with_state(state).with_value(cpu)]);
-        hosts.columns.push(resources_core::contract::Column::new("cpu", "%"));
+        hosts.columns.push(resources_model::contract::Column::new("cpu", "%"));
         [hosts, backup]
     };
     let sick = lists(ItemState::Warning, 99.0, list("backup", []).with_error("no file"));

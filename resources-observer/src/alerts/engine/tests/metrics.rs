@@ -1,7 +1,7 @@
 //! Tests of thresholds with patterns and units, and of what a host's report says about them.
 
-use resources_core::contract::{Column, Item, ItemState};
-use resources_core::metric::{Family, Sample};
+use resources_model::contract::{Column, Item, ItemState};
+use resources_model::metric::{Family, Sample};
 use serde_json::{Value, json};
 
 use super::fields::{about, script_sample};

@@ -1,6 +1,6 @@
 //! Tests of hosts, checks and containers that keep failing.
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 
 use super::lists::list;
 use super::world::World;

@@ -1,6 +1,6 @@
 //! Tests of disks that fill, and of unusual metrics.
 
-use resources_core::usual::HOUR_MS;
+use resources_model::usual::HOUR_MS;
 use rusqlite::Connection;
 use serde_json::json;
 

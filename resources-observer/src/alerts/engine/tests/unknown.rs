@@ -1,6 +1,6 @@
 //! Tests of lists and items that used to be readable and stay unknown.
 
-use resources_core::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState};
 use serde_json::json;
 
 use super::lists::list;

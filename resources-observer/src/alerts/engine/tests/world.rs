@@ -1,7 +1,7 @@
 //! Simulates hosts with trackers and checkers, second by second.
 
-use resources_core::checks::{self, Number};
-use resources_core::contract::{Item, ItemState};
+use resources_model::checks::{self, Number};
+use resources_model::contract::{Item, ItemState};
 use serde_json::json;
 
 use super::*;

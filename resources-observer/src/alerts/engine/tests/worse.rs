@@ -1,7 +1,7 @@
 //! Tests of problems that change while their alert is open.
 
-use resources_core::contract::{Item, ItemState};
 use resources_model::alert_text::WORSE;
+use resources_model::contract::{Item, ItemState};
 
 use super::lists::list;
 use super::*;

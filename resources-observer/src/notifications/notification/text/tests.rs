@@ -1,4 +1,4 @@
-use resources_core::contract::{Alert, EndReason};
+use resources_model::contract::{Alert, EndReason};
 use serde_json::{Value, json};
 use url::Url;
 

@@ -1,6 +1,6 @@
 //! Tests receivers that refuse alerts, are new or need alerts again, and the alerts about the hub.
 
-use resources_core::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, EndReason};
 use serde_json::json;
 
 use super::*;

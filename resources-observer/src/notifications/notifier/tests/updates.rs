@@ -1,6 +1,6 @@
 //! Tests alerts that get worse, escalation, log lines, and summaries.
 
-use resources_core::calendar::DAY_MS;
+use resources_model::calendar::DAY_MS;
 use serde_json::{Value, from_value, json};
 
 use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};

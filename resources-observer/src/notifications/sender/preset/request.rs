@@ -2,7 +2,7 @@
 //! ntfy, builds its HTTP request. They do no I/O.
 
 use reqwest::Method;
-use resources_core::contract::AlertKind;
+use resources_model::contract::AlertKind;
 use serde_json::Value;
 use url::Url;
 

@@ -1,5 +1,5 @@
 use reqwest::StatusCode;
-use resources_core::contract::EndReason::{self, *};
+use resources_model::contract::EndReason::{self, *};
 use serde_json::{Value, json};
 use toml::de::DeTable;
 
@@ -230,7 +230,7 @@ fn each_service_gets_its_pause_or_no_retry() {
 
 #[test]
 fn generated_forms_are_current() {
-    use resources_core::editing::Editable as _;
+    use resources_service::editing::Editable as _;
 
     let presets = services::ALL.iter().zip(services::FORMS);
     let mut forms: Vec<_> =

@@ -11,7 +11,7 @@ fn a_template_knows_why_an_alert_ended() {
 
     let source = "{{ outcome }} {{ alerts[0].reason }}";
     let template = Template::new(source.to_owned(), Escaping::Plain, None).unwrap();
-    let gone = Notification::of_ends(&[resources_core::contract::EndReason::Gone]);
+    let gone = Notification::of_ends(&[resources_model::contract::EndReason::Gone]);
     assert_eq!(template.render(&gone).unwrap(), "ended gone");
     let without_reason = Notification::example("chat", 0, None, false).cleared(None);
     let sent = without_reason.for_attempt(Clock::default());

@@ -1,6 +1,6 @@
 use std::fmt::Write as _;
 
-use resources_core::contract::{Column, List};
+use resources_model::contract::{Column, List};
 
 use super::*;
 use crate::collect::disk::mounts;

@@ -2,7 +2,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Condvar, Mutex};
 use std::time::Duration;
 
-use resources_core::contract::Usage;
+use resources_model::contract::Usage;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Tests that the causes of failures reach only the visitors who may see them.
 
-use resources_core::contract::ConfigError;
+use resources_model::contract::ConfigError;
 
 use super::*;
 use crate::protocol::{Alerting, StorageProblem, StorageProblemKind};

@@ -10,7 +10,7 @@ use std::time::Instant;
 use anyhow::Context as _;
 use futures_util::future::try_join_all;
 use resources_core::bus::{Bus, Delivery, Message, Source, Start, Subscription};
-use resources_core::contract::TraceParent;
+use resources_model::contract::TraceParent;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 

@@ -5,7 +5,7 @@ use std::hint::black_box;
 use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
-use resources_core::contract::{Analysis, Disk, Kind};
+use resources_model::contract::{Analysis, Disk, Kind};
 use resources_observer::alerts::{Engine, Rules};
 
 use super::FLEET;

@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, ensure};
 use resources_core::bus::{Bus, Message, Source, Start, Subscription};
-use resources_core::contract::{Alert, AlertKind, AlertState, Kind};
 use resources_core::service::now_ms;
 use resources_core::test_support::{past_reports, unique_exchange};
+use resources_model::contract::{Alert, AlertKind, AlertState, Kind};
 use tokio::time::{sleep, timeout};
 
 use super::webhook::{Counts, Webhook};

@@ -9,7 +9,7 @@ use axum::extract::{DefaultBodyLimit, State};
 use axum::http::StatusCode;
 use axum::routing::post;
 use axum::{Router, serve};
-use resources_core::contract::Alert;
+use resources_model::contract::Alert;
 use serde::Deserialize;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;

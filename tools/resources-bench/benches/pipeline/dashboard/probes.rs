@@ -6,9 +6,9 @@ use std::time::Duration;
 use anyhow::Context as _;
 use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use resources_core::bus::{Message, Publisher};
-use resources_core::contract::{HostName, Kind, RoutingKey, Topic, TraceParent};
 use resources_core::service::now_ms;
 use resources_core::test_support::full_measure;
+use resources_model::contract::{HostName, Kind, RoutingKey, Topic, TraceParent};
 use tokio::time::MissedTickBehavior;
 
 /// The prefix of the probes' names. It sorts before all simulated hosts, so that their rows are

@@ -1,7 +1,7 @@
 //! Checks guarantee 5: an alert escalates only after its problem was present, and not silenced, for
 //! the whole escalation delay.
 
-use resources_core::contract::AlertState;
+use resources_model::contract::AlertState;
 
 use super::subject::Subject;
 use super::truth::{covers, touches};

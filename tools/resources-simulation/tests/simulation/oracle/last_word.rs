@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use resources_core::contract::{AlertKind, AlertState, EndReason};
+use resources_model::contract::{AlertKind, AlertState, EndReason};
 
 use super::subject::Subject;
 use super::truth::{after, covers, touches};

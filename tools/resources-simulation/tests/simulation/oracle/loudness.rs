@@ -1,7 +1,7 @@
 //! Checks guarantee 6: a notification is loud, which means that it has alarm priority, only while
 //! one of its problems is present.
 
-use resources_core::contract::AlertState;
+use resources_model::contract::AlertState;
 
 use super::subject::Subject;
 use super::truth::{covers, touches};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use resources_core::contract::{AlertMessage, EndReason};
+use resources_model::contract::{AlertMessage, EndReason};
 
 use super::subject::Subject;
 use super::truth::after;

@@ -1,6 +1,6 @@
 //! Checks guarantee 4: acknowledgements and silences stay in effect, whatever happens to the hub.
 
-use resources_core::contract::AlertState;
+use resources_model::contract::AlertState;
 
 use super::truth::{covers, touches};
 use super::{Notified, Oracle, Violations, subject_of_entry};

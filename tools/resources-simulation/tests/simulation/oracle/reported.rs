@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use resources_core::contract::{AlertState, EndReason};
+use resources_model::contract::{AlertState, EndReason};
 
 use super::subject::Subject;
 use super::truth::{Truth, touches};

@@ -1,8 +1,8 @@
 //! Defines [`Subject`], a thing that an alert can be about, and derives from the world's state
 //! whether the subject has a problem and whether the hub can see that.
 
-use resources_core::contract::{AlertKind, HostName};
 use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{AlertKind, HostName};
 
 use crate::story::{Channel, Component, EventKind, Host, Job, MINUTE, Setup};
 use crate::world::{JobState, Settings, State};

@@ -3,7 +3,7 @@
 //!
 //! The *clear hold* is how long a problem must be absent before its alert is cleared.
 
-use resources_core::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
+use resources_model::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::defaults::OUTAGE_MS;

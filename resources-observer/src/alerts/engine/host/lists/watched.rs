@@ -5,9 +5,9 @@
 //! alert of their list: when a container engine hangs, a hundred containers are one problem. An
 //! item that has never been readable, such as a virtual drive without SMART, raises no alert.
 
-use resources_core::checks::is_disconnected;
-use resources_core::contract::{AlertItem, Analysis, Item, ItemState, List};
 use resources_model::alert_text::item_name;
+use resources_model::checks::is_disconnected;
+use resources_model::contract::{AlertItem, Analysis, Item, ItemState, List};
 use resources_model::fingerprint;
 use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use reqwest::StatusCode;
-use resources_core::contract::EndReason;
+use resources_model::contract::EndReason;
 use serde::Deserialize;
 use serde_json::json;
 
