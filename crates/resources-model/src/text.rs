@@ -1,9 +1,13 @@
 //! Parses and formats the texts that people type and read: environment variables, comma-separated
 //! lists, files and error messages. This module does no I/O.
 
+#[cfg(feature = "charsets")]
+pub mod charset;
+mod output;
 mod show;
 mod values;
 
+pub use output::{plain_output, utf8_or_latin1};
 pub use show::{
     escape_direction_marks, is_direction_mark, number, plain_line, without_direction_marks,
 };

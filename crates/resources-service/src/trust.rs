@@ -1,6 +1,7 @@
 //! Verifies the TLS certificates of servers: brokers, notification channels, identity providers and
 //! the targets of checks.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
@@ -10,6 +11,7 @@ use rustls::client::{
 use rustls::crypto::{
     WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
 };
+use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{
@@ -66,6 +68,20 @@ impl Trust {
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(self))
     }
+}
+
+/// When the certificate `der` is valid, in milliseconds since the Unix epoch; `None` if it cannot
+/// be parsed.
+#[must_use]
+pub fn validity_ms(der: &[u8]) -> Option<Range<u64>> {
+    let validity = Certificate::from_der(der).ok()?.tbs_certificate.validity;
+    let ms = |time: x509_cert::time::Time| time.to_unix_duration().as_secs() * 1_000;
+    Some(ms(validity.not_before)..ms(validity.not_after))
+}
+
+/// When each certificate in `pem` is valid.
+pub fn validities_ms(pem: &[u8]) -> impl Iterator<Item = Range<u64>> {
+    CertificateDer::pem_slice_iter(pem).filter_map(|der| validity_ms(&der.ok()?))
 }
 
 /// Verifies a certificate that is itself trusted. Only its validity period and its name remain to

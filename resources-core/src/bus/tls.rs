@@ -2,13 +2,11 @@
 
 use std::fmt;
 
-use resources_service::trust::Trust;
+use resources_service::trust::{Trust, validities_ms, validity_ms};
 use rustls::ClientConfig;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls_native_certs::load_native_certs;
-use x509_cert::Certificate;
-use x509_cert::der::Decode as _;
 
 /// A client's certificate chain and its private key, as PEM texts.
 pub(super) type Identity = (Vec<u8>, Vec<u8>);
@@ -87,15 +85,13 @@ pub(super) fn holds_certificates(pem: &[u8]) -> bool {
 /// parsed.
 #[must_use]
 pub fn certificate_expiry_ms(der: &[u8]) -> Option<u64> {
-    let end = Certificate::from_der(der).ok()?.tbs_certificate.validity.not_after;
-    u64::try_from(end.to_unix_duration().as_millis()).ok()
+    Some(validity_ms(der)?.end)
 }
 
 /// When each certificate in `pem` expires, in milliseconds since the Unix epoch.
 #[must_use]
 pub fn certificate_expiries_ms(pem: &[u8]) -> Vec<u64> {
-    let certificates = CertificateDer::pem_slice_iter(pem).filter_map(Result::ok);
-    certificates.filter_map(|certificate| certificate_expiry_ms(&certificate)).collect()
+    validities_ms(pem).map(|validity| validity.end).collect()
 }
 
 /// Whether `pem` holds a private key without a passphrase.
