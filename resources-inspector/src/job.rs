@@ -39,6 +39,11 @@ pub(crate) trait Job: Send {
     /// Reads the current items. It may block, but every wait needs a timeout.
     fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError>;
 
+    /// How many things the last inspection left out because of a limit.
+    fn omitted(&self) -> usize {
+        0
+    }
+
     /// Blocks until the next inspection is due. A job that is driven by events returns earlier.
     fn wait(&mut self) {
         std::thread::sleep(self.period());
@@ -65,7 +70,7 @@ pub(crate) fn outline(job: &dyn Job) -> List {
 pub(crate) fn inspect_once(job: &mut dyn Job, host: &Host) -> Option<List> {
     let mut list = outline(job);
     match job.inspect(host) {
-        Ok(items) => list.items = items,
+        Ok(items) => (list.items, list.omitted) = (items, job.omitted() as u32),
         Err(JobError::Absent) => return None,
         Err(JobError::Failed(reason)) => list = list.with_error(&reason),
     }

@@ -8,13 +8,14 @@ mod api;
 mod engine;
 mod history;
 mod http;
+mod list;
 mod logs;
 mod restarts;
 mod socket;
 mod swarm;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
@@ -22,6 +23,7 @@ use resources_model::contract::{Item, ItemState};
 use resources_service::now_ms;
 
 use self::engine::Engine;
+use self::socket::Socket;
 use crate::host::Host;
 use crate::job::{Job, JobError};
 
@@ -30,6 +32,10 @@ pub(crate) use self::logs::unframed;
 
 const KIND: &str = "container";
 
+/// The maximum number of watched engines, beyond which no rootless one is added. Each takes a
+/// thread.
+const MAX_ENGINES: usize = 32;
+
 /// How long to wait for a new engine's first response before writing a list without its containers.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -37,12 +43,14 @@ const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 /// one list.
 const BURST: Duration = Duration::from_millis(500);
 
+type InUse = BTreeMap<String, Vec<Box<str>>>;
+
 pub(super) struct Containers {
     engines: Vec<Engine>,
     /// The system-wide (not rootless) engines that had containers when they last responded, each
     /// with the names of its failed containers. It is stored on disk, so that an engine that does
     /// not start after a reboot is noticed.
-    in_use: Option<BTreeMap<String, Vec<Box<str>>>>,
+    in_use: Option<InUse>,
     /// The channel on which engines signal a change. One pending signal covers any number of
     /// changes.
     changed: (SyncSender<()>, Receiver<()>),
@@ -50,6 +58,7 @@ pub(super) struct Containers {
     /// Whether a container is in a restart loop. A loop can end without an event, so it needs
     /// polling.
     has_loop: bool,
+    omitted: usize,
 }
 
 impl Containers {
@@ -60,18 +69,30 @@ impl Containers {
             changed: mpsc::sync_channel(1),
             reads_logs,
             has_loop: false,
+            omitted: 0,
         }
     }
 
-    fn watch_new_engines(&mut self, host: &Host) -> Result<(), JobError> {
+    /// Returns an item for each engine that cannot be watched.
+    fn watch_new_engines(&mut self, host: &Host) -> Vec<Item> {
         let in_use = self.in_use.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
         let sockets = socket::find(host, &in_use.keys().cloned().collect::<Vec<_>>());
         self.engines.retain(|engine| sockets.contains(engine.socket()));
+        let mut unwatched = Vec::new();
         for socket in sockets {
-            if self.engines.iter().all(|engine| *engine.socket() != socket) {
-                let engine = Engine::watch(socket, self.reads_logs, self.changed.0.clone());
-                let failed = |error| JobError::Failed(format!("cannot start a thread: {error}"));
-                self.engines.push(engine.map_err(failed)?);
+            if self.engines.iter().any(|engine| *engine.socket() == socket) {
+                continue;
+            }
+            let item = socket.item().with_state(ItemState::Unknown);
+            if socket.user.is_some() && self.engines.len() >= MAX_ENGINES {
+                let text = format!("is not watched, as the limit is {MAX_ENGINES} engines");
+                unwatched.push(item.with_text(&text));
+                continue;
+            }
+            let failed = failed_before(in_use, &socket).cloned().unwrap_or_default();
+            match Engine::watch(socket, failed, self.reads_logs, self.changed.0.clone()) {
+                Ok(engine) => self.engines.push(engine),
+                Err(error) => unwatched.push(item.with_text(&format!("is not watched: {error}"))),
             }
         }
         let end = Instant::now() + FIRST_RESPONSE_TIMEOUT;
@@ -80,7 +101,7 @@ impl Containers {
         {
             self.changed.1.recv_timeout(left).ok();
         }
-        Ok(())
+        unwatched
     }
 }
 
@@ -107,20 +128,29 @@ impl Job for Containers {
     }
 
     fn inspect(&mut self, host: &Host) -> Result<Vec<Item>, JobError> {
-        self.watch_new_engines(host)?;
-        if self.engines.is_empty() {
+        let mut items = self.watch_new_engines(host);
+        if self.engines.is_empty() && items.is_empty() {
             return Err(JobError::Absent);
         }
         let in_use = self.in_use.get_or_insert_default();
-        let (mut items, mut has_loop) = (Vec::new(), false);
+        // The containers of an engine that is not watched cannot be counted, so it counts as one.
+        (self.omitted, self.has_loop) = (items.len(), false);
+        let mut omits_running = !items.is_empty();
         for engine in &self.engines {
             let name = engine.socket().engine;
-            let before = in_use.get(name).filter(|_| engine.socket().user.is_none());
+            let before = failed_before(in_use, engine.socket());
+            // Ask first, as the engine may add omitted containers at any moment.
+            let (omitted, may_run) = engine.omitted();
             let listing = engine.items(before.map(Vec::as_slice), now_ms());
-            has_loop |= listing.has_loop;
+            self.has_loop |= listing.has_loop;
+            self.omitted += omitted;
+            omits_running |= may_run;
             let found = listing.items;
             if let Some(is_in_use) = engine.is_in_use() {
-                let failed = found.iter().filter(|item| item.state == Some(ItemState::Failed));
+                let failed = found.iter().filter(|item| match item.state {
+                    Some(ItemState::Unknown) => before.is_some_and(|it| it.contains(&item.name)),
+                    state => state == Some(ItemState::Failed),
+                });
                 let failed = is_in_use.then(|| failed.map(|item| item.name.clone()).collect());
                 if failed.as_ref() != before {
                     in_use.remove(name);
@@ -131,8 +161,16 @@ impl Job for Containers {
             items.extend(found);
         }
         make_names_unique(&mut items);
-        self.has_loop = has_loop;
+        // A list that has a stopped container tells the hub that no running one is omitted.
+        self.omitted += items.extract_if(.., |item| omits_running && item.state.is_none()).count();
+        // If the list is cut, the containers that stopped first are omitted first.
+        let stopped_ms = |item: &Item| Reverse(item.since_ms.unwrap_or(u64::MAX));
+        items.sort_by_key(|item| item.state.is_none().then(|| stopped_ms(item)));
         Ok(items)
+    }
+
+    fn omitted(&self) -> usize {
+        self.omitted
     }
 
     fn wait(&mut self) {
@@ -145,55 +183,29 @@ impl Job for Containers {
     }
 }
 
-/// Makes the names unique, and sorts the containers that have a state first. If containers of one
-/// engine share a name, only the running or newest one is kept. If containers of different engines
-/// share a name, all but the first get their engine as a prefix.
-fn make_names_unique(items: &mut Vec<Item>) {
-    let engine = |item: &Item| item.facts.get("engine").cloned().unwrap_or_default();
+/// The failed containers that are stored for the engine at `socket`.
+fn failed_before<'a>(in_use: &'a InUse, socket: &Socket) -> Option<&'a Vec<Box<str>>> {
+    in_use.get(socket.engine).filter(|_| socket.user.is_none())
+}
+
+/// Makes the names unique. If containers of different engines share a name, all but the first get
+/// their engine as a prefix. If that does not help, they get their id as a suffix.
+fn make_names_unique(items: &mut [Item]) {
+    let fact = |item: &Item, name| item.facts.get(name).cloned().unwrap_or_default();
     items.sort_by_cached_key(|it| {
-        (it.name.clone(), engine(it), it.state.is_none(), Reverse(it.since_ms))
+        (it.name.clone(), fact(it, "engine"), it.state.is_none(), fact(it, "id"))
     });
-    items.dedup_by(|next, first| next.name == first.name && engine(next) == engine(first));
+    let mut names: BTreeSet<_> = items.iter().map(|item| item.name.clone()).collect();
     for at in (1..items.len()).rev() {
-        if items[at].name == items[at - 1].name {
-            let name = format!("{}/{}", engine(&items[at]).to_lowercase(), items[at].name);
-            items[at].name = Item::new(&name).name;
+        let (item, engine) = (&items[at], fact(&items[at], "engine"));
+        if item.name == items[at - 1].name {
+            let prefixed = Item::new(&format!("{}/{}", engine.to_lowercase(), item.name)).name;
+            let helps = engine != fact(&items[at - 1], "engine") && names.insert(prefixed.clone());
+            let suffixed = format!("{:.240}.{:.12}", item.name, fact(item, "id"));
+            items[at].name = if helps { prefixed } else { suffixed.into() };
         }
     }
-    items.sort_by_key(|item| item.state.is_none());
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_engine_that_had_containers_is_reported_as_down_until_it_is_uninstalled() {
-        let files = [("/container.json", r#"{"Docker": ["db"]}"#), ("/bin/dockerd", "")];
-        let (_root, host) = Host::with_files(&files);
-        let mut job = Containers::new(false);
-        let [engine, db] = job.inspect(&host).unwrap().try_into().unwrap();
-        assert_eq!(
-            (&*engine.name, &*db.name, db.state),
-            ("Docker engine", "db", Some(ItemState::Unknown))
-        );
-        let failed = job.engines[0].items(Some(&[]), now_ms() + 600_000).items.remove(0);
-        assert_eq!(failed.state, Some(ItemState::Failed));
-        assert_eq!(failed.cause_code().unwrap(), db.cause_code().unwrap());
-        std::fs::remove_file(host.path("/bin/dockerd")).unwrap();
-        assert_eq!(job.inspect(&host), Err(JobError::Absent));
-    }
-
-    #[test]
-    fn a_name_belongs_to_the_running_container_and_to_the_first_engine() {
-        let item = |engine, id| Item::new("web").with_fact("engine", engine).with_fact("id", id);
-        let mut items = vec![
-            item("Podman", "3").with_state(ItemState::Ok),
-            item("Docker", "1"),
-            item("Docker", "2").with_state(ItemState::Ok),
-        ];
-        make_names_unique(&mut items);
-        let names: Vec<_> = items.iter().map(|it| (&*it.name, &*it.facts["id"])).collect();
-        assert_eq!(names, [("web", "2"), ("podman/web", "3")]);
-    }
-}
+mod tests;

@@ -32,8 +32,12 @@ const SIGTERM: i64 = 128 + 15;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct History {
-    /// The last response about the container; `None` while only events are known.
+    /// The last response about the container, or else its entry in the engine's list; `None` while
+    /// only events are known.
     container: Option<Container>,
+    has_responded: bool,
+    /// The state and the time of the last activity, as of the last response.
+    rank: Option<(Option<ItemState>, Option<u64>)>,
     restarts: Restarts,
     /// When the container last started, if it already had many restarts when the inspector first
     /// saw it. Whether it is still in a restart loop is then not known yet.
@@ -81,6 +85,7 @@ impl History {
     }
 
     pub(super) fn update(&mut self, container: Container, now_ms: u64) {
+        self.container.take_if(|_| !self.has_responded);
         let (count, state) = (container.restart_count, &container.state);
         let is_new = time_ms(&container.created).is_some_and(|ms| ms + LOOP_WINDOW_MS > now_ms);
         // `before` is the restart count that is already accounted for. If the container is seen for
@@ -131,11 +136,31 @@ impl History {
             self.streak_at_pause = streak;
         }
         self.streak_at_pause.take_if(|at_pause| Some(*at_pause) != streak);
-        self.container = Some(container);
+        let active_ms = time_ms(&state.finished_at).max(time_ms(&container.created));
+        let active_ms = if &*state.status == "paused" { Some(u64::MAX) } else { active_ms };
+        (self.container, self.has_responded) = (Some(container), true);
+        self.rank = self.container.as_ref().map(|it| (self.evaluate(it, now_ms).0, active_ms));
+    }
+
+    /// Takes the name from the engine's list, for a container that has not responded yet.
+    pub(super) fn introduce(&mut self, listed: Container) {
+        if !self.has_responded && !listed.name.is_empty() {
+            self.container = Some(listed);
+        }
+    }
+
+    pub(super) const fn has_name(&self) -> bool {
+        self.container.is_some()
+    }
+
+    /// Orders containers by importance: by their state, and then by their last activity.
+    pub(super) fn rank(&self) -> (Option<ItemState>, Option<u64>) {
+        self.rank.unwrap_or((Some(ItemState::Unknown), None))
     }
 
     /// Forgets the container's status, because the engine no longer reports it.
     pub(super) fn forget_status(&mut self) {
+        self.rank = None;
         self.container.iter_mut().for_each(|container| container.state.status = Text::default());
     }
 
@@ -257,7 +282,8 @@ impl History {
             _ => None,
         };
         let times = [self.killed_ms, self.sigkill_ms].map(|time| time.map(|ms| ms as f64));
-        item.values = vec![Some(container.restart_count.into()), times[0], times[1]];
+        item.values =
+            vec![self.has_responded.then(|| container.restart_count.into()), times[0], times[1]];
         let exit_code = self.exit_code.filter(|_| has_ended || container.restart_count > 0);
         let facts = [
             ("image", Some(config.image)),
@@ -321,7 +347,7 @@ impl History {
             ("created" | "configured" | "initialized", _) => (None, "not started"),
             ("dead", _) => (Some(Warning), "dead: the engine could not remove it"),
             (status @ ("paused" | "stopping" | "removing"), _) => (None, status),
-            _ => (Some(Unknown), "the engine does not say how it is"),
+            _ => (Some(Unknown), "the engine does not report its state; try `inspect` on it"),
         };
         (state, text.to_owned())
     }

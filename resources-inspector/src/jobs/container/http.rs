@@ -3,78 +3,88 @@
 //! The workspace's other clients need an async runtime, or would bring TCP and TLS into a root
 //! program that must have no network.
 
-use std::io::{self, BufRead, BufReader, Read, Write as _};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::time::{Duration, Instant};
+
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
 use super::socket::Socket;
 
 /// The timeout for a complete response.
-const TIMEOUT: Duration = Duration::from_secs(15);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(15);
+
+/// The size limit of a header line.
+const MAX_LINE: u64 = 8192;
 
 #[derive(Debug)]
 pub(super) struct Connection {
     reader: BufReader<Timed>,
-    /// The part of a line that had arrived when the last wait timed out.
-    line: Vec<u8>,
-    /// The size limit of a response, and of one line in a stream.
+    /// The size limit of one line in a stream.
     max_bytes: u64,
 }
 
 impl Connection {
     pub(super) fn open(socket: &Socket) -> io::Result<Self> {
         let timed = Timed { stream: socket.connect(TIMEOUT)?, end: Instant::now() };
-        Ok(Self { reader: BufReader::new(timed), line: Vec::new(), max_bytes: socket.max_bytes() })
+        Ok(Self { reader: BufReader::new(timed), max_bytes: socket.max_bytes() })
     }
 
-    pub(super) fn get(&mut self, path: &str) -> io::Result<HttpResponse> {
-        self.send(path, "1.1")?;
-        self.reader.get_mut().end = Instant::now() + TIMEOUT;
-        HttpResponse::read((&mut self.reader).take(self.max_bytes))
-    }
-
-    /// Requests an endless response, to be read with [`line`](Self::line). It uses HTTP/1.0, so the
-    /// response is not chunked.
-    pub(super) fn stream(&mut self, path: &str) -> io::Result<()> {
-        self.send(path, "1.0")
-    }
-
-    /// Reads the next line, or returns `None` at the deadline `end`.
-    pub(super) fn line(&mut self, end: Instant) -> io::Result<Option<Vec<u8>>> {
-        self.reader.get_mut().end = end;
-        let remaining = self.max_bytes.saturating_sub(self.line.len() as u64);
-        match (&mut self.reader).take(remaining).read_until(b'\n', &mut self.line) {
-            Ok(_) if self.line.ends_with(b"\n") => Ok(Some(std::mem::take(&mut self.line))),
-            Ok(_) => Err(cut_off()),
-            Err(error) if error.kind() == io::ErrorKind::TimedOut => Ok(None),
-            Err(error) => Err(error),
-        }
-    }
-
-    fn send(&mut self, path: &str, version: &str) -> io::Result<()> {
+    /// Sends a request. An endless response needs `version` 1.0, with which it is not chunked and
+    /// can be read with [`line`](Self::line).
+    pub(super) fn send(&mut self, path: &str, version: &str) -> io::Result<()> {
         let request = format!("GET {path} HTTP/{version}\r\nHost: localhost\r\n\r\n");
         self.reader.get_mut().stream.write_all(request.as_bytes())
+    }
+
+    /// Whether there is something to read, or the connection has ended, within `wait`.
+    pub(super) fn is_ready(&self, wait: Duration) -> bool {
+        let waits = &mut [PollFd::new(&self.reader.get_ref().stream, PollFlags::IN)];
+        !self.reader.buffer().is_empty()
+            || poll(waits, Timespec::try_from(wait).ok().as_ref()) == Ok(1)
+    }
+
+    /// The incoming bytes, until `timeout` has passed.
+    pub(super) fn reader(&mut self, timeout: Duration) -> impl BufRead {
+        self.reader.get_mut().end = Instant::now() + timeout;
+        &mut self.reader
+    }
+
+    /// Reads the next line, or returns `None` if none begins within `wait`.
+    pub(super) fn line(&mut self, wait: Duration) -> io::Result<Option<Vec<u8>>> {
+        if !self.is_ready(wait) {
+            return Ok(None);
+        }
+        let (mut line, max_bytes) = (Vec::new(), self.max_bytes);
+        self.reader(TIMEOUT).take(max_bytes).read_until(b'\n', &mut line)?;
+        line.ends_with(b"\n").then_some(Some(line)).ok_or_else(cut_off)
     }
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct HttpResponse {
+pub(super) struct HttpResponse<B = Vec<u8>> {
     pub(super) status: u16,
-    pub(super) body: Vec<u8>,
+    /// The newest version of Docker's API that the engine supports, such as `1.41`.
+    pub(super) api_version: Option<String>,
+    pub(super) body: B,
 }
 
-impl HttpResponse {
-    pub(super) fn read(mut reader: impl BufRead) -> io::Result<Self> {
+impl<B: Write> HttpResponse<B> {
+    /// Reads a response, and writes its content to `body`.
+    pub(super) fn read(mut reader: impl BufRead, mut body: B) -> io::Result<Self> {
         let reader = &mut reader;
         let no_http = || io::Error::other("its response is not HTTP");
         let first = line(reader)?;
         let status = first.strip_prefix("http/").and_then(|rest| rest.get(4..7)?.parse().ok());
-        let (status, mut body) = (status.ok_or_else(no_http)?, Vec::new());
+        let (status, mut api_version) = (status.ok_or_else(no_http)?, None);
         let (mut length, mut has_chunks) = (None, false);
         while let Some((name, value)) = line(reader)?.split_once(':') {
             match name {
                 "content-length" => length = Some(value.trim().parse().map_err(|_| no_http())?),
                 "transfer-encoding" => has_chunks = true,
+                "api-version" if value.bytes().all(|byte| b" .0123456789".contains(&byte)) => {
+                    api_version = value.split_whitespace().next().map(str::to_owned);
+                }
                 _ => {}
             }
         }
@@ -88,22 +98,22 @@ impl HttpResponse {
                 }
             },
             Some(length) => append(reader, length, &mut body)?,
-            None => drop(reader.read_to_end(&mut body)?),
+            None => drop(io::copy(reader, &mut body)?),
         }
-        Ok(Self { status, body })
+        Ok(Self { status, api_version, body })
     }
 }
 
 /// Reads a line, trims it, and converts it to lower case.
 fn line(reader: &mut impl BufRead) -> io::Result<String> {
     let mut line = Vec::new();
-    reader.read_until(b'\n', &mut line)?;
+    reader.take(MAX_LINE).read_until(b'\n', &mut line)?;
     let line = line.strip_suffix(b"\n").ok_or_else(cut_off)?;
     Ok(String::from_utf8_lossy(line.trim_ascii()).to_ascii_lowercase())
 }
 
-fn append(reader: &mut impl BufRead, length: u64, body: &mut Vec<u8>) -> io::Result<()> {
-    if reader.take(length).read_to_end(body)? as u64 == length { Ok(()) } else { Err(cut_off()) }
+fn append(reader: &mut impl BufRead, length: u64, body: &mut impl Write) -> io::Result<()> {
+    if io::copy(&mut reader.take(length), body)? == length { Ok(()) } else { Err(cut_off()) }
 }
 
 fn cut_off() -> io::Error {
@@ -145,14 +155,32 @@ mod tests {
             let mut bytes = two.as_bytes();
             for _ in 0..2 {
                 assert_eq!(
-                    HttpResponse::read(&mut bytes).unwrap(),
-                    HttpResponse { status: 200, body: b"abc".into() }
+                    HttpResponse::read(&mut bytes, Vec::new()).unwrap(),
+                    HttpResponse { status: 200, api_version: None, body: b"abc".into() }
                 );
             }
             assert!(
-                (0..response.len())
-                    .all(|cut| HttpResponse::read(&response.as_bytes()[..cut]).is_err())
+                (0..response.len()).all(|cut| HttpResponse::read(
+                    &response.as_bytes()[..cut],
+                    Vec::new()
+                )
+                .is_err())
             );
         }
+    }
+
+    #[test]
+    fn a_version_is_taken_only_if_it_is_safe_in_a_path() {
+        for (text, expected) in [("1.41", Some("1.41")), ("1/../x", None), ("", None)] {
+            let response = format!("HTTP/1.1 200 OK\r\nAPI-Version: {text}\r\n\r\n");
+            let response = HttpResponse::read(response.as_bytes(), io::sink()).unwrap();
+            assert_eq!(response.api_version.as_deref(), expected);
+        }
+    }
+
+    #[test]
+    fn a_header_line_of_a_hundred_times_the_limit_is_an_error() {
+        let response = format!("HTTP/1.1 200 OK\r\nA: {}\r\n\r\n", "a".repeat(100 * 8192));
+        assert!(HttpResponse::read(response.as_bytes(), io::sink()).is_err());
     }
 }

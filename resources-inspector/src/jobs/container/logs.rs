@@ -2,7 +2,7 @@
 //! `--failure-logs`.
 
 use resources_model::contract::LogLines;
-use serde_json::Value;
+use serde::Deserialize;
 
 use super::api::{self, Api};
 use crate::log_text;
@@ -10,18 +10,43 @@ use crate::log_text;
 /// The maximum number of lines from a health check, which leaves space for the container's own log.
 const CHECK_LINES: usize = 4;
 
+/// The path to the health checks' output in the response about a container.
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Inspected {
+    state: State,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct State {
+    health: Health,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Health {
+    log: Vec<Check>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "PascalCase")]
+struct Check {
+    output: String,
+}
+
 /// Reads the log lines. Errors are ignored, since some log drivers cannot be read and the failure
 /// must be reported anyway.
 pub(super) fn read(api: &mut Api<'_>, id: &str, is_unhealthy: bool) -> LogLines {
-    let path = format!("/containers/{id}/logs?stdout=1&stderr=1&tail={}", 2 * LogLines::MAX_COUNT);
-    let log = api.request(&path).ok().filter(|it| it.status == 200);
+    let path = format!("logs?stdout=1&stderr=1&tail={}", 2 * LogLines::MAX_COUNT);
+    let log = api.detail(id, &path).ok().filter(|it| it.status == 200);
     let mut output = log.map(|it| unframed(&it.body)).unwrap_or_default();
     if is_unhealthy
-        && let Ok(response) = api.request(&format!("/containers/{id}/json"))
-        && let Ok(Some(container)) = api::content::<Value>(&response)
-        && let Some(check) = container["State"]["Health"]["Log"].as_array().and_then(|it| it.last())
+        && let Ok(response) = api.detail(id, "json")
+        && let Ok(Some(container)) = api::content::<Inspected>(&response)
+        && let Some(check) = container.state.health.log.last()
     {
-        let printed = log_text::tail(check["Output"].as_str().unwrap_or_default().as_bytes());
+        let printed = log_text::tail(check.output.as_bytes());
         for line in printed.lines().iter().rev().take(CHECK_LINES).rev() {
             output.extend(format!("\nhealth check: {line}").bytes());
         }

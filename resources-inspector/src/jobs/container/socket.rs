@@ -6,6 +6,7 @@ use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use resources_model::contract::Item;
 use rustix::net::sockopt::{self, Timeout};
 use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 
@@ -13,9 +14,6 @@ use crate::host::Host;
 
 /// Each engine, and the path of its socket below `/run` or `/run/user/UID`.
 const ENGINES: [(&str, &str); 2] = [("Docker", "docker.sock"), ("Podman", "podman/podman.sock")];
-
-/// The maximum number of watched engines. Each takes a thread.
-const MAX_ENGINES: usize = 32;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Socket {
@@ -45,16 +43,26 @@ impl Socket {
         self.activation() == Some(Activation::Stopped)
     }
 
-    /// The maximum number of watched containers; the newest are kept. The limit is lower for a
-    /// rootless engine, because any user can create such a socket and report made-up containers on
-    /// it.
+    /// The maximum number of watched containers. The limit is lower for a rootless engine, because
+    /// any user can create such a socket and report made-up containers on it.
     pub(super) const fn max_containers(&self) -> usize {
-        if self.user.is_some() { 128 } else { 2048 }
+        if self.user.is_some() { 256 } else { 2048 }
     }
 
-    /// The size limit of a response.
+    /// The size limit of an event, and of a response about one container.
     pub(super) const fn max_bytes(&self) -> u64 {
-        self.max_containers() as u64 * 8192
+        self.max_containers() as u64 * 2048
+    }
+
+    /// The start of the names of the engine's containers, such as `ada/`.
+    pub(super) fn prefix(&self) -> String {
+        self.user.as_ref().map(|(_, name)| format!("{name}/")).unwrap_or_default()
+    }
+
+    /// An item for the engine itself.
+    pub(super) fn item(&self) -> Item {
+        let name = format!("{}{} engine", self.prefix(), self.engine);
+        Item::new(&name).with_fact("engine", self.engine)
     }
 
     /// Opens a connection on which connecting and each write end after `timeout`.
@@ -115,7 +123,6 @@ pub(super) fn find(host: &Host, in_use: &[String]) -> Vec<Socket> {
             }
         }
     }
-    sockets.truncate(MAX_ENGINES);
     sockets
 }
 

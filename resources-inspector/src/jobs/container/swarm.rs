@@ -17,7 +17,11 @@ pub(super) struct Listing {
 /// Lists `containers`, with one item for all tasks that have the same name.
 pub(super) fn join(mut containers: Vec<(&History, Item)>, now_ms: u64) -> Listing {
     let mut tasks: Vec<_> = containers.extract_if(.., |(history, _)| history.is_task()).collect();
-    tasks.sort_by_cached_key(|(it, item)| (item.name.clone(), it.is_running(), it.started_ms()));
+    tasks.sort_by_cached_key(|(it, item)| {
+        // Of the tasks that may be running, as during an update, the worst is listed.
+        let may_run = it.is_running() || item.state == Some(ItemState::Unknown);
+        (item.name.clone(), may_run.then_some(item.state), it.started_ms())
+    });
     let slots = tasks.chunk_by(|a, b| a.1.name == b.1.name).filter_map(|it| slot(it, now_ms));
     let plain = containers.into_iter().map(|(history, item)| (item, history.is_looping(now_ms)));
     let (items, loops): (Vec<Item>, Vec<bool>) = plain.chain(slots).unzip();

@@ -1,10 +1,12 @@
-use std::io::{BufRead as _, BufReader, Write as _};
+use std::io::{BufRead as _, BufReader};
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::sync::mpsc::{self, Receiver};
+use std::time::Duration;
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use resources_model::contract::List;
+use resources_service::now_ms;
 use serde_json::json;
 
 use super::super::socket;
@@ -41,8 +43,10 @@ impl Stage {
         let (_root, host) = Host::with_files(&[("/run/x", "")]);
         let listener = UnixListener::bind(host.path("/run/docker.sock")).unwrap();
         let (sender, changed) = mpsc::sync_channel(1);
-        let engine = Engine::watch(socket::find(&host, &[]).remove(0), false, sender).unwrap();
+        let engine =
+            Engine::watch(socket::find(&host, &[]).remove(0), Vec::new(), false, sender).unwrap();
         let stage = Self { listener, engine, changed, _root };
+        stage.response("/_ping ", HEAD);
         let events = stage.response("/events?", HEAD);
         stage.response(
             "/containers/json?all=1 ",
@@ -92,6 +96,7 @@ fn an_event_brings_the_new_state_and_no_secret() {
 
     send(&mut events, "die");
     stage.response("/containers/ab", "HTTP/1.0 500 secret\r\n\r\n");
+    stage.response("/_ping ", HEAD);
     stage.until(&["db unknown"]);
 
     send(&mut events, "destroy");
@@ -104,6 +109,7 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     let (stage, mut events) = Stage::start();
     send(&mut events, "die");
     stage.response("/containers/ab", "");
+    stage.response("/_ping ", "");
     stage.until(&["db unknown", "Docker engine unknown"]);
     assert_eq!(
         stage.engine.items(Some(&[]), now_ms() + GRACE_MS).items[1].state,
