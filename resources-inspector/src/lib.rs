@@ -13,6 +13,7 @@ mod log_text;
 mod output_dir;
 mod program;
 mod supervisor;
+mod turns;
 
 use std::io::Write as _;
 
@@ -30,7 +31,7 @@ pub use self::command_line::CommandLine;
 pub mod fuzz {
     use resources_model::contract::{Item, List, LogLines};
 
-    /// Parses arbitrary bytes as an engine's event, and as its response about a container.
+    /// Parses arbitrary bytes as an engine's list, its event, and its response about a container.
     pub fn engine_response(bytes: &[u8]) -> Option<Item> {
         crate::jobs::container::fuzz(bytes)
     }

@@ -12,8 +12,9 @@ use rustix::event::{PollFd, PollFlags, Timespec, poll};
 const MAX_BYTES: usize = 4 << 20;
 
 /// The maximum number of killed processes of one program that may still exist. A process that waits
-/// for a dead device cannot exit, and each further one would wait behind it.
-const MAX_STUCK: usize = 8;
+/// for a dead device cannot exit, but is not started again either, so there is one for each such
+/// device.
+const MAX_STUCK: usize = 64;
 
 /// The killed processes that have not exited yet, each with its program and command line.
 static STUCK: Mutex<Vec<(PathBuf, String, Child)>> = Mutex::new(Vec::new());

@@ -19,6 +19,7 @@ use self::output::{COLUMNS, QUERY, lost};
 use crate::host::Host;
 use crate::job::{Job, JobError};
 use crate::program::Program;
+use crate::turns::{Turns, all_failed};
 
 const PROGRAM: &str = "nvidia-smi";
 const PCI: &str = "/sys/bus/pci/devices";
@@ -40,6 +41,7 @@ pub(crate) struct Gpu {
     cards: BTreeMap<String, Card>,
     /// When `nvidia-smi` last found no card.
     searched: Option<Instant>,
+    turns: Turns,
 }
 
 /// The state of a card after the last inspection.
@@ -97,17 +99,27 @@ impl Gpu {
         for address in &present {
             match self.item_without_query(host, address, now) {
                 Some(item) => found.push(item),
-                None => due.push(address.as_str()),
+                None => due.push(address.clone()),
             }
         }
         let queried = if !due.is_empty() {
-            query_due(&program, &due, due.len() == present.len())?
+            let result = self.turns.all(&due, self.period(), |address| match address {
+                Some(address) => query(&program, &[address.to_owned()]),
+                None => query_due(&program, &due, due.len() == present.len()),
+            });
+            let (items, failed) = match result {
+                Ok(results) => results,
+                Err(reason) if found.is_empty() => return Err(JobError::Failed(reason)),
+                Err(reason) => all_failed(&due, &reason),
+            };
+            let failed = failed.iter().map(|(address, reason)| unknown(address, reason));
+            items.into_iter().flatten().chain(failed).collect()
         } else if is_hidden {
-            self.search(&program, now)?
+            self.search(&program, now).map_err(JobError::Failed)?
         } else {
             Vec::new()
         };
-        let was_queried = |name: &str| is_hidden || due.contains(&name);
+        let was_queried = |name: &str| is_hidden || due.iter().any(|it| it == name);
         for item in queried.into_iter().filter(|item| was_queried(&item.name)) {
             let usage = item.values.first().copied().flatten();
             let is_idle = usage.is_none_or(|usage| usage < IDLE_BELOW);
@@ -135,7 +147,7 @@ impl Gpu {
 
     /// Looks for cards that sysfs does not show, as in WSL. `nvidia-smi` may also be installed on a
     /// host without a card.
-    fn search(&mut self, program: &Program, now: Instant) -> Result<Vec<Item>, JobError> {
+    fn search(&mut self, program: &Program, now: Instant) -> Result<Vec<Item>, String> {
         if self.searched.is_some_and(|at| now.saturating_duration_since(at) < SEARCH_PERIOD) {
             return Ok(Vec::new());
         }
@@ -154,9 +166,9 @@ impl Gpu {
         self.cards.retain(|address, card| {
             let item = match found.iter().position(|item| *item.name == **address) {
                 Some(at) => found.swap_remove(at),
-                None if present.contains(address) => Item::new(address)
-                    .with_state(ItemState::Unknown)
-                    .with_text("`nvidia-smi` does not list it; see `dmesg | grep NVRM`"),
+                None if present.contains(address) => {
+                    unknown(address, "`nvidia-smi` does not list it; see `dmesg | grep NVRM`")
+                }
                 None if card.attachment == Attachment::BuiltIn
                     && attribute(host, address, "vendor").is_empty() =>
                 {
@@ -187,14 +199,18 @@ impl Gpu {
     }
 }
 
+fn unknown(address: &str, reason: &str) -> Item {
+    Item::new(address).with_state(ItemState::Unknown).with_text(reason)
+}
+
 /// Queries the cards at the PCI addresses in `due`. `is_all` means that all cards are due, so
 /// `nvidia-smi` is run without `--id`.
-fn query_due(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>, JobError> {
+fn query_due(program: &Program, due: &[String], is_all: bool) -> Result<Vec<Item>, String> {
     let mut items = query(program, if is_all { &[] } else { due })?;
     // Older versions of `nvidia-smi` stop at the first lost card, so query the rest again.
     if items.iter().all(|item| item.values.is_empty()) {
-        let is_missing = |address: &&str| items.iter().all(|item| *item.name != **address);
-        let missing: Vec<&str> = due.iter().copied().filter(is_missing).collect();
+        let is_missing = |address: &&String| items.iter().all(|item| *item.name != **address);
+        let missing: Vec<String> = due.iter().filter(is_missing).cloned().collect();
         if !missing.is_empty() {
             items.extend(query(program, &missing).unwrap_or_default());
         }
@@ -204,13 +220,13 @@ fn query_due(program: &Program, due: &[&str], is_all: bool) -> Result<Vec<Item>,
 
 /// Runs `nvidia-smi` for the cards at `addresses`, or for all if that is empty. Finding none is an
 /// error.
-fn query(program: &Program, addresses: &[&str]) -> Result<Vec<Item>, JobError> {
+fn query(program: &Program, addresses: &[String]) -> Result<Vec<Item>, String> {
     let only = (!addresses.is_empty()).then(|| format!("--id={}", addresses.join(",")));
     let arguments = [QUERY, "--format=csv,noheader,nounits"].into_iter().chain(only.as_deref());
     let failed = |cause: &str| {
-        JobError::Failed(format!(
+        format!(
             "{cause:.300}; run `nvidia-smi` to see more. An upgrade of its driver needs a reboot"
-        ))
+        )
     };
     let output = program.run(&arguments.collect::<Vec<_>>(), TIMEOUT).map_err(|it| failed(&it))?;
     let printed = format!("{}\n{}", output.stdout, output.stderr);

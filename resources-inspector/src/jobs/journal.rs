@@ -8,7 +8,8 @@
 use std::time::Duration;
 
 use resources_model::contract::{Item, LogLines};
-use serde_json::Value;
+use serde::Deserialize;
+use serde_json::value::RawValue;
 
 use crate::host::Host;
 use crate::job::{Job, JobError, MAX_WITH_LOGS};
@@ -22,6 +23,22 @@ const FIELDS: &str = "--output-fields=MESSAGE,UNIT,INVOCATION_ID,_SYSTEMD_INVOCA
 
 /// The timeout for `journalctl`.
 const TIMEOUT: Duration = Duration::from_secs(8);
+
+/// The maximum number of entries that one query reads.
+const MAX_ENTRIES: usize = 1000;
+
+/// One line of the output of `journalctl`.
+#[derive(Deserialize)]
+#[serde(rename_all = "UPPERCASE")]
+struct Entry {
+    message: Option<Box<RawValue>>,
+    unit: Option<String>,
+    invocation_id: Option<String>,
+    #[serde(rename = "_SYSTEMD_INVOCATION_ID")]
+    sender_invocation_id: Option<String>,
+    #[serde(rename = "__REALTIME_TIMESTAMP")]
+    microseconds: Option<String>,
+}
 
 pub(super) struct Journal {
     is_enabled: bool,
@@ -61,7 +78,7 @@ impl Job for Journal {
         let journalctl = self.program(host).ok_or(JobError::Absent)?;
         // Read far back at the start, so that a unit in a restart loop does not hide older
         // failures.
-        let count = if self.failures.is_empty() { 1000 } else { 64 };
+        let count = if self.failures.is_empty() { MAX_ENTRIES } else { 64 };
         let entries = query(&journalctl, count, &FAILURES).map_err(JobError::Failed)?;
         let mut before = std::mem::take(&mut self.failures);
         for run in entries.iter().filter_map(FailedRun::parse) {
@@ -95,10 +112,10 @@ impl Journal {
 }
 
 impl FailedRun {
-    fn parse(entry: &Value) -> Option<Self> {
+    fn parse(entry: &Entry) -> Option<Self> {
         Some(Self {
-            unit: entry["UNIT"].as_str()?.to_owned(),
-            invocation: entry["INVOCATION_ID"].as_str().unwrap_or_default().to_owned(),
+            unit: entry.unit.clone()?,
+            invocation: entry.invocation_id.clone().unwrap_or_default(),
             at_ms: time_ms(entry)?,
             ..Self::default()
         })
@@ -111,7 +128,7 @@ impl FailedRun {
         let (unit, until) =
             (format!("_SYSTEMD_UNIT={unit}"), format!("--until=@{}", at_ms / 1000 + 3));
         let mut entries = query(journalctl, 2 * LogLines::MAX_COUNT, &[&until, &unit])?;
-        entries.retain(|entry| match entry["_SYSTEMD_INVOCATION_ID"].as_str() {
+        entries.retain(|entry| match &entry.sender_invocation_id {
             Some(id) => id == invocation,
             // An entry has no invocation id if its process had exited before the journal could look
             // the id up. Keep such an entry if it is close in time to the failure.
@@ -137,7 +154,7 @@ impl FailedRun {
 }
 
 /// Reads the `count` newest entries, newest first. Errors never quote the output.
-fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Value>, String> {
+fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Entry>, String> {
     let count = format!("--lines={count}");
     // Do not use `--boot`. In a system container such as LXC, the inspector's systemd sandbox sees
     // the outer host's boot id, which is not the id in the container's journal.
@@ -149,19 +166,20 @@ fn query(journalctl: &Program, count: usize, filter: &[&str]) -> Result<Vec<Valu
     Ok(entries(&output.stdout))
 }
 
-fn entries(output: &str) -> Vec<Value> {
-    output.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
+fn entries(output: &str) -> Vec<Entry> {
+    output.lines().filter_map(|line| serde_json::from_str(line).ok()).take(MAX_ENTRIES).collect()
 }
 
-fn time_ms(entry: &Value) -> Option<u64> {
-    Some(entry["__REALTIME_TIMESTAMP"].as_str()?.parse::<u64>().ok()? / 1000)
+fn time_ms(entry: &Entry) -> Option<u64> {
+    Some(entry.microseconds.as_ref()?.parse::<u64>().ok()? / 1000)
 }
 
-fn lines(newest_first: &[Value]) -> LogLines {
-    let messages = newest_first.iter().rev().map(|entry| match &entry["MESSAGE"] {
-        Value::String(text) => text.as_bytes().to_vec(),
+fn lines(newest_first: &[Entry]) -> LogLines {
+    let messages = newest_first.iter().rev().filter_map(|entry| {
+        let message = entry.message.as_ref()?.get();
+        let text = serde_json::from_str(message).map(String::into_bytes);
         // A message with colours or invalid UTF-8 is an array of bytes.
-        other => serde_json::from_value(other.clone()).unwrap_or_default(),
+        text.or_else(|_| serde_json::from_str(message)).ok()
     });
     log_text::tail(&messages.collect::<Vec<_>>().join(&b'\n'))
 }
@@ -197,6 +215,14 @@ esac"#;
         let [item] = Journal::new(true).inspect(&host).unwrap().try_into().unwrap();
         assert_eq!((&*item.name, item.since_ms), ("a.service", Some(9000)));
         assert_eq!(item.log_lines.lines().join("|"), "copying|disk full");
+    }
+
+    #[test]
+    fn an_entry_of_a_hundred_times_the_depth_limit_affects_no_other() {
+        let deep = format!("{}{}", "[".repeat(12_800), "]".repeat(12_800));
+        let entries = ["MESSAGE", "UNIT", "OTHER"].map(|field| format!(r#"{{"{field}": {deep}}}"#));
+        let output = format!("{}\n{}", entries.join("\n"), json!({"MESSAGE": "disk full"}));
+        assert_eq!(fuzz(&output).lines().concat(), "disk full");
     }
 
     proptest! {

@@ -11,7 +11,7 @@ mod verdict;
 use std::collections::HashMap;
 use std::time::Duration;
 
-use resources_model::contract::Item;
+use resources_model::contract::{Item, ItemState};
 use resources_service::now_ms;
 
 use self::devices::Device;
@@ -20,6 +20,7 @@ use self::report::DriveResponse;
 use crate::host::Host;
 use crate::job::{Job, JobError};
 use crate::program::Program;
+use crate::turns::{SKIPPED, Turns};
 
 pub(crate) use self::devices::{SmartDevice, SmartDevices};
 
@@ -43,6 +44,7 @@ pub(super) struct Smart {
     disks: Option<Disks>,
     /// The last query of each device that is present, by [`Device::key`].
     last_queries: HashMap<String, LastQuery>,
+    turns: Turns,
 }
 
 /// The circumstances of a device's last query.
@@ -90,24 +92,31 @@ impl Smart {
     /// Creates the job with the devices that the operator has named.
     pub(super) fn new(named: &[SmartDevices]) -> Self {
         let named = named.iter().flat_map(|devices| devices.0.clone()).collect();
-        Self { named, scanned: Vec::new(), disks: None, last_queries: HashMap::new() }
+        Self {
+            named,
+            scanned: Vec::new(),
+            disks: None,
+            last_queries: HashMap::new(),
+            turns: Turns::default(),
+        }
     }
 
     fn inspect_at(&mut self, host: &Host, now_ms: u64) -> Result<Vec<Item>, JobError> {
         let smartctl = host.program("smartctl");
-        if let Some(smartctl) = &smartctl {
-            // Unlike `--scan-open`, this opens no disk.
-            let output = smartctl.run(&["--json=c", "--scan"], TIMEOUT).map_err(|reason| {
-                JobError::Failed(format!("{reason}; check the controllers with `journalctl -k`"))
-            })?;
-            if let Some(scanned) = report::scanned(&output.stdout) {
-                self.scanned = scanned;
-            }
+        // Unlike `--scan-open`, this opens no disk.
+        let scan = smartctl.as_ref().map(|it| it.run(&["--json=c", "--scan"], TIMEOUT));
+        if let Some(Ok(output)) = &scan
+            && let Some(scanned) = report::scanned(&output.stdout)
+        {
+            self.scanned = scanned;
         }
+        let retry = self.period();
         let devices = devices::all(host, &self.scanned, &self.named);
         let disks = self.disks.get_or_insert_with(|| host.load(KIND).unwrap_or_default());
         self.last_queries.retain(|key, _| devices.iter().any(|device| device.key == *key));
-        let responses = devices.iter().map(|device| {
+        let labels: Vec<String> = devices.iter().map(Device::label).collect();
+        let results = self.turns.each(&labels, retry, |at| {
+            let device = &devices[at];
             let last_query = self.last_queries.entry(device.key.clone()).or_default();
             let response = match &smartctl {
                 None => DriveResponse::Unreadable(NO_PROGRAM.to_owned()),
@@ -123,9 +132,13 @@ impl Smart {
                 }
                 Some(smartctl) => last_query.query(smartctl, device, host, now_ms),
             };
-            (device, response)
+            if let DriveResponse::Failed(reason) = response { Err(reason) } else { Ok(response) }
         });
-        let responses = responses.collect();
+        let responses = results.into_iter().map(|result| match result {
+            Some(result) => result.unwrap_or_else(DriveResponse::Failed),
+            None => DriveResponse::Unreadable(SKIPPED.to_owned()),
+        });
+        let responses = devices.iter().zip(responses).collect();
         let before = disks.clone();
         for ignored in self.named.iter().filter(|it| it.is_ignored()) {
             disks.expect_none_at(&devices::without_link(host, ignored).path);
@@ -135,7 +148,14 @@ impl Smart {
             // be reported as having disappeared.
             disks.expect_none_behind_controllers();
         }
-        let items = disks.evaluate(responses, now_ms);
+        let mut items = disks.evaluate(responses, now_ms);
+        if let Some(Err(reason)) = scan {
+            let reason = format!("{reason}; check the controllers with `journalctl -k`");
+            if items.is_empty() {
+                return Err(JobError::Failed(reason));
+            }
+            items.push(Item::new("other drives").with_state(ItemState::Unknown).with_text(&reason));
+        }
         if *disks != before {
             host.store(KIND, disks);
         }

@@ -18,6 +18,8 @@ use self::expected::{Expected, UNAVAILABLE};
 use self::status::Pool;
 use crate::host::Host;
 use crate::job::{Job, JobError};
+use crate::program::Program;
+use crate::turns::{Results, Turns, all_failed};
 
 const KIND: &str = "zpool";
 /// The names of the state files for [`ErrorHistory`] and [`Expected`].
@@ -27,6 +29,12 @@ const EXPECTED: &str = "zpool-expected";
 /// The timeout for `zpool` and `zfs`. It is long because they wait 10 s for `/dev/zfs` before they
 /// report that it is missing.
 const TIMEOUT: Duration = Duration::from_secs(20);
+
+/// The time for the pools that failed before, which is enough for one that hangs.
+const RETRY: Duration = Duration::from_secs(10);
+
+/// The limit for the output of `zpool status`, which has a line for each disk.
+const MAX_LINES: usize = 20_000;
 
 /// When each pool was last scrubbed, in seconds since 1970. It is stored because `zpool` forgets it
 /// when the next scrub or resilver starts.
@@ -39,6 +47,8 @@ pub(super) struct Zpool {
     scrubs: Scrubs,
     error_history: ErrorHistory,
     expected: Expected,
+    status_turns: Turns,
+    space_turns: Turns,
 }
 
 impl Job for Zpool {
@@ -55,7 +65,7 @@ impl Job for Zpool {
     }
 
     fn detect(&self, host: &Host) -> Option<String> {
-        match count_kernel_pools(host) {
+        match kernel_pools(host).len() {
             0 => None,
             1 => Some("1 ZFS pool".to_owned()),
             count => Some(format!("{count} ZFS pools")),
@@ -85,8 +95,8 @@ impl Zpool {
     fn imported(&mut self, host: &Host, now_s: u64) -> Result<Vec<Item>, JobError> {
         let zpool = host.program("zpool").ok_or(JobError::Absent)?;
         let is_first = self.listed.is_none();
-        let has_pools =
-            !self.listed.get_or_insert_default().is_empty() || count_kernel_pools(host) > 0;
+        let names = kernel_pools(host);
+        let has_pools = !self.listed.get_or_insert_default().is_empty() || !names.is_empty();
         // With zfs-fuse or OpenZFS before 0.8, the kernel lists no pools. So the first inspection
         // runs `zpool` even if there seem to be none.
         if is_first {
@@ -96,18 +106,14 @@ impl Zpool {
         } else if !has_pools {
             return Err(JobError::Absent);
         }
-        let pools = zpool.run(&["status"], TIMEOUT).and_then(|output| {
-            let pools = status::parse(&output.stdout);
-            if pools.is_empty() && output.code != Some(0) {
-                let reason = output.stderr.lines().chain(output.stdout.lines()).next();
-                return Err(format!("`zpool status` failed: {}", reason.unwrap_or_default()));
-            }
-            Ok(pools)
-        });
-        let pools = pools.map_err(|reason| match has_pools {
+        let results =
+            self.status_turns.all(&names, RETRY, |name| query_status(&zpool, name, names.len()));
+        let (pools, mut failed) = results.map_err(|reason| match has_pools {
             true => JobError::Failed(format!("{reason}; run it by hand, and see `journalctl -k`")),
             false => JobError::Absent,
         })?;
+        let unread = failed.iter().map(|(name, _)| Pool { name: name.clone(), ..Pool::default() });
+        let pools: Vec<Pool> = pools.into_iter().flatten().chain(unread).collect();
         let errors = self.errors(host, &pools, now_s);
         if pools.is_empty() {
             return Ok(Vec::new());
@@ -121,12 +127,38 @@ impl Zpool {
             host.store(KIND, &scrubs);
             self.scrubs = scrubs;
         }
-        let space_output = query_space(host, &pools).map_err(JobError::Failed)?;
+        let (space_outputs, without_space) = self.query_space(host, &pools);
+        let space_output = space_outputs.concat();
+        failed.extend(without_space);
         let items = |(pool, errors): (&Pool, Item)| {
             let age_s = self.scrubs.get(&pool.name).map(|at_s| now_s.saturating_sub(*at_s));
-            [item(pool, parse_space(&pool.name, &space_output), age_s), errors]
+            let mut item = item(pool, parse_space(&pool.name, &space_output), age_s);
+            if let Some((_, reason)) = failed.iter().find(|(name, _)| *name == pool.name)
+                && item.state <= Some(ItemState::Unknown)
+            {
+                item = item.with_state(ItemState::Unknown).with_text(reason);
+            }
+            [item, errors]
         };
         Ok(pools.iter().zip(errors).flat_map(items).collect())
+    }
+
+    /// Runs `zfs get`, and returns its lines of pool, property and bytes.
+    fn query_space(&mut self, host: &Host, pools: &[Pool]) -> Results<String> {
+        // Query only working pools, because a suspended pool would make `zfs` hang.
+        let working = pools.iter().filter(|pool| matches!(&*pool.state, "ONLINE" | "DEGRADED"));
+        let names: Vec<String> = working.map(|pool| pool.name.clone()).collect();
+        let Some(zfs) = host.program("zfs").filter(|_| !names.is_empty()) else {
+            return Results::default();
+        };
+        let results = self.space_turns.all(&names, RETRY, |only| {
+            let mut arguments = vec!["get", "-Hp", "-o", "name,property,value", "used,available"];
+            arguments.extend(
+                names.iter().map(|it| &**it).filter(|it| only.is_none_or(|only| only == *it)),
+            );
+            Ok(zfs.run(&arguments, TIMEOUT)?.stdout)
+        });
+        results.unwrap_or_else(|reason| all_failed(&names, &reason))
     }
 
     /// Builds the item `NAME errors` for each of `pools`.
@@ -144,22 +176,25 @@ impl Zpool {
     }
 }
 
-fn count_kernel_pools(host: &Host) -> usize {
+fn kernel_pools(host: &Host) -> Vec<String> {
     const KSTAT_DIR: &str = "/proc/spl/kstat/zfs";
-    let is_pool = |name: &&String| host.path(&format!("{KSTAT_DIR}/{name}/state")).exists();
-    host.names(KSTAT_DIR).iter().filter(is_pool).count()
+    let is_pool = |name: &String| host.path(&format!("{KSTAT_DIR}/{name}/state")).exists();
+    host.names(KSTAT_DIR).into_iter().filter(is_pool).collect()
 }
 
-/// Runs `zfs get`, and returns its lines of pool, property and bytes.
-fn query_space(host: &Host, pools: &[Pool]) -> Result<String, String> {
-    // Query only working pools, because a suspended pool would make `zfs` hang.
-    let working = pools.iter().filter(|pool| matches!(&*pool.state, "ONLINE" | "DEGRADED"));
-    let names: Vec<&str> = working.map(|pool| &*pool.name).collect();
-    let Some(zfs) = host.program("zfs").filter(|_| !names.is_empty()) else {
-        return Ok(String::new());
-    };
-    let options = ["get", "-Hp", "-o", "name,property,value", "used,available"];
-    Ok(zfs.run(&[&options, &names[..]].concat(), TIMEOUT)?.stdout)
+/// Runs `zpool status` for the pool `name`, or else for all pools, of which the kernel has `count`.
+fn query_status(zpool: &Program, name: Option<&str>, count: usize) -> Result<Vec<Pool>, String> {
+    let output = zpool.run(&["status"].into_iter().chain(name).collect::<Vec<_>>(), TIMEOUT)?;
+    if output.stdout.lines().count() > MAX_LINES {
+        return Err(format!("`zpool status` printed more than {MAX_LINES} lines"));
+    }
+    let pools = status::parse(&output.stdout);
+    let expected = if name.is_some() { 1 } else { count.max(1) };
+    if pools.len() < expected && output.code != Some(0) {
+        let reason = output.stderr.lines().chain(output.stdout.lines()).next();
+        return Err(format!("`zpool status` failed: {}", reason.unwrap_or_default()));
+    }
+    Ok(pools)
 }
 
 /// Finds the used and the free bytes of `pool` in the output of `zfs get`.

@@ -11,12 +11,14 @@ const MAX_CARDS: usize = 256;
 const MEBIBYTE: f64 = 1_048_576.0;
 
 /// Builds an item for each row, and for each card that an error message names. Other lines are
-/// skipped.
+/// skipped. If a card is named twice, the worst state wins.
 pub(crate) fn parse(printed: &str) -> Vec<Item> {
     let mut items: Vec<Item> = Vec::new();
     for item in printed.lines().filter_map(|line| row(line).or_else(|| unreachable_card(line))) {
-        if items.len() < MAX_CARDS && items.iter().all(|other| other.name != item.name) {
-            items.push(item);
+        match items.iter().position(|other| other.name == item.name) {
+            Some(at) if items[at].state < item.state => items[at] = item,
+            None if items.len() < MAX_CARDS => items.push(item),
+            _ => {}
         }
     }
     items

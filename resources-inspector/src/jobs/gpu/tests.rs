@@ -152,6 +152,23 @@ fn a_card_that_sysfs_does_not_show_is_found_by_the_program() {
     assert!(matches!(gpu.inspect(&host), Err(JobError::Failed(_))));
 }
 
+#[test]
+fn a_card_whose_query_fails_is_unknown_alone() {
+    let ((_root, host), mut gpu) = (host(&[A, B], ""), Gpu::default());
+    host.write(&format!("--id={B}"), ROW_B);
+    assert_eq!(states(&mut gpu, &host), [Some(ItemState::Unknown), OK]);
+    host.write(&format!("--id={A}"), ROW_A);
+    assert_eq!(states(&mut gpu, &host), [OK, OK]);
+}
+
+#[test]
+fn a_card_that_is_named_twice_has_the_worse_state() {
+    let error = "Unable to determine the device handle for GPU0000:01:00.0: Unknown Error";
+    for printed in [format!("{ROW_A}\n{error}"), format!("{error}\n{ROW_A}")] {
+        assert_eq!(parse(&printed), [lost(A)]);
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 

@@ -1,13 +1,14 @@
 //! Remembers drives across inspections, to notice growing error counts and drives that disappear.
 //! This module does no I/O and reads no clock.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use resources_model::contract::{Item, ItemState};
 use serde::{Deserialize, Serialize};
 
 use super::devices::Device;
-use super::report::{DriveResponse, NO_DATA, Report};
+use super::report::{Counts, DriveResponse, NO_DATA, Report};
 use super::verdict::{self, Counter, DAY_MS, LOST, WORN};
 
 /// The values of an item. The last four are the error counts of a report.
@@ -32,6 +33,9 @@ const MISSED_MS: u64 = 7 * DAY_MS;
 /// A previously readable disk counts as failed after this many failed queries without a report in
 /// between.
 const MAX_FAILED_QUERIES: u8 = 3;
+
+/// A disk's state, its severity and its error counts, which order disks from best to worst.
+type Rank = (Option<ItemState>, u32, Counts);
 
 /// The state of all known disks, which is stored across restarts.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -96,24 +100,15 @@ impl Disks {
         self.names_by_key.retain(|key, _| {
             !key.starts_with('/') || responses.iter().any(|(device, _)| device.key == *key)
         });
-        // If two devices lead to the same disk, the device that returned a report wins.
-        responses.sort_by_key(|(_, response)| !matches!(response, DriveResponse::Report(_)));
+        let newcomers = self.name_all(&responses);
+        // Two devices with one name may lead to the same disk. The first, and so the worst, wins.
+        responses
+            .sort_by_cached_key(|(device, response)| Reverse(self.rank(device, response, now_ms)));
         let mut items: BTreeMap<String, Item> = BTreeMap::new();
-        let mut wwns: BTreeMap<String, Option<String>> = BTreeMap::new();
-        let (mut newcomers, mut has_unnamed_sleeper) = (Vec::new(), false);
+        let mut has_unnamed_sleeper = false;
         for (device, response) in responses {
             if let DriveResponse::Report(report) = response {
-                let mut name = name_of(&report, device);
-                // Some controllers give all their disks one serial number. If the World Wide Names
-                // show that this is another disk, add the device's label to its name.
-                let wwn = wwns.entry(name.clone()).or_insert_with(|| report.wwn.clone());
-                if wwn.is_some() && report.wwn.is_some() && *wwn != report.wwn {
-                    name = format!("{name} ({})", device.label());
-                }
-                if !device.is_removable && !self.disks.contains_key(&name) {
-                    newcomers.push(device.label());
-                }
-                self.names_by_key.insert(device.key.clone(), name.clone());
+                let name = self.names_by_key[&device.key].clone();
                 items
                     .entry(name.clone())
                     .or_insert_with(|| self.take(name, &report, device, now_ms));
@@ -141,6 +136,48 @@ impl Disks {
         self.forget_old(&items, now_ms);
         let missed = self.missing_items(&items, &newcomers, has_unnamed_sleeper, now_ms);
         items.into_values().chain(missed).collect()
+    }
+
+    /// Names the disk at each device that returned a report. Returns the labels of the built-in
+    /// disks that are new.
+    fn name_all(&mut self, responses: &[(&Device, DriveResponse)]) -> Vec<String> {
+        let (mut wwns, mut newcomers) = (BTreeMap::new(), Vec::new());
+        for (device, response) in responses {
+            let DriveResponse::Report(report) = response else { continue };
+            let mut name = name_of(report, device);
+            // Some controllers give all their disks one serial number. If the World Wide Names
+            // show that this is another disk, add the device's label to its name. It keeps that
+            // name while the first disk returns no report.
+            let labelled = format!("{name} ({})", device.label());
+            let wwn = *wwns.entry(name.clone()).or_insert(&report.wwn);
+            if (wwn.is_some() && report.wwn.is_some() && *wwn != report.wwn)
+                || self.names_by_key.get(&device.key) == Some(&labelled)
+            {
+                name = labelled;
+            }
+            let is_named = self.names_by_key.values().any(|other| *other == name);
+            if !device.is_removable && !is_named && !self.disks.contains_key(&name) {
+                newcomers.push(device.label());
+            }
+            self.names_by_key.insert(device.key.clone(), name);
+        }
+        newcomers
+    }
+
+    /// How bad `response` is. A device without a report counts only if its last report was a
+    /// failure, as it may just be an unused path to a disk.
+    fn rank(&self, device: &Device, response: &DriveResponse, now_ms: u64) -> Option<Rank> {
+        let name = self.names_by_key.get(&device.key)?;
+        let disk = self.disks.get(name);
+        let DriveResponse::Report(report) = response else {
+            let item = &disk.filter(|disk| disk.label() == device.label())?.item;
+            let rank = (item.state, item.severity, Counts::default());
+            return (item.state == Some(ItemState::Failed)).then_some(rank);
+        };
+        let mut trial = Self::default();
+        trial.disks.extend(disk.map(|disk| (name.clone(), disk.clone())));
+        let item = trial.take(name.clone(), report, device, now_ms);
+        Some((item.state, item.severity, report.counts))
     }
 
     /// Marks the disks in `items` as present today, and forgets disks that have long been absent.

@@ -95,6 +95,9 @@ const HARMLESS: [&str; 4] =
 
 pub(super) const NO_DATA: &str = "gives no SMART data";
 
+/// The size limit of the JSON of `smartctl`. Parsed, it may take a hundred times as much memory.
+const MAX_JSON: usize = 512 << 10;
+
 const OTHER_TYPE: &str = "behind a bridge or controller, name it with --smart-device";
 
 impl DriveResponse {
@@ -119,7 +122,9 @@ impl DriveResponse {
     /// Parses the output of `smartctl --json -a -n standby`.
     pub(super) fn parse(output: &str) -> Self {
         let Some(json) = json(output) else {
-            return Self::Unreadable("smartctl prints no JSON; install version 7 or newer".into());
+            return Self::Unreadable(
+                "smartctl prints no usable JSON; install version 7 or newer".into(),
+            );
         };
         let report = Report::parse(&json);
         if report.passed.is_some() || report.counts.iter().any(Option::is_some) {
@@ -301,6 +306,7 @@ pub(super) fn scanned(output: &str) -> Option<Vec<SmartDevice>> {
 
 /// Parses the first JSON object, as some versions print a line before or after it.
 fn json(output: &str) -> Option<Value> {
+    let output = &output[..output.floor_char_boundary(MAX_JSON)];
     serde_json::Deserializer::from_str(&output[output.find('{')?..]).into_iter().next()?.ok()
 }
 

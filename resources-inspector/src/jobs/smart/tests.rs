@@ -359,6 +359,52 @@ fn disks_behind_a_controller_share_a_path_and_their_volume_is_left_out() {
 }
 
 #[test]
+fn of_two_drives_that_may_be_one_the_worse_is_listed() {
+    for [good, bad] in [["/dev/sda", "/dev/sdb"], ["/dev/sdb", "/dev/sda"]] {
+        let mut rig = Rig::new(&[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]);
+        rig.respond(good, &ata("A", 0, 0));
+        for response in [ata("A", 0, 8), message("Read Device Identity failed")] {
+            rig.respond(bad, &response);
+            let [item] = rig.items().try_into().unwrap();
+            assert_eq!((item.state, &*item.facts["device"]), (Some(Failed), bad));
+        }
+    }
+}
+
+#[test]
+fn a_drive_does_not_take_the_name_of_an_unreadable_one_with_its_serial_number() {
+    let mut rig = Rig::new(&[("/dev/sda", "scsi"), ("/dev/sdb", "scsi")]);
+    for device in ["/dev/sda", "/dev/sdb"] {
+        let mut response = ata("A", 0, 0);
+        response["wwn"] = device.into();
+        rig.respond(device, &response);
+    }
+    let names = rig.names();
+    rig.respond("/dev/sda", &message("Read Device Identity failed"));
+    let items = rig.items().into_iter().map(|item| (item.name.to_string(), item.state));
+    assert!(items.eq(names.into_iter().zip([Some(Unknown), Some(Ok)])));
+}
+
+#[test]
+fn a_failing_scan_hides_no_known_drive() {
+    let mut rig = Rig::with_sda();
+    rig.item(&ata("A", 0, 0));
+    rig.host.write("/bin/smartctl", &SMARTCTL.replace("read -r line < scan", "exec yes"));
+    rig.respond("/dev/sda", &ata("A", 0, 8));
+    let [drive, others] = rig.items().try_into().unwrap();
+    assert_eq!((drive.state, others.state), (Some(Failed), Some(Unknown)));
+}
+
+#[test]
+fn a_report_of_a_hundred_times_the_limits_is_unreadable() {
+    let deep = format!("{}{}", "[".repeat(12_800), "]".repeat(12_800));
+    for value in [deep, format!("[{}0]", "0,".repeat(50 * (512 << 10)))] {
+        let output = format!(r#"{{"smart_status": {{"passed": true}}, "a": {value}}}"#);
+        assert!(matches!(DriveResponse::parse(&output), DriveResponse::Unreadable(_)));
+    }
+}
+
+#[test]
 fn a_bridge_that_the_scan_misses_is_tried_with_sat_once() {
     let mut rig = Rig::new(&[]);
     for disk in ["sda", "sdb"] {
@@ -406,7 +452,7 @@ fn real_disks_are_unknown_without_a_usable_smartctl() {
     rig.host.write("/sys/block/sdb/device/model", "Only the host of this container has it");
     assert_eq!(rig.job.detect(&rig.host).unwrap(), "1 disk");
     let old = json!("=======> UNRECOGNIZED OPTION: json=c");
-    rig.expect(&old, Unknown, "smartctl prints no JSON; install version 7 or newer");
+    rig.expect(&old, Unknown, "smartctl prints no usable JSON; install version 7 or newer");
     std::fs::remove_file(rig.host.path("/bin/smartctl")).unwrap();
     rig.expect(&old, Unknown, NO_PROGRAM);
     assert_eq!(rig.job.detect(&rig.host).unwrap(), "1 disk (once smartmontools is installed)");

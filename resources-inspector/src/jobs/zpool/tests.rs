@@ -171,6 +171,45 @@ fn zpool_is_run_only_once_and_may_fail_until_the_kernel_has_a_pool() {
     assert!(reason.starts_with("`zpool status` failed: /dev/zfs is required; "), "{reason}");
 }
 
+/// The name and state of each item, in one line.
+fn summary(job: &mut Zpool, host: &Host) -> String {
+    let items = job.inspect(host).unwrap();
+    let items = items.iter().map(|it| format!("{} {}", it.name, it.state.unwrap().as_str()));
+    items.collect::<Vec<_>>().join(", ")
+}
+
+#[test]
+fn a_pool_for_which_a_program_fails_is_unknown_alone() {
+    let (_root, host) = Host::with_files(&[
+        (STATE, "ONLINE"),
+        ("/proc/spl/kstat/zfs/usb/state", "ONLINE"),
+        ("/tank", HEALTHY),
+        ("/bin/zpool", "#!/bin/sh\ncd \"${0%/*}/..\"; cat ${2:-tank usb}"),
+        ("/bin/zfs", "#!/bin/sh\ncase $* in *usb) exec yes;; esac"),
+    ]);
+    let job = &mut Zpool::default();
+    assert_eq!(summary(job, &host), "tank ok, tank errors ok, usb unknown, usb errors unknown");
+    host.write("/usb", &HEALTHY.replace("tank", "usb"));
+    assert_eq!(summary(job, &host), "tank ok, tank errors ok, usb unknown, usb errors ok");
+    host.write("/usb", &RESILVERING.replace("tank", "usb"));
+    assert_eq!(summary(job, &host), "tank ok, tank errors ok, usb failed, usb errors ok");
+}
+
+#[test]
+fn a_status_of_a_hundred_times_the_limit_is_an_error() {
+    let flood = format!("#!/bin/sh\nyes '' | head -n {}", 100 * MAX_LINES);
+    let (_root, host) = Host::with_files(&[(STATE, "ONLINE"), ("/bin/zpool", &flood)]);
+    let Err(JobError::Failed(reason)) = Zpool::default().inspect(&host) else { panic!("no error") };
+    assert!(reason.contains("more than 20000 lines"), "{reason}");
+}
+
+#[test]
+fn vdevs_of_any_depth_are_read_without_recursion() {
+    let vdevs: String = (0..2000).map(|depth| format!("\t{:depth$}a FAULTED\n", "")).collect();
+    let [pool] = status::parse(&format!("  pool: tank\nconfig:\n{vdevs}")).try_into().unwrap();
+    assert_eq!(pool.devices.iter().position(|device| device.is_leaf), Some(1999));
+}
+
 proptest! {
     #![proptest_config(Config { rng_seed: RngSeed::Fixed(1), ..Config::default() })]
 
