@@ -43,6 +43,8 @@ mod silence;
 mod silence_message;
 mod trace;
 
+use std::num::NonZeroU16;
+
 pub use crate::clock::MAX_TIME_MS;
 pub use acknowledgement::Acknowledgement;
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
@@ -62,7 +64,10 @@ pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};
-pub use list::{Column, Item, ItemState, List};
+pub use list::{
+    Column, Item, ItemState, List, has_all_running, may_omit_problems, repair_items,
+    unreadable_item,
+};
 pub use log_lines::LogLines;
 pub use measure::MeasureMessage;
 pub use parts::{
@@ -74,6 +79,7 @@ pub use received::ReceivedMeasure;
 pub use rejection::Rejection;
 pub use removal::Removal;
 pub use report::{Report, RuleText, RuleThreshold};
+pub(crate) use report_message::OtherFields;
 pub use report_message::{HostSettings, ReportMessage};
 pub use resource_levels::{Levels, NoLevels, ResourceLevel, ResourceThresholds};
 #[doc(hidden)]
@@ -123,6 +129,13 @@ pub(crate) use checked_text;
 
 /// The largest message body that any service accepts, in bytes (256 KiB).
 pub const MAX_BODY_BYTES: usize = 256 * 1024;
+
+/// The size limit of the brokers that Resources sets up, and the most that a reader holds of one
+/// body (272 KiB). It leaves room for the headers, which NATS counts too.
+pub const MAX_MESSAGE_BYTES: usize = MAX_BODY_BYTES + 16 * 1024;
+
+/// How many messages a stream may send ahead to a service. Their bodies take at most 68 MiB.
+pub const STREAM_PREFETCH: NonZeroU16 = NonZeroU16::new(256).expect("not zero");
 
 /// The largest integer in a message: 2^53 − 1, which every JSON reader represents exactly.
 pub const MAX_INTEGER: u64 = (1 << 53) - 1;

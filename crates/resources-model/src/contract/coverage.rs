@@ -50,7 +50,10 @@ impl Coverage {
     }
 
     pub(super) fn truncated(self) -> Self {
-        let shortened = |source: Unreadable| Unreadable::new(source.code, source.name.as_deref());
+        let shortened = |source: Unreadable| Unreadable {
+            count: source.count,
+            ..Unreadable::new(source.code, source.name.as_deref())
+        };
         Self::new(self.unreadable.into_iter().map(shortened), self.shared_load)
     }
 
@@ -69,9 +72,13 @@ impl Coverage {
 pub struct Unreadable {
     /// The source and the cause.
     pub code: UnreadableCode,
-    /// The mount point of a disk, or the directory of a sensor.
+    /// The mount point of a disk, the directory or label of a sensor, or a field of the sample.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<Box<str>>,
+    /// For [`UnreadableCode::Omitted`], how many entries are left out.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub count: Option<usize>,
 }
 
 /// Which source cannot be read, and why.
@@ -103,6 +110,12 @@ pub enum UnreadableCode {
     ProcessesHidden,
     /// The host uses lxcfs, but the tracker cannot see its files.
     LxcfsHidden,
+    /// A sensor that has worked reports an error.
+    #[doc(hidden)]
+    SensorFailed,
+    /// The named field of the sample, such as `disks`, has no room for all its entries.
+    #[doc(hidden)]
+    Omitted,
     /// A code that only a newer version knows.
     #[serde(other)]
     Unknown,
@@ -110,7 +123,7 @@ pub enum UnreadableCode {
 
 impl From<UnreadableCode> for Unreadable {
     fn from(code: UnreadableCode) -> Self {
-        Self { code, name: None }
+        Self::new(code, None)
     }
 }
 
@@ -122,13 +135,14 @@ impl Unreadable {
     #[must_use]
     pub fn new(code: UnreadableCode, name: Option<&str>) -> Self {
         let cut = |name: &str| name.chars().take(Self::MAX_NAME).collect::<String>().into();
-        Self { code, name: name.map(cut) }
+        Self { code, name: name.map(cut), count: None }
     }
 
     /// Describes what the samples lack, and why.
     #[must_use]
     pub fn problem(&self) -> String {
         let (subject, rest, _) = self.code.texts();
+        let rest = self.count.map_or_else(|| rest.to_owned(), |count| format!("{rest} by {count}"));
         match &self.name {
             // Quote and escape the name, because the host chose it.
             Some(name) => format!("{subject} {name:?} {rest}"),
@@ -189,6 +203,17 @@ impl UnreadableCode {
                 "the sensor",
                 "is not measured: it does not respond",
                 "look for errors of its driver in the log of the kernel",
+            ),
+            Self::SensorFailed => (
+                "the sensor",
+                "is not measured: it no longer gives a value",
+                "look for errors of its driver in the log of the kernel",
+            ),
+            Self::Omitted => (
+                "the list of",
+                "is too long for a sample, and was shortened",
+                "exclude the disks and interfaces that you do not need, with --disks-exclude and \
+                 --networks-exclude",
             ),
             Self::CpuMissing => (
                 "the CPU",

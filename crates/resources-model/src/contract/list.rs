@@ -3,7 +3,10 @@
 //! *columns*, so the hub needs no code for a new kind.
 
 mod item;
+mod omission;
+mod repair;
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
@@ -12,6 +15,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 pub use self::item::{Item, ItemState};
+pub use self::omission::{has_all_running, may_omit_problems};
+pub use self::repair::{repair_items, unreadable_item};
 use super::custom_metric::validate_unit;
 use super::decode::{is_false, object, or_false};
 use super::fields::{Field, WithFields};
@@ -198,8 +203,8 @@ impl List {
     }
 
     /// Reads the lists of the newest sample in the body of a measure or an analysis. An invalid
-    /// list is replaced by a valid one with an `error`, so it never rejects its sample and never
-    /// looks healthy.
+    /// item is unknown at best, and a list that is invalid itself is replaced by one with an
+    /// `error`. So neither rejects its sample or looks healthy.
     #[must_use]
     pub fn all_of_body(body: &[u8]) -> Vec<Self> {
         // Search for the field's name first, to avoid parsing the many samples that lack it.
@@ -240,9 +245,10 @@ impl List {
         struct KindOnly {
             kind: Box<str>,
         }
-        let read = object::<Self>(json.as_bytes()).and_then(|mut list| {
-            list.keep_items(list.max_items());
-            list.validate()?;
+        let read = object::<Self>(json.as_bytes());
+        let read = read.or_else(|reason| repair::read_by_item(json).ok_or(reason));
+        let read = read.and_then(|mut list| {
+            repair_items(&mut list)?;
             // The items of a list with an error are unknown, whatever the host sent.
             list.items.retain(|_| list.error.is_none());
             Ok(list)
@@ -308,25 +314,28 @@ impl List {
         })
     }
 
-    /// Keeps the `count` items with the worst states, and adds the number of the others to
-    /// `omitted`.
+    /// Keeps `count` items, and adds the number of the others to `omitted`. The worst states come
+    /// first, then the items that work, then those that only have values, and last those that have
+    /// neither, such as stopped containers. Equal items keep their order.
     pub fn keep_items(&mut self, count: usize) {
         let Some(excess @ 1..) = self.items.len().checked_sub(count) else { return };
-        let mut rest = std::mem::take(&mut self.items);
-        for state in [ItemState::Failed, ItemState::Warning, ItemState::Unknown] {
-            self.items.extend(rest.extract_if(.., |item| item.state == Some(state)));
-        }
-        self.items.append(&mut rest);
+        self.items.sort_by_cached_key(|item| Reverse((item.state, !item.values.is_empty())));
         self.items.truncate(count);
+        self.items.shrink_to_fit();
         self.omitted = self.omitted.saturating_add(excess.try_into().unwrap_or(u32::MAX));
     }
 
-    /// Halves the list with the most items, to shrink a message that is too large. Returns `false`
-    /// if all lists are empty.
+    /// Shortens one list, to shrink a message that is too large. The list with the most items that
+    /// have no problem loses half of them. If only problems are left, the longest list is halved.
+    /// Returns `false` if all lists are empty.
     pub fn shorten_longest(lists: &mut [Self]) -> bool {
-        let longest = lists.iter_mut().max_by_key(|list| list.items.len());
+        let spare = |list: &Self| {
+            list.items.iter().filter(|item| item.state <= Some(ItemState::Ok)).count()
+        };
+        let longest = lists.iter_mut().max_by_key(|list| (spare(list), list.items.len()));
         let Some(list) = longest.filter(|list| !list.items.is_empty()) else { return false };
-        list.keep_items(list.items.len() / 2);
+        let count = Some(spare(list)).filter(|count| *count > 0).unwrap_or(list.items.len());
+        list.keep_items(list.items.len() - count.div_ceil(2));
         true
     }
 }

@@ -43,6 +43,15 @@ fn a_host_cannot_supply_the_text_of_a_remedy() {
 }
 
 #[test]
+fn omitted_entries_are_counted() {
+    let read = of(&json!({"unreadable": [{"code": "omitted", "name": "disks", "count": 44}]}));
+    assert_eq!(
+        read.unreadable[0].problem(),
+        r#"the list of "disks" is too long for a sample, and was shortened by 44"#
+    );
+}
+
+#[test]
 fn a_malformed_coverage_counts_as_absent() {
     for sent in [json!(null), json!(87), json!({"unreadable": [7]}), json!({"shared_load": 1})] {
         assert!(of(&sent).is_complete(), "{sent}");

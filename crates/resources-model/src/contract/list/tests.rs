@@ -38,11 +38,7 @@ fn an_invalid_list_gets_an_error_and_the_others_are_kept() {
         ("/columns/1/name", json!("cpu"), "columns[1].name"),
         ("/columns/1/name", json!("state"), "columns[1].name"),
         ("/columns/1/name", json!("a:b"), "columns[1].name"),
-        ("/items/1/name", json!("db"), "items[1].name"),
-        ("/items/1/name", json!(""), "items[1].name"),
-        ("/items/0/values", json!([1, 2, 3]), "items[0].values"),
-        ("/items/0/values", json!([1e17]), "items[0].values"),
-        ("/items/0/facts/image", json!("x".repeat(257)), "items[0].facts"),
+        ("/items", json!(7), "items"),
     ] {
         let mut wrong = containers();
         *wrong.pointer_mut(field).unwrap() = value;
@@ -51,6 +47,69 @@ fn an_invalid_list_gets_an_error_and_the_others_are_kept() {
         let error = lists[0].error.as_deref().unwrap();
         assert!(error.contains(expected_text), "{field}: {error}");
         assert_eq!(lists[1], List::new("fan", 5));
+    }
+}
+
+#[test]
+fn an_invalid_item_is_unknown_and_the_others_are_kept() {
+    let valid = read(&json!([containers()])).remove(0);
+    for (field, value, name, expected_text) in [
+        ("/items/0/name", json!(""), "unnamed", "items[0].name"),
+        ("/items/0/name", json!("a\nb"), "a b", "items[0].name"),
+        ("/items/0/values", json!([1, 2, 3]), "db", "items[0].values"),
+        ("/items/0/values", json!([1e17]), "db", "items[0].values"),
+        ("/items/0/facts/image", json!("x".repeat(257)), "db", "items[0].facts"),
+        ("/items/0/values", json!("many"), "db", "wrong type"),
+        ("/items/0", json!(7), "unnamed", "wrong type"),
+    ] {
+        let mut wrong = containers();
+        *wrong.pointer_mut(field).unwrap() = value;
+        let list = read(&json!([wrong])).remove(0);
+        let [invalid, other] = &list.items[..] else { panic!("{field}: {list:?}") };
+        assert_eq!((&*invalid.name, invalid.state), (name, Some(ItemState::Unknown)));
+        assert!(invalid.text.as_deref().unwrap().contains(expected_text), "{invalid:?}");
+        assert_eq!(*other, valid.items[1]);
+    }
+}
+
+#[test]
+fn items_with_one_name_are_all_listed_and_the_worst_keeps_the_name() {
+    let items = [("db", "ok"), ("db", "failed"), ("db (2)", "ok")]
+        .map(|(name, state)| json!({"name": name, "state": state}));
+    let list = read(&json!([{"kind": "a", "every_ms": 1, "items": items}])).remove(0);
+    let names: Vec<_> = list.items.iter().map(|item| &*item.name).collect();
+    assert_eq!((names, list.is_whole()), (vec!["db (3)", "db", "db (2)"], true));
+}
+
+#[test]
+fn running_items_are_kept_before_stopped_ones() {
+    let mut list = List::new("a", 1);
+    list.items = vec![Item::new("stopped"); 2];
+    list.items.push(Item::new("measured").with_value(1.0));
+    list.items.push(Item::new("ok").with_state(ItemState::Ok));
+    list.items.push(Item::new("failed").with_state(ItemState::Failed));
+    for (last, count, has_running, may_omit) in [
+        ("stopped", 4, true, false),
+        ("measured", 3, false, false),
+        ("ok", 2, false, false),
+        ("failed", 1, false, true),
+    ] {
+        list.keep_items(count);
+        assert_eq!(&*list.items[count - 1].name, last);
+        assert_eq!((has_all_running(&list), may_omit_problems(&list)), (has_running, may_omit));
+    }
+}
+
+#[test]
+fn a_message_loses_its_problems_last() {
+    let list = |state, count| List {
+        items: vec![Item::new("a").with_state(state); count],
+        ..List::new("a", 1)
+    };
+    let mut lists = [list(ItemState::Failed, 9), list(ItemState::Ok, 3)];
+    for expected in [[9, 1], [9, 0], [4, 0]] {
+        assert!(List::shorten_longest(&mut lists));
+        assert_eq!(lists.each_ref().map(|list| list.items.len()), expected);
     }
 }
 
