@@ -279,7 +279,7 @@ impl<T: Transport> DeliveryWorker<T> {
                 // quote the log lines that it refuses. The cause goes into the alert about this
                 // failing channel, and so to channels that must not get log lines.
                 if *is_from_dashboard || (notification.has_log_lines() && sender.has_server()) {
-                    error.cause = error.kind.short_reason();
+                    error.cause = error.short_reason();
                 }
                 Err(error)
             }

@@ -156,7 +156,7 @@ impl Sender {
             }
             _ => Cow::Borrowed(notification),
         };
-        let (kind, outcome) = match self {
+        let (kind, mut outcome) = match self {
             Self::Webhook(webhook) => ("webhook", webhook.send(&sent).await),
             Self::Preset(preset) => ("webhook", preset.send(&sent).await),
             Self::Exec(exec) => ("exec", exec.send(&sent).await.map(Sent::from)),
@@ -167,8 +167,9 @@ impl Sender {
             Self::Log => ("log", Ok(log(&sent).into())),
         };
         metrics::handler(kind).observe(begun.elapsed().as_secs_f64());
-        if outcome.is_err() {
+        if let Err(SendError { cause, advice, .. }) = &mut outcome {
             FAILED.inc();
+            cause.extend(advice.map(|advice| format!("; {advice}")));
         }
         let failure = outcome.as_ref().err().map(|error| (error.kind.label(), &error.cause));
         let failure = failure.as_ref().map(|(class, cause)| StepError { class, cause });

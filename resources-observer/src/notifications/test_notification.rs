@@ -67,7 +67,7 @@ pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'
             Ok(attempts) => attempts.into_iter().find_map(|(_, outcome)| outcome.err()),
             Err(elapsed) => Some(SendError::temporary(FailureKind::Timeout, elapsed)),
         };
-        error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.kind.short_reason()))
+        error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.short_reason()))
     }))
 }
 

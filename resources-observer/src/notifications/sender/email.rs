@@ -1,8 +1,9 @@
 //! Sends a notification as an email, separately to each recipient.
 //!
-//! `smtp` decides which of the server's errors are worth a retry, and `oauth` gets access tokens.
+//! `smtp` talks to the server, `refusal` interprets its errors, and `oauth` gets access tokens.
 
 mod oauth;
+mod refusal;
 mod smtp;
 
 use std::net::IpAddr;

@@ -13,6 +13,7 @@ use jiff::fmt::rfc2822::DateTimeParser;
 use reqwest::header::{DATE, HeaderMap, RETRY_AFTER};
 use reqwest::{Client, Method, Proxy, RequestBuilder, Response, StatusCode};
 use resources_core::service::settings_file::SpannedError;
+use resources_model::text::utf8_or_latin1;
 use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use serde_json::Value;
@@ -64,6 +65,21 @@ impl HttpResponse {
             405 | 410 | 411 | 415 => Retry::Never,
             _ => retry_after(&self.headers, &self.body, self.date().unwrap_or_else(Timestamp::now))
                 .map_or(Retry::Later, Retry::After),
+        }
+    }
+
+    /// The body as JSON; `null` if it is none.
+    pub(super) fn json(&self) -> Value {
+        serde_json::from_str(&self.body).unwrap_or_default()
+    }
+
+    /// Whether this unsuccessful response has the error `code`. A number is its status or its field
+    /// `code`. Any other text is searched for in its body, in JSON without white space.
+    pub(super) fn reports(&self, code: &str) -> bool {
+        match (code.parse::<u64>(), self.json()) {
+            (Ok(number), json) => self.status.as_str() == code || json["code"] == number,
+            (_, Value::Null) => self.body.contains(code),
+            (_, json) => json.to_string().contains(code),
         }
     }
 
@@ -158,11 +174,12 @@ impl Endpoint {
             let cause = format!(
                 "{description}, a redirect, which is not followed; give the URL it leads to"
             );
-            return SendError { kind: FailureKind::Redirect, cause, retry };
+            return SendError { kind: FailureKind::Redirect, cause, retry, advice: None };
         }
         let cause =
             if quoted.is_empty() { description } else { format!("{description}: {quoted}") };
-        SendError { kind: FailureKind::HttpStatus(response.status.as_u16()), cause, retry }
+        let kind = FailureKind::HttpStatus(response.status.as_u16());
+        SendError { kind, cause, retry, advice: None }
     }
 
     fn no_response(&self, error: reqwest::Error) -> SendError {
@@ -192,7 +209,7 @@ async fn read_some(raw_response: &mut Response) -> String {
         let capacity = MAX_RESPONSE_BYTES - read.len();
         read.extend_from_slice(&chunk[..chunk.len().min(capacity)]);
     }
-    String::from_utf8_lossy(&read).into_owned()
+    utf8_or_latin1(&read).into_owned()
 }
 
 /// How long a server asks to wait: in `Retry-After`, or in the body as Discord, Telegram and Matrix

@@ -17,20 +17,44 @@ pub(crate) struct SendError {
     /// The message for people. It has no secrets, but may quote the server's response.
     pub(crate) cause: String,
     pub(crate) retry: Retry,
+    /// What the server's error code means and what to do, in our own words.
+    pub(crate) advice: Option<&'static str>,
 }
+
+/// The documented errors of a service. Each row has error codes separated by `|`, whether to try
+/// again, and the advice. The first row with a code that the server reports applies.
+pub(super) type Refusals = &'static [(&'static str, Retry, &'static str)];
 
 impl SendError {
     pub(crate) fn temporary(kind: FailureKind, cause: impl ToString) -> Self {
-        Self { kind, cause: cause.to_string(), retry: Retry::Later }
+        Self { kind, cause: cause.to_string(), retry: Retry::Later, advice: None }
     }
 
     pub(crate) fn permanent(kind: FailureKind, cause: impl ToString) -> Self {
-        Self { kind, cause: cause.to_string(), retry: Retry::Never }
+        Self { retry: Retry::Never, ..Self::temporary(kind, cause) }
     }
 
     /// The body of the notification cannot be produced.
     pub(super) fn template(cause: impl ToString) -> Self {
         Self::permanent(FailureKind::Template, cause)
+    }
+
+    /// Applies the row of `known` whose code the server has reported, if there is one. A wait that
+    /// the server has asked for is kept.
+    pub(super) fn explained(self, known: Refusals, is_reported: impl Fn(&str) -> bool) -> Self {
+        let row = known.iter().find(|(codes, ..)| codes.split('|').any(&is_reported));
+        let Some(&(_, retry, advice)) = row else { return self };
+        let retry = if retry == Retry::Later && self.is_temporary() { self.retry } else { retry };
+        Self { retry, advice: Some(advice), ..self }
+    }
+
+    /// The failure and its remedy, without any text from the server's response or certificate.
+    ///
+    /// This text is used for channels from the dashboard, whose admin chooses which URL the hub
+    /// calls. If errors quoted the response, the admin could read every server that the hub can
+    /// reach.
+    pub(crate) fn short_reason(&self) -> String {
+        self.kind.short_reason(self.advice)
     }
 
     /// Whether the same notification may be accepted later.
@@ -120,17 +144,17 @@ impl FailureKind {
         }
     }
 
-    /// The failure and its remedy, without any text from the server's response or certificate.
-    ///
-    /// This text is used for channels from the dashboard, whose admin chooses which URL the hub
-    /// calls. If errors quoted the response, the admin could read every server that the hub can
-    /// reach.
-    pub(crate) fn short_reason(self) -> String {
+    /// `advice` replaces the general remedy for a server's refusal.
+    fn short_reason(self, advice: Option<&str>) -> String {
+        let refusal = |what: &str, remedy| format!("{what}; {}", advice.unwrap_or(remedy));
         let reason = match self {
-            Self::HttpStatus(status) => return describe_http_status(status),
+            Self::HttpStatus(status) => return describe_http_status(status, advice),
             Self::SmtpStatus(code) => {
                 let remedy = "check the sender, the recipients and the credentials";
-                return format!("the mail server responded {code}; {remedy}");
+                return refusal(&format!("the mail server responded {code}"), remedy);
+            }
+            Self::Credentials => {
+                return refusal("the server refused the credentials", "check user and password");
             }
             Self::Connect(failure) | Self::MailTls(failure) => failure.short_reason(),
             Self::BrokenConnection => {
@@ -141,7 +165,6 @@ impl FailureKind {
                 "the server responded with a redirect; use the address that it leads to"
             }
             Self::WebPage => "the server responded with a web page; check the address",
-            Self::Credentials => "the server refused the credentials; check user and password",
             Self::Template => "the template failed; correct it",
             Self::TooLong => "the notification is too long",
             // These need no text of their own, as the dashboard cannot create channels that fail in
@@ -155,13 +178,14 @@ impl FailureKind {
     }
 }
 
-fn describe_http_status(status: u16) -> String {
-    let remedy = match status {
+fn describe_http_status(status: u16, advice: Option<&str>) -> String {
+    let remedy = advice.unwrap_or(match status {
         401 | 403 => "check the token or key",
         404 | 405 | 410 => "check the address",
         408 | 429 | 500.. => "try again later",
+        413 | 414 => "raise the server's limit for the size of a request, or lower list",
         _ => "check the settings",
-    };
+    });
     let name = StatusCode::from_u16(status).ok().and_then(|status| status.canonical_reason());
     let name = name.map(|name| format!(" {name}")).unwrap_or_default();
     format!("the server responded {status}{name}; {remedy}")

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_core::service::settings_file::SpannedError;
+use resources_model::text::{plain_output, utf8_or_latin1};
 use resources_rules::bounded::DurationWithin;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
@@ -114,14 +115,15 @@ impl Exec {
         }
     }
 
-    /// A program's output without secrets.
+    /// A program's output without secrets and colours.
     fn masked(&self, printed: &[u8]) -> String {
-        let text = String::from_utf8_lossy(printed);
+        let text = utf8_or_latin1(printed);
         let is_cut_off = printed.len() >= MAX_OUTPUT_BYTES;
         // If the output was cut off, drop its last line. It may end in the middle of a secret,
         // which would then not be recognized and masked.
         let whole = if is_cut_off { text.rsplit_once('\n').unwrap_or_default().0 } else { &text };
-        self.secrets.masked(whole)
+        // Mask twice, as a secret may contain control characters, or be split by a colour.
+        self.secrets.masked(&plain_output(&self.secrets.masked(whole)))
     }
 }
 
@@ -234,6 +236,7 @@ mod tests {
         assert!(cause.ends_with("exit status: 3: no: ***"), "{cause}");
         assert_eq!(kind.label(), "exit_code");
         assert_eq!(exec.masked(b"begun\n+ curl -H T0ken-1\n"), "begun\n+ curl -H ***\n");
+        assert_eq!(exec.masked(b"\x1b[31mGr\xf6\xdfe\x1b[0m\n"), "Größe\n");
         let mut cut_off = vec![b'\n'; MAX_OUTPUT_BYTES - 5];
         cut_off.extend(b"T0ken");
         assert!(!exec.masked(&cut_off).contains("T0k"));

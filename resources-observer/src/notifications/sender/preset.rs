@@ -170,11 +170,11 @@ impl Preset {
                 .into());
         };
         let mut response = self.fetch(request).await?;
-        let corrected = self.service.correct_clock_skew(notification, &response);
+        let corrected = self.service.correction(notification, &response);
         if let Some(request) = corrected.and_then(|corrected| self.request(&corrected)) {
             response = self.fetch(request).await?;
         }
-        self.service.classify(&self.endpoint, response)
+        self.service.classify(&self.endpoint, self.spec.refusals, response)
     }
 
     async fn fetch(&self, request: Request) -> Result<HttpResponse, SendError> {

@@ -16,6 +16,7 @@ use url::{Host, Url};
 
 use crate::notifications::secret::{Hidden, Secrets};
 use crate::notifications::sender::endpoint::{Access, Endpoint, HttpResponse};
+use crate::notifications::sender::error::Refusals;
 use crate::notifications::sender::{FailureKind, Retry, SendError};
 use crate::notifications::values::HttpUrl;
 
@@ -25,6 +26,13 @@ const MICROSOFT: (&str, &str) =
 
 /// The assumed lifetime of a token if the provider states none, in seconds.
 const USUAL_LIFETIME_S: u64 = 300;
+
+/// The errors of a token endpoint (RFC 6749, section 5.2).
+const REFUSALS: Refusals = &[
+    ("invalid_client", Retry::Later, "the OAuth client secret is wrong or has expired"),
+    ("unauthorized_client", Retry::Later, "check client_id, and the tenant in token_url"),
+    ("invalid_scope", Retry::Later, "the OAuth provider does not grant this scope"),
+];
 
 /// The `oauth` table of an email channel, as it is written in a rules file.
 #[derive(Deserialize)]
@@ -91,7 +99,7 @@ impl OAuth {
             // Always retry: the notification is not at fault, and the problem can be fixed at the
             // provider.
             retry: if error.is_temporary() { error.retry } else { Retry::Later },
-            kind: error.kind,
+            ..error
         })?;
         Ok(current.insert(token).text.clone())
     }
@@ -110,7 +118,8 @@ impl OAuth {
                 self.post(true).await.ok().filter(|it| it.status.is_success()).unwrap_or(response);
         }
         if !response.status.is_success() {
-            return Err(self.endpoint.error_from(&response, response.retry()));
+            let error = self.endpoint.error_from(&response, response.retry());
+            return Err(error.explained(REFUSALS, |code| response.reports(code)));
         }
         // The error does not quote this response, as it may hold a token under another name than
         // `access_token`.

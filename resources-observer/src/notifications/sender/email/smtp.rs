@@ -1,5 +1,4 @@
-//! Hands one email to a mail server over SMTP, and decides which of the server's errors are worth a
-//! retry.
+//! Hands one email to a mail server over SMTP.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -18,12 +17,9 @@ use serde::Deserialize;
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 
+use super::refusal::{about_content, about_greeting, about_login, about_recipient, about_sender};
 use crate::notifications::secret::Secrets;
-use crate::notifications::sender::{ConnectFailure, FailureKind, Retry, SendError, one_line};
-
-/// The codes with which `RCPT` refuses the address itself. Other codes are about the credentials or
-/// the server, which may be fixed.
-const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
+use crate::notifications::sender::{ConnectFailure, FailureKind, SendError, one_line};
 
 /// How much of a response is quoted.
 const QUOTED_CHARACTERS: usize = 400;
@@ -79,25 +75,20 @@ impl Login {
     }
 
     async fn sign_in(&self, connection: &mut AsyncSmtpConnection) -> Result<(), SendError> {
-        let refused = |error: Error| match error.is_permanent() {
-            // Even a permanent refusal is retried, as somebody may fix the account.
-            true => SendError::temporary(FailureKind::Credentials, causes(&error)),
-            false => about_server(error),
-        };
         if !self.is_token {
             let signing_in = connection.auth(DEFAULT_MECHANISMS, &self.credentials);
-            return signing_in.await.map(drop).map_err(refused);
+            return signing_in.await.map(drop).map_err(about_login);
         }
         if !connection.server_info().supports_auth_mechanism(Mechanism::Xoauth2) {
             let cause = "it offers no XOAUTH2; sign in with user and password";
             return Err(SendError::temporary(FailureKind::Credentials, cause));
         }
         let auth =
-            Auth::new(Mechanism::Xoauth2, self.credentials.clone(), None).map_err(refused)?;
+            Auth::new(Mechanism::Xoauth2, self.credentials.clone(), None).map_err(about_login)?;
         // Some servers refuse a token by sending a challenge (334), and only give their reason
         // after the client has responded with an empty line.
-        if connection.command(auth).await.map_err(refused)?.has_code(334) {
-            connection.command("\r\n").await.map_err(refused)?;
+        if connection.command(auth).await.map_err(about_login)?.has_code(334) {
+            connection.command("\r\n").await.map_err(about_login)?;
         }
         Ok(())
     }
@@ -191,9 +182,9 @@ impl Server {
             let is_ascii = from.to_string().is_ascii() && to.to_string().is_ascii();
             let parameters = if is_ascii { vec![] } else { vec![MailParameter::SmtpUtfEight] };
             let mail = Mail::new(Some(from.clone()), parameters);
-            connection.command(mail).await.map_err(about_server)?;
+            connection.command(mail).await.map_err(about_sender)?;
             connection.command(Rcpt::new(to.clone(), vec![])).await.map_err(about_recipient)?;
-            connection.command(Data).await.map_err(about_server)?;
+            connection.command(Data).await.map_err(about_sender)?;
             let response = connection.message(message).await.map_err(about_content)?;
             Ok::<_, SendError>((response, connection))
         };
@@ -214,13 +205,13 @@ impl Server {
         let tls = (self.mode == TlsMode::Implicit).then(|| self.parameters.clone());
         let connecting =
             AsyncSmtpConnection::connect_tokio1(addresses.as_slice(), None, hello, tls, None);
-        let mut connection = connecting.await.map_err(about_server)?;
+        let mut connection = connecting.await.map_err(about_greeting)?;
         if self.mode == TlsMode::Starttls {
             let upgraded = connection.starttls(self.parameters.clone(), hello).await;
             // lettre reports a server without STARTTLS as an error of the client.
             upgraded.map_err(|error| match error.is_client() {
-                true => blame_tls(about_server(error)),
-                false => about_server(error),
+                true => blame_tls(about_greeting(error)),
+                false => about_greeting(error),
             })?;
         }
         if self.mode != TlsMode::None {
@@ -272,53 +263,12 @@ fn given_id(name: String) -> ClientId {
     }
 }
 
-/// The error for any failed step. It is temporary, as the server or the settings may be fixed.
-fn about_server(error: Error) -> SendError {
-    let kind = match error.status() {
-        Some(code) => FailureKind::SmtpStatus(code.into()),
-        None if error.is_timeout() => FailureKind::Timeout,
-        None if error.is_tls() => FailureKind::MailTls(ConnectFailure::Tls),
-        None => FailureKind::Connect(ConnectFailure::of(&error)),
-    };
-    SendError::temporary(kind, causes(&error))
-}
-
 /// Attributes a connection failure to TLS, unless it has a known cause.
 fn blame_tls(mut error: SendError) -> SendError {
     if error.kind == FailureKind::Connect(ConnectFailure::Other) {
         error.kind = FailureKind::Connect(ConnectFailure::Tls);
     }
     error
-}
-
-/// The error for a failed `RCPT`. It is permanent only if the address itself is wrong.
-fn about_recipient(error: Error) -> SendError {
-    let is_about_address = error.status().is_some_and(|code| ABOUT_ADDRESS.contains(&code.into()));
-    // Servers use the same codes for their policy and for a full mailbox, so their text decides.
-    let text = causes(&error).to_lowercase();
-    let may_be_temporary =
-        ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| text.contains(word));
-    let is_permanent = is_about_address && (text.contains("5.1.1 ") || !may_be_temporary);
-    let retry = if is_permanent { Retry::Never } else { Retry::Later };
-    SendError { retry, ..about_server(error) }
-}
-
-/// The error for a refused message. A spam filter or a size limit refuses the same email each time,
-/// so retrying it would only hold up later ones.
-fn about_content(error: Error) -> SendError {
-    let retry = if error.is_permanent() { Retry::WithFewerAlerts } else { Retry::Later };
-    SendError { retry, ..about_server(error) }
-}
-
-/// An error and its sources, as one line.
-fn causes(error: &dyn std::error::Error) -> String {
-    let causes = std::iter::successors(Some(error), |&error| error.source());
-    let text = causes.fold(String::new(), |text, cause| match cause.to_string() {
-        cause if text.is_empty() => cause,
-        cause if text.contains(&cause) => text,
-        cause => format!("{text}: {cause}"),
-    });
-    text.replace(['\r', '\n'], " ")
 }
 
 #[cfg(test)]

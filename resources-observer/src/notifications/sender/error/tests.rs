@@ -76,6 +76,6 @@ fn each_kind_has_its_released_label_and_a_short_reason() {
         (FailureKind::ProgramExit, "exit_code", "cannot connect"),
     ] {
         assert_eq!(kind.label(), label);
-        assert!(kind.short_reason().contains(reason), "{}", kind.short_reason());
+        assert!(kind.short_reason(None).contains(reason), "{}", kind.short_reason(None));
     }
 }

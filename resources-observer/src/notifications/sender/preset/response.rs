@@ -8,19 +8,25 @@ use std::time::Duration;
 
 use super::service::Service;
 use crate::notifications::sender::endpoint::{Endpoint, HttpResponse};
+use crate::notifications::sender::error::Refusals;
 use crate::notifications::sender::{FailureKind, Retry, SendError, Sent};
 
 impl dyn Service {
+    /// `known` are the documented errors of this service.
     pub(super) fn classify(
         &self,
         endpoint: &Endpoint,
+        known: Refusals,
         mut response: HttpResponse,
     ) -> Result<Sent, SendError> {
         if response.status.is_success() {
-            response.status = self.status_in_text(&response.body).unwrap_or(response.status);
+            response.status = self.status_in_body(&response).unwrap_or(response.status);
         }
         if !response.status.is_success() {
-            return Err(endpoint.error_from(&response, self.retry(&response)));
+            let error = endpoint.error_from(&response, self.retry(&response));
+            // A web page comes from a proxy, whose status does not mean what the service's does.
+            let is_from_service = !is_web_page(&response.body);
+            return Err(error.explained(known, |code| is_from_service && response.reports(code)));
         }
         let sent = endpoint.sent(&response);
         if is_web_page(&response.body) {

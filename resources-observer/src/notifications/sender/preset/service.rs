@@ -16,6 +16,7 @@ use super::request::{MaxLength, Request, RequestInput};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::Retry;
 use crate::notifications::sender::endpoint::HttpResponse;
+use crate::notifications::sender::error::Refusals;
 use crate::notifications::values::read;
 
 type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, SpannedError>;
@@ -44,6 +45,8 @@ pub(super) struct ServiceSpec {
     /// How often each raised alert must be sent again, if the service keeps alerts only in memory.
     pub(super) resend_every: Option<Duration>,
     pub(super) priorities: Option<Scale>,
+    /// `HttpResponse::reports` says how their codes are found in a response.
+    pub(super) refusals: Refusals,
 }
 
 impl ServiceSpec {
@@ -62,6 +65,7 @@ impl ServiceSpec {
             keeps_incidents_open: false,
             resend_every: None,
             priorities: None,
+            refusals: &[],
         }
     }
 }
@@ -93,9 +97,12 @@ pub(super) trait Service: Send + Sync {
         None
     }
 
-    /// The real status, if the body of a successful response reports a failure.
-    fn status_in_text(&self, _body: &str) -> Option<StatusCode> {
-        None
+    /// The real status, if the body of a successful response reports a failure. By default that is
+    /// `"ok": false`, as Slack and Telegram write it.
+    fn status_in_body(&self, response: &HttpResponse) -> Option<StatusCode> {
+        let json = response.json();
+        let status = json["error_code"].to_string().parse().unwrap_or(StatusCode::BAD_REQUEST);
+        (json["ok"] == false).then_some(status)
     }
 
     /// Whether this status forbids a retry, although a plain webhook would be retried.
@@ -114,13 +121,9 @@ pub(super) trait Service: Send + Sync {
         None
     }
 
-    /// A corrected notification to send as well, if the response shows that the service's clock
-    /// differs too much from ours.
-    fn correct_clock_skew(
-        &self,
-        _sent: &Notification,
-        _response: &HttpResponse,
-    ) -> Option<Notification> {
+    /// A corrected notification to send as well, if the response shows that `sent` has missed
+    /// its purpose, and how to correct that.
+    fn correction(&self, _sent: &Notification, _response: &HttpResponse) -> Option<Notification> {
         None
     }
 }

@@ -21,6 +21,7 @@ use super::form::{Field, Form};
 use super::priority::Scale;
 use super::request::{MaxLength, Request, RequestInput, is_critical, join_path, with_link};
 use super::service::{Service, ServiceSpec};
+use crate::notifications::sender::Retry::{Later, Never, WithFewerAlerts};
 
 macro_rules! register {
     ($($name:ident)*) => {

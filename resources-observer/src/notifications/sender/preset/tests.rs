@@ -48,6 +48,10 @@ fn response(status: u16, headers: &[(&'static str, &str)], body: &str) -> HttpRe
     HttpResponse { status, headers: headers.collect(), body: body.to_owned() }
 }
 
+fn classified(preset: &Preset, response: HttpResponse) -> Result<Sent, SendError> {
+    preset.service.classify(&preset.endpoint, preset.spec.refusals, response)
+}
+
 #[test]
 fn a_url_works_as_it_is_copied() {
     let telegram = "/bot1:AA/sendMessage";
@@ -191,8 +195,8 @@ fn an_end_is_in_the_past_of_an_alertmanager_whose_clock_is_behind() {
     assert_eq!([&sent["startsAt"], &sent["endsAt"]], ["1970-01-01T11:55:00Z"; 2]);
     assert_eq!(sent["annotations"]["reason"], "recovered");
     let at = |time| response(200, &[("date", &format!("Thu, 01 Jan 1970 {time} GMT"))], "");
-    assert!(manager.service.correct_clock_skew(&end, &at("11:59:00")).is_none());
-    let again = manager.service.correct_clock_skew(&end, &at("11:00:00")).unwrap();
+    assert!(manager.service.correction(&end, &at("11:59:00")).is_none());
+    let again = manager.service.correction(&end, &at("11:00:00")).unwrap();
     assert_eq!(fields(&manager, &again)["endsAt"], "1970-01-01T10:55:00Z");
 }
 
@@ -217,15 +221,70 @@ fn each_service_gets_its_pause_or_no_retry() {
         ("gotify", response(200, &[], "\n<!DOCTYPE html><title>Sign in</title>"), Retry::Later),
     ] {
         let (preset, status) = (preset(name, "/t", ""), response.status);
-        let error = preset.service.classify(&preset.endpoint, response).unwrap_err();
+        let error = classified(&preset, response).unwrap_err();
         assert_eq!(error.retry, expected, "{name} {status}");
     }
     assert_eq!(preset("pushover", "", "").service.with_pause(Retry::Later, None), after(5));
     let discord = preset("discord", "/t", "");
     let used_up =
         response(200, &[("x-ratelimit-remaining", "0"), ("x-ratelimit-reset-after", "1.5")], "");
-    let sent = discord.service.classify(&discord.endpoint, used_up).unwrap();
+    let sent = classified(&discord, used_up).unwrap();
     assert_eq!(sent.pause, Some(Duration::from_millis(1_500)));
+}
+
+#[test]
+fn a_documented_error_gets_its_advice_and_is_not_quoted() {
+    use Retry::{Later, Never, WithFewerAlerts};
+    let after = |seconds| Retry::After(Duration::from_secs(seconds));
+    for (name, status, body, retry, advice) in [
+        ("alertmanager", 401, "no org id", Later, "X-Scope-OrgID"),
+        ("discord", 404, r#"{"code": 10015, "message": "Words"}"#, Never, "was deleted"),
+        ("discord", 400, r#"{"code": 220001}"#, Never, "forum"),
+        ("discord", 400, r#"{"code": 200000}"#, WithFewerAlerts, "AutoMod"),
+        ("discord", 429, r#"{"retry_after": 2, "id": 10015}"#, after(2), "try again later"),
+        ("gotify", 401, r#"{"errorCode": 401}"#, Later, "of an application"),
+        ("gotify", 403, "<html>Words</html>", Later, "check the token or key"),
+        ("jsm", 422, r#"{"message": "Key format is not valid!"}"#, Later, "check the key"),
+        ("matrix", 401, r#"{"errcode": "M_UNKNOWN_TOKEN", "error": "Words"}"#, Later, "/login"),
+        ("matrix", 403, r#"{"errcode": "M_FORBIDDEN"}"#, Later, "check room"),
+        ("matrix", 429, r#"{"retry_after_ms": 3000}"#, after(3), "try again later"),
+        ("matrix", 413, r#"{"errcode": "M_TOO_LARGE"}"#, WithFewerAlerts, "lower list"),
+        ("mattermost", 400, r#"{"id": "web.incoming_webhook.general.app_error"}"#, Later, "URL"),
+        ("mattermost", 501, r#"{"id": "web.incoming_webhook.general.app_error"}"#, Later, "turn"),
+        ("ntfy", 403, r#"{"code": 40301}"#, Later, "protected"),
+        ("ntfy", 429, r#"{"code": 42901}"#, after(10), "try again later"),
+        ("ntfy", 429, r#"{"code": 42908}"#, after(600), "used up"),
+        ("opsgenie", 403, "{}", Later, "turn the integration on"),
+        ("pagerduty", 400, "Invalid routing key", Later, "Events API v2"),
+        ("pushover", 400, r#"{"user": "invalid", "status": 0}"#, Never, "user is not"),
+        ("pushover", 200, r#"{"token": "invalid", "status": 0}"#, Never, "token is not"),
+        ("pushover", 200, r#"{"info": "no active devices to send to"}"#, Later, "no active"),
+        ("pushover", 429, "{}", Never, "month"),
+        ("slack", 410, "channel_is_archived", Never, "unarchive"),
+        ("slack", 200, r#"{"ok": false, "error": "not_authed"}"#, Never, "incoming webhook"),
+        ("teams", 400, r#"{"error": {"code": "WorkflowTriggerIsNotEnabled"}}"#, Later, "turn"),
+        ("teams", 404, "", Later, "logic.azure.com"),
+        ("telegram", 400, r#"{"description": "Bad Request: chat not found"}"#, Later, "/start"),
+        ("telegram", 200, r#"{"ok": false, "error_code": 401}"#, Later, "@BotFather"),
+        ("telegram", 429, r#"{"parameters": {"retry_after": 7}}"#, after(7), "try again later"),
+    ] {
+        let error = classified(&preset(name, "/t", ""), response(status, &[], body)).unwrap_err();
+        let reason = error.short_reason();
+        assert_eq!(error.retry, retry, "{name} {body}");
+        assert!(reason.contains(advice) && !reason.contains("Words"), "{name} {body}: {reason}");
+    }
+    let echo = response(200, &[], r#"{"ok": true, "result": {"text": "chat not found"}}"#);
+    assert!(classified(&preset("telegram", "", ""), echo).is_ok());
+}
+
+#[test]
+fn telegram_follows_a_group_that_has_become_a_supergroup() {
+    let telegram = preset("telegram", "", "");
+    let correction = |body| telegram.service.correction(&raised(), &response(400, &[], body));
+    assert!(correction("{}").is_none());
+    assert_eq!(fields(&telegram, &raised())["chat_id"], 1);
+    let again = correction(r#"{"parameters": {"migrate_to_chat_id": -1001234567890}}"#).unwrap();
+    assert_eq!(fields(&telegram, &again)["chat_id"], -1_001_234_567_890_i64);
 }
 
 #[test]

@@ -66,6 +66,12 @@ async fn a_refusal_is_shown_without_secrets_and_is_retried() {
     }
 }
 
+#[tokio::test]
+async fn an_expired_client_secret_is_named() {
+    let oauth = client(|_, _, _| (401, r#"{"error": "invalid_client"}"#.to_owned())).await;
+    assert!(oauth.token().await.unwrap_err().short_reason().contains("client secret"));
+}
+
 #[test]
 fn the_scope_of_microsoft_365_is_known() {
     let table = "token_url = 'https://login.microsoftonline.com/tenant/oauth2/v2.0/token'\n\

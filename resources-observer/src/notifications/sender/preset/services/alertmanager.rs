@@ -6,7 +6,7 @@ use resources_model::zone::timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Request, RequestInput, Scale, Service, ServiceSpec, is_critical, join_path};
+use super::{Later, Request, RequestInput, Scale, Service, ServiceSpec, is_critical, join_path};
 use crate::notifications::notification::{ListedAlert, Notification};
 use crate::notifications::sender::endpoint::HttpResponse;
 
@@ -16,6 +16,11 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     opens_incidents: true,
     resend_every: Some(Duration::from_secs(60)),
     priorities: Some(Scale::SEVERITY),
+    refusals: &[
+        ("no org id", Later, "name the tenant in headers, as X-Scope-OrgID"),
+        ("401|403", Later, "check the credentials in url or headers"),
+        ("404", Later, "check url, which must include Alertmanager's route prefix"),
+    ],
     ..ServiceSpec::of::<Alertmanager>()
 };
 
@@ -66,11 +71,7 @@ impl Service for Alertmanager {
     /// Sends the end of an alert again, dated by Alertmanager's clock, if the response shows that
     /// this clock is far behind ours. [`CLOCK_MARGIN_MS`] may then have been too small, so that the
     /// alert was not resolved.
-    fn correct_clock_skew(
-        &self,
-        sent: &Notification,
-        response: &HttpResponse,
-    ) -> Option<Notification> {
+    fn correction(&self, sent: &Notification, response: &HttpResponse) -> Option<Notification> {
         let server_ms = u64::try_from(response.date()?.as_millisecond()).ok()?;
         let is_end = sent.group.cleared > 0 && response.status.is_success();
         let is_behind = server_ms + CLOCK_MARGIN_MS / 2 < sent.clock.now_ms;

@@ -6,7 +6,10 @@ use serde::Deserialize;
 use serde_json::json;
 use url::Url;
 
-use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, with_link};
+use super::{
+    MaxLength, Never, Request, RequestInput, Scale, Service, ServiceSpec, WithFewerAlerts,
+    with_link,
+};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::endpoint::HttpResponse;
 
@@ -15,6 +18,13 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     max_length: MaxLength::Characters(2_000),
     per_minute: 30,
     priorities: Some(Scale::CHAT),
+    refusals: &[
+        ("10015|50027", Never, "the webhook was deleted or its URL is incomplete; copy a new one"),
+        ("10003", Never, "the channel or thread does not exist; check thread_id in url"),
+        ("220001", Never, "the channel is a forum; add ?thread_id= with the ID of a post to url"),
+        ("50083|160005", Never, "the thread is archived or locked; reopen it"),
+        ("200000|240000", WithFewerAlerts, "the server's AutoMod or link filter blocks the text"),
+    ],
     ..ServiceSpec::of::<Discord>()
 };
 

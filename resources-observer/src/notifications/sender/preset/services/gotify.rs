@@ -3,11 +3,16 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
+use super::{Later, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["message"],
     priorities: Some(Scale { numbers: Some(0..=10), words: &[], allowed: "0 to 10" }),
+    refusals: &[(
+        "401|403",
+        Later,
+        "use the token of an application in Gotify, not that of a client",
+    )],
     ..ServiceSpec::of::<Gotify>()
 };
 

@@ -4,7 +4,7 @@ use reqwest::Method;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
+use super::{Later, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::unescaped;
 
@@ -12,6 +12,22 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["_matrix/*/*/*/*/*/*/*"],
     per_minute: 12,
     priorities: Some(Scale::CHAT),
+    refusals: &[
+        (
+            "M_UNKNOWN_TOKEN",
+            Later,
+            "the token is wrong or has expired, as Element's do; get one by /login",
+        ),
+        (
+            "M_FORBIDDEN|M_NOT_FOUND",
+            Later,
+            "check room; the account must be in it, and allowed to post",
+        ),
+        ("M_CONSENT_NOT_GIVEN", Later, "sign in to the account and accept the server's terms"),
+        ("M_USER_DEACTIVATED|M_USER_LOCKED|M_USER_SUSPENDED", Later, "the account is blocked"),
+        ("M_RESOURCE_LIMIT_EXCEEDED", Later, "the homeserver is over a quota; ask its admin"),
+        ("M_UNRECOGNIZED|404", Later, "url must be the homeserver's, not that of a web client"),
+    ],
     ..ServiceSpec::of::<Matrix>()
 };
 
@@ -82,7 +98,7 @@ pub(super) fn form() -> super::Form {
             Field::new("room", "Room ID", "!AbCd:example.com")
                 .hint("In the settings of the room, under Advanced."),
             Field::new("token", "Access token", "syt_abc123")
-                .hint("The token of an account in the room. Element shows it under Help & About."),
+                .hint("A personal access token of an account in the room, or a token from the login API. The one that Element shows can expire within minutes."),
         ],
     )
 }

@@ -4,13 +4,25 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{MaxLength, Request, RequestInput, Service, ServiceSpec, with_link};
+use super::{Later, MaxLength, Request, RequestInput, Service, ServiceSpec, with_link};
 use crate::notifications::notification::Notification;
 
 /// The length stays below 4,000 characters, at which servers with an old database schema split a
 /// post, even within a code block.
-pub(super) const SPEC: ServiceSpec =
-    ServiceSpec { max_length: MaxLength::Bytes(3_900), ..ServiceSpec::of::<Mattermost>() };
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    max_length: MaxLength::Bytes(3_900),
+    refusals: &[
+        ("disabled.app_error|501", Later, "turn on incoming webhooks in the System Console"),
+        ("403", Later, "the webhook's creator may not post in its channel"),
+        ("404", Later, "the webhook's channel was deleted, or url is wrong"),
+        (
+            "invalid.app_error|general.app_error",
+            Later,
+            "the webhook may be deleted; copy a new URL",
+        ),
+    ],
+    ..ServiceSpec::of::<Mattermost>()
+};
 
 const CLOSING_FENCE: &str = "\n```";
 

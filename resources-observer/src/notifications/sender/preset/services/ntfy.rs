@@ -1,11 +1,15 @@
 //! Publishes notifications to an ntfy topic.
 
+use std::time::Duration;
+
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use reqwest::Method;
 use serde::Deserialize;
 use url::Url;
 
-use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token};
+use super::{
+    Later, MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, WithFewerAlerts,
+};
 use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
 
@@ -20,8 +24,23 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         words: &["min", "low", "default", "high", "max"],
         allowed: "1 to 5, or \"min\", \"low\", \"default\", \"high\" or \"max\"",
     }),
+    refusals: &[
+        (
+            "40009|40010|40401",
+            Later,
+            "the topic is reserved or invalid; use letters, digits, - and _",
+        ),
+        ("40101", Later, "the token is wrong or has expired"),
+        ("40301", Later, "the topic is protected; set a token that may write to it"),
+        ("40014|41301", WithFewerAlerts, "the text is over the server's message-size-limit"),
+        ("42908", LONG_PAUSE, "the day's messages are used up; lower rate"),
+        ("42909", LONG_PAUSE, "too many sign-ins have failed; check the token"),
+    ],
     ..ServiceSpec::of::<Ntfy>()
 };
+
+/// The wait after a limit that takes long to refill. ntfy.sh bans addresses that keep exceeding it.
+const LONG_PAUSE: Retry = Retry::After(Duration::from_secs(10 * 60));
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -66,7 +85,7 @@ impl Service for Ntfy {
     /// Waits 10 seconds after a 429. ntfy does not say how long to wait, but allows one more
     /// request every 5 to 10 seconds.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
-        (status == Some(429) && retry == Retry::Later).then_some(10)
+        (status == Some(429) && retry == Later).then_some(10)
     }
 }
 

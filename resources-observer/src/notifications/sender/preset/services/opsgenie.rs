@@ -8,7 +8,8 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{
-    MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, is_critical, join_path,
+    Later, MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, is_critical,
+    join_path,
 };
 use crate::notifications::sender::endpoint::HttpResponse;
 
@@ -23,6 +24,11 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         words: &["P1", "P2", "P3", "P4", "P5"],
         allowed: "\"P1\" to \"P5\"",
     }),
+    refusals: &[
+        ("401|Key format", Later, "check the key of the API integration, and the region in url"),
+        ("402", Later, "the account's plan does not include this integration"),
+        ("403", Later, "turn the integration on, and let it create and update alerts"),
+    ],
     ..ServiceSpec::of::<Opsgenie>()
 };
 

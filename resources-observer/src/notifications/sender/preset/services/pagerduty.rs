@@ -5,7 +5,8 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{
-    MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, is_critical, join_path,
+    Later, MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, is_critical,
+    join_path,
 };
 use crate::notifications::sender::Retry;
 
@@ -17,6 +18,11 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     opens_incidents: true,
     keeps_incidents_open: true,
     priorities: Some(Scale::SEVERITY),
+    refusals: &[(
+        "routing key|routing_key",
+        Later,
+        "use the key of an Events API v2 integration, and its region in url",
+    )],
     ..ServiceSpec::of::<PagerDuty>()
 };
 

@@ -1,10 +1,14 @@
 //! Sends notifications through Pushover.
 
+use reqwest::StatusCode;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
+use super::{
+    Later, MaxLength, Never, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path,
+};
 use crate::notifications::sender::Retry;
+use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://api.pushover.net"),
@@ -17,6 +21,16 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         words: &["lowest", "low", "normal", "high", "emergency"],
         allowed: "-2 to 2, or \"lowest\", \"low\", \"normal\", \"high\" or \"emergency\"",
     }),
+    refusals: &[
+        (r#""token":"invalid""#, Never, "token is not an application's API token; copy it again"),
+        (
+            r#""user":"invalid""#,
+            Never,
+            "user is not the key of an active user or group; copy it again",
+        ),
+        ("no active devices", Later, "the user has no active device; sign in to the Pushover app"),
+        ("429", Never, "the month's messages are used up; buy more, or wait for the next month"),
+    ],
     ..ServiceSpec::of::<Pushover>()
 };
 
@@ -48,6 +62,12 @@ impl Service for Pushover {
 
     fn tokens(&self) -> Vec<&Token> {
         vec![&self.token, &self.user]
+    }
+
+    /// Pushover responds with 200 even if it has no device to send the message to.
+    fn status_in_body(&self, response: &HttpResponse) -> Option<StatusCode> {
+        let has_failed = response.json()["status"] == 0 || response.reports("no active devices");
+        has_failed.then_some(StatusCode::BAD_REQUEST)
     }
 
     /// No 4xx error is retried, as Pushover blocks an IP address that repeats such requests. That

@@ -3,11 +3,29 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{MaxLength, Request, RequestInput, Service, ServiceSpec};
+use super::{MaxLength, Never, Request, RequestInput, Service, ServiceSpec};
 use crate::notifications::notification::Notification;
 
-pub(super) const SPEC: ServiceSpec =
-    ServiceSpec { max_length: MaxLength::Characters(4_000), ..ServiceSpec::of::<Slack>() };
+pub(super) const SPEC: ServiceSpec = ServiceSpec {
+    max_length: MaxLength::Characters(4_000),
+    refusals: &[
+        ("channel_is_archived", Never, "the Slack channel is archived; unarchive it"),
+        (
+            "channel_not_found|user_not_found",
+            Never,
+            "the webhook's channel is gone; add a new webhook",
+        ),
+        ("action_prohibited|posting_to_general", Never, "a Slack admin has restricted posts there"),
+        ("no_team|team_disabled", Never, "the Slack workspace is disabled or gone"),
+        (
+            "no_service|no_active_hooks|invalid_token",
+            Never,
+            "the webhook is revoked; add a new one",
+        ),
+        ("not_authed", Never, "url is Slack's Web API; use the URL of an incoming webhook"),
+    ],
+    ..ServiceSpec::of::<Slack>()
+};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

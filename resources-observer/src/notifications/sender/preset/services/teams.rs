@@ -4,14 +4,28 @@ use reqwest::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{MaxLength, Request, RequestInput, Service, ServiceSpec};
+use super::{Later, MaxLength, Request, RequestInput, Service, ServiceSpec};
 use crate::notifications::notification::Outcome;
 use crate::notifications::sender::Retry;
+use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     // The whole card may have 28 KB, and each line adds about 80 bytes of JSON.
     max_length: MaxLength::Bytes(6_000),
     per_minute: 30,
+    refusals: &[
+        (
+            "WorkflowTriggerIsNotEnabled",
+            Later,
+            "the workflow is off or deleted; turn it on in Workflows",
+        ),
+        (
+            "DirectApiAuthorizationRequired",
+            Later,
+            "copy the whole URL, and let anyone trigger the workflow",
+        ),
+        ("401|403|404", Later, "copy the workflow's URL again; logic.azure.com is retired"),
+    ],
     ..ServiceSpec::of::<Teams>()
 };
 
@@ -30,7 +44,7 @@ impl Service for Teams {
     }
 
     /// Teams connectors respond with 200, and report a failure only in the text.
-    fn status_in_text(&self, body: &str) -> Option<StatusCode> {
+    fn status_in_body(&self, HttpResponse { body, .. }: &HttpResponse) -> Option<StatusCode> {
         match body.split_once("returned HTTP error ") {
             Some((_, rest)) => rest.get(..3)?.parse().ok(),
             None => body.contains("message delivery failed").then_some(StatusCode::BAD_GATEWAY),
@@ -39,7 +53,7 @@ impl Service for Teams {
 
     /// Waits 10 seconds after a 429, as Teams does not say how long to wait.
     fn pause_s(&self, retry: Retry, status: Option<u16>) -> Option<u64> {
-        (status == Some(429) && retry == Retry::Later).then_some(10)
+        (status == Some(429) && retry == Later).then_some(10)
     }
 }
 
@@ -67,7 +81,11 @@ pub(super) fn form() -> super::Form {
     use super::{Field, Form};
     Form::new(
         "Microsoft Teams",
-        [Field::new("url", "Webhook URL", "https://example.logic.azure.com/workflows/KEY")
-            .hint("In the menu of the channel: Workflows, then the template for webhook alerts.")],
+        [Field::new(
+            "url",
+            "Webhook URL",
+            "https://example.environment.api.powerplatform.com/powerautomate/KEY",
+        )
+        .hint("In the menu of the channel: Workflows, then the template for webhook alerts.")],
     )
 }

@@ -1,11 +1,16 @@
 //! Sends notifications through a Telegram bot.
 
+use std::sync::OnceLock;
+
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path};
+use super::{
+    Later, MaxLength, Request, RequestInput, Scale, Service, ServiceSpec, Token, join_path,
+};
 use crate::notifications::notification::Notification;
 use crate::notifications::secret::Hidden;
+use crate::notifications::sender::endpoint::HttpResponse;
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     default_url: Some("https://api.telegram.org"),
@@ -13,6 +18,17 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     max_length: MaxLength::Characters(4_096),
     per_minute: 20,
     priorities: Some(Scale::CHAT),
+    refusals: &[
+        ("401|404", Later, "the bot token is wrong or revoked; ask @BotFather for it"),
+        (
+            "chat not found",
+            Later,
+            "the chat is unknown; check chat, and add the bot or send it /start",
+        ),
+        ("thread not found|TOPIC_", Later, "the topic is closed or deleted; check topic"),
+        ("rights|CHAT_WRITE_FORBIDDEN", Later, "the bot may not post in the chat; allow it there"),
+        ("403", Later, "the bot is blocked or not in the chat; add it, or send it /start"),
+    ],
     ..ServiceSpec::of::<Telegram>()
 };
 
@@ -23,14 +39,17 @@ struct Telegram {
     token: Token,
     chat: Chat,
     topic: Option<Topic>,
+    /// The id that replaces `chat`, once Telegram has said that the group became a supergroup.
+    #[serde(skip)]
+    new_chat: OnceLock<i64>,
 }
 
 impl Service for Telegram {
     fn request(&self, input: RequestInput<'_>) -> Option<Request> {
         let RequestInput { url, text, priority, .. } = input;
         let preview = json!({"is_disabled": true});
-        let mut body =
-            json!({"chat_id": self.chat.id(), "text": text, "link_preview_options": preview});
+        let chat = self.new_chat.get().map_or_else(|| self.chat.id(), |id| (*id).into());
+        let mut body = json!({"chat_id": chat, "text": text, "link_preview_options": preview});
         if let Some(topic) = self.topic.and_then(Topic::thread) {
             body["message_thread_id"] = topic.into();
         }
@@ -49,6 +68,12 @@ impl Service for Telegram {
 
     fn text(&self, notification: &Notification) -> String {
         notification.text()
+    }
+
+    /// Follows a group that has become a supergroup, which changes its id.
+    fn correction(&self, sent: &Notification, response: &HttpResponse) -> Option<Notification> {
+        self.new_chat.set(response.json()["parameters"]["migrate_to_chat_id"].as_i64()?).ok();
+        Some(sent.clone())
     }
 }
 
