@@ -83,14 +83,15 @@ pub mod fuzz {
     use axum::http::{HeaderMap, HeaderName};
 
     use crate::access::forwarded;
-    use crate::pings::request::{BodyEnd, PingRequest, example_jobs};
+    use crate::pings::output::BodyEnd;
+    use crate::pings::request::{PingRequest, example_jobs};
 
-    /// Parses a ping. The only job has the token `0123456789`.
+    /// Parses a ping. The only job has the token `0123456789`. `query` is also the content type.
     pub fn ping(path: &str, query: &str, body: &[u8]) {
         if let Ok(request) = PingRequest::read(path, query, &example_jobs(&[("a", "0123456789")])) {
             let mut end = BodyEnd::default();
             end.push(body);
-            drop(request.with_body(end));
+            drop(request.with_body(end, query.as_bytes()));
         }
     }
 

@@ -6,6 +6,7 @@
 //! a run as missed only if the ping was due within that time. An outage of the hub therefore raises
 //! no false alerts about jobs.
 
+pub(crate) mod output;
 pub(crate) mod request;
 
 use std::collections::HashMap;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::body::Body;
 use axum::extract::{Path, Request, State};
-use axum::http::header::CACHE_CONTROL;
+use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::http::{Method, StatusCode};
 use axum::response::IntoResponse as _;
 use futures_util::StreamExt as _;
@@ -27,7 +27,7 @@ use crate::defaults::{MAX_PING_BYTES, PING_BODY_TIMEOUT, PING_BURST};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
-use crate::pings::{self, request::BodyEnd, request::PingRequest};
+use crate::pings::{self, output::BodyEnd, request::PingRequest};
 use crate::protocol::{AlertsStatus, JobRuns, NextRuns};
 use crate::state::AppState;
 
@@ -50,7 +50,8 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
         return Err(ApiError::new(StatusCode::TOO_MANY_REQUESTS, message));
     }
     let is_kuma = request.is_kuma;
-    let mut ping = request.with_body(read_body_end(body).await);
+    let content_type = head.headers.get(CONTENT_TYPE).map_or(&[][..], |it| it.as_bytes());
+    let mut ping = request.with_body(read_body_end(body).await, content_type);
     state.pings.limit_output(&mut ping);
     // Store the ping in a separate task, which continues if the client disconnects. If storing
     // fails, `pings::store` must record that. Otherwise the observer would take the lost ping for a
@@ -121,7 +122,7 @@ fn described(summary: &'static str) -> Operation {
         .status(404, "No job has this URL.")
         .status(405, "The job accepts only POST.")
         .status(409, "Several jobs have the token, and the URL does not name one of them.")
-        .status(429, "The job has sent too many pings.")
+        .status(429, "The job has sent too many pings; see `Retry-After`.")
         .status(503, "The ping might not have been stored; send it again.")
 }
 

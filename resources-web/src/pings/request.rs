@@ -1,16 +1,15 @@
 //! Parses a job's ping in the protocol of healthchecks or of Uptime Kuma. It does no I/O. No error
 //! quotes the URL, which has the token.
 
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use resources_model::jobs::{
-    JobStatus, MAX_OUTPUT_BYTES, MAX_RUN_ID, Output, Ping, Signal, TOKEN_LENGTH,
-};
-use resources_model::text::plain_line;
+use percent_encoding::percent_decode_str;
+use resources_model::jobs::{JobStatus, MAX_RUN_ID, Ping, Signal};
+use resources_model::text::utf8_or_latin1;
 use ring::digest::{SHA256, digest};
 
+use super::output::BodyEnd;
 use crate::alerts::Jobs;
 use crate::error::ApiError;
 
@@ -37,10 +36,12 @@ impl<'a> PingRequest<'a> {
         let (token, rest) = segments.split_first().ok_or_else(no_job)?;
         let (job, segment) = find(token, rest, jobs)?;
         let value = |wanted: &str| {
-            let mut pairs = url::form_urlencoded::parse(query.as_bytes());
-            pairs.find(|(name, value)| name == wanted && !value.is_empty()).map(|(_, value)| value)
+            let mut pairs = query.split('&').filter_map(|pair| pair.split_once('='));
+            let (_, value) = pairs.find(|(name, value)| *name == wanted && !value.is_empty())?;
+            let bytes: Vec<u8> = percent_decode_str(&value.replace('+', " ")).collect();
+            Some(utf8_or_latin1(&bytes).into_owned())
         };
-        let message = value("msg").unwrap_or_default().into_owned();
+        let message = value("msg").unwrap_or_default();
         // Clients of Uptime Kuma report a failure in `status`, and clients of Gatus in `success`.
         let has_failed = value("status").is_some_and(|status| !is_success(&status, kuma.is_some()))
             || value("success").is_some_and(|success| !is_one_of(&success, &["true", "1", "yes"]));
@@ -73,19 +74,10 @@ impl<'a> PingRequest<'a> {
         self.ping.signal
     }
 
-    /// Completes the ping with its output, as plain lines. The token is masked, because verbose
-    /// clients print it.
-    pub(crate) fn with_body(self, mut body: BodyEnd) -> Ping {
-        if body.0.is_empty() {
-            body.push(self.message.as_bytes());
-        }
-        let text = String::from_utf8_lossy(body.0.make_contiguous());
-        let text = text.replace(self.token, &"*".repeat(self.token.len()));
-        let end = &text[text.ceil_char_boundary(text.len().saturating_sub(MAX_OUTPUT_BYTES))..];
-        let lines: Vec<String> = end.lines().map(plain_line).collect();
-        let text = lines.join("\n");
-        let text = text.trim_end();
-        Ping { output: (!text.is_empty()).then(|| Output(text.into())), ..self.ping }
+    /// Completes the ping with its output: the body, or else the parameter `msg`.
+    pub(crate) fn with_body(self, body: BodyEnd, content_type: &[u8]) -> Ping {
+        let text = body.into_text(content_type).unwrap_or(self.message);
+        Ping { output: super::output::of(&text, self.token), ..self.ping }
     }
 }
 
@@ -146,18 +138,6 @@ fn signal(segment: &str) -> Result<Signal, ApiError> {
         _ => Err(ApiError::bad_request(
             "a ping URL may end with /start, /fail, /log or an exit status from 0 to 255",
         )),
-    }
-}
-
-/// The last bytes of a body. It keeps one token's length more than the output limit, so that a
-/// token that straddles the limit can still be found and masked.
-#[derive(Default)]
-pub(crate) struct BodyEnd(VecDeque<u8>);
-
-impl BodyEnd {
-    pub(crate) fn push(&mut self, bytes: &[u8]) {
-        self.0.extend(bytes);
-        self.0.drain(..self.0.len().saturating_sub(MAX_OUTPUT_BYTES + TOKEN_LENGTH.end()));
     }
 }
 

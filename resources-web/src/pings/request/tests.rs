@@ -1,5 +1,6 @@
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
+use resources_model::jobs::{MAX_OUTPUT_BYTES, Output};
 
 use super::*;
 
@@ -12,7 +13,7 @@ fn read(url: &str, body: &[u8]) -> Result<Ping, u16> {
     })?;
     let mut end = BodyEnd::default();
     body.chunks(3_000).for_each(|chunk| end.push(chunk));
-    Ok(request.with_body(end))
+    Ok(request.with_body(end, b""))
 }
 
 #[test]
@@ -55,6 +56,8 @@ fn the_urls_of_both_protocols_give_the_right_signal() {
     let ping = read("/api/push/secret-of-a?msg=disk+full&ping=12.5&rid=A", b"").unwrap();
     assert_eq!((ping.duration_ms, ping.run_id), (Some(12), Some("a".into())));
     assert_eq!(&*ping.output.unwrap().0, "disk full");
+    let latin1 = read("/api/push/secret-of-a?msg=Gr%F6%DFe+%2B%C3%A9", b"").unwrap();
+    assert_eq!(&*latin1.output.unwrap().0, "Größe +é");
 }
 
 proptest! {
@@ -66,7 +69,8 @@ proptest! {
         after in MAX_OUTPUT_BYTES - 30..MAX_OUTPUT_BYTES,
         query in "[a-z=&%+.0-9]{0,30}",
     ) {
-        let body = [&before, &b"secret-of-a\x1b"[..], &vec![b'x'; after], b"\r\nend\n"].concat();
+        // The first line keeps the arbitrary bytes from being taken for UTF-16.
+        let body = [&b"log:\n"[..], &before, b"\nsecret-of-a\x07", &vec![b'x'; after], b"\r\nend\n"].concat();
         let Output(text) = read(&format!("/ping/secret-of-a?{query}"), &body).unwrap().output.unwrap();
         prop_assert!(text.len() <= MAX_OUTPUT_BYTES && text.ends_with("x\nend"));
         prop_assert!(!text.contains("-a ") && !text.contains(|c: char| c.is_control() && c != '\n'));
