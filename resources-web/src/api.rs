@@ -44,7 +44,9 @@ use crate::error::{ApiError, ApiResult};
 
 pub(crate) use host_management::run_host_moves;
 pub use metrics::{HostMetric, host_metrics};
-pub(crate) use routes::{access_rules, health_router, ping_router, router, status_router};
+pub(crate) use routes::{
+    access_rules, body_limit, health_router, ping_router, router, status_router,
+};
 
 /// Runs CPU-heavy `work` on a blocking thread, so that it does not delay the WebSockets.
 async fn run_blocking<T: Send + 'static>(

@@ -18,7 +18,7 @@ pub(crate) struct ApiError {
     status: StatusCode,
     message: String,
     code: Option<ApiErrorCode>,
-    /// The value of the `Retry-After` header.
+    /// The value of the `Retry-After` header. Every 429 has one, by default a second.
     retry_after_s: Option<u64>,
     /// The path of the invalid value in the request; empty if the error concerns no single value.
     field: Vec<String>,
@@ -68,7 +68,7 @@ impl ApiError {
             status,
             message,
             code: None,
-            retry_after_s: None,
+            retry_after_s: (status == StatusCode::TOO_MANY_REQUESTS).then_some(1),
             field: Vec::new(),
             detail: None,
             text: None,
@@ -78,6 +78,11 @@ impl ApiError {
     /// Adds the code by which a client recognises this error.
     pub(crate) fn with_code(self, code: ApiErrorCode) -> Self {
         Self { code: Some(code), ..self }
+    }
+
+    /// Tells the client how long to wait before it tries again.
+    pub(crate) fn with_retry_after(self, seconds: u64) -> Self {
+        Self { retry_after_s: Some(seconds), ..self }
     }
 
     /// Names the invalid value, so that a form can show the message beside it.
@@ -123,8 +128,15 @@ impl ApiError {
         let seconds = wait.as_millis().div_ceil(1_000);
         let seconds = u64::try_from(seconds).unwrap_or(u64::MAX);
         let message = format!("too many attempts to sign in; try again in {seconds} s");
-        let error = Self::new(StatusCode::TOO_MANY_REQUESTS, message);
-        Self { retry_after_s: Some(seconds), ..error }
+        Self::new(StatusCode::TOO_MANY_REQUESTS, message).with_retry_after(seconds)
+    }
+
+    /// 413: the body has more than `limit` bytes.
+    pub(crate) fn too_large(limit: usize) -> Self {
+        let (size, unit) =
+            if limit < 1 << 20 { (limit >> 10, "KiB") } else { (limit >> 20, "MiB") };
+        let message = format!("the request is over the limit of {size} {unit} ({limit} bytes)");
+        Self::new(StatusCode::PAYLOAD_TOO_LARGE, message)
     }
 
     /// 404: there is no route or file at `path`.
@@ -197,7 +209,6 @@ pub(crate) fn unify_error(response: Response) -> Response {
     }
     let message = match status {
         StatusCode::METHOD_NOT_ALLOWED => "this address does not serve that method",
-        StatusCode::PAYLOAD_TOO_LARGE => "the body of the request is too large",
         _ => status.canonical_reason().unwrap_or("the request was not accepted"),
     };
     let mut unified = ApiError::new(status, message).into_response();
@@ -206,4 +217,16 @@ pub(crate) fn unify_error(response: Response) -> Response {
         unified.headers_mut().insert(axum::http::header::ALLOW, allow.clone());
     }
     unified
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_429_says_when_to_try_again() {
+        let wait = |error: ApiError| error.into_response().headers()[RETRY_AFTER].clone();
+        assert_eq!(wait(ApiError::new(StatusCode::TOO_MANY_REQUESTS, "too many pings")), "1");
+        assert_eq!(wait(ApiError::too_many_attempts(Duration::from_millis(2_100))), "3");
+    }
 }

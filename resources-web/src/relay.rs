@@ -12,7 +12,6 @@ use std::time::Duration;
 
 use axum::extract::ws::WebSocketUpgrade;
 use axum::http::StatusCode;
-use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse as _, Response};
 use resources_core::telemetry::metrics::{self, Counter, Gauge};
 use tokio::net::TcpStream;
@@ -115,7 +114,7 @@ impl Relay {
         };
         counter.inc();
         self.full_log.warn("a tracker cannot connect", &message);
-        ([(RETRY_AFTER, "10")], ApiError::new(status, message)).into_response()
+        ApiError::new(status, message).with_retry_after(10).into_response()
     }
 
     /// Connects to the broker, and then upgrades the request to a WebSocket that carries that

@@ -72,9 +72,11 @@ fn router(state: Arc<AppState>) -> Router {
         .layer(CompressionLayer::new().quality(CompressionLevel::Fastest));
     let limited = |bytes| served.clone().layer(RequestBodyLimitLayer::new(bytes));
     let import = format!("{base_path}{}", &api::check_import::PATH[1..]);
+    let prefix: Arc<str> = base_path.to_string().trim_end_matches('/').into();
     let guarded = Router::new()
         .route(&import, axum::routing::any_service(limited(resources_import::Upload::MAX_BYTES)))
         .fallback_service(limited(MAX_BODY_BYTES))
+        .layer(from_fn_with_state(prefix, middleware::name_body_limit))
         .layer(from_fn_with_state(Arc::clone(&state), middleware::redirect_to_https))
         .layer(from_fn_with_state(Arc::clone(&state), middleware::check_host));
     // The security headers are the outermost layer, so that errors get them too.

@@ -64,11 +64,8 @@ async fn receive(body: Body) -> ApiResult<Upload> {
     };
     let stalled =
         |_| ApiError::new(StatusCode::REQUEST_TIMEOUT, "the upload has stalled; try again");
-    let incomplete = |_| {
-        let message =
-            format!("the upload is incomplete, or has over {} MiB", Upload::MAX_BYTES >> 20);
-        ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, message)
-    };
+    // Only a client whose upload was cut at the limit is still there to read this error.
+    let incomplete = |_| ApiError::too_large(Upload::MAX_BYTES);
     let mut upload = run_blocking(Upload::new).await?.map_err(unwritable)?;
     let mut pieces = body.into_data_stream();
     while let Some(piece) = timeout(IDLE_TIMEOUT, pieces.next()).await.map_err(stalled)? {

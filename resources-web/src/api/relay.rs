@@ -69,7 +69,7 @@ pub(super) fn describe() -> Operation {
     .status(400, "The request has neither an upgrade nor a query.")
     .status(403, "The request comes from a web page.")
     .status(404, "The relay is off, or no `resources host add --via` is running.")
-    .status(429, "This address has too many connections.")
+    .status(429, "This address has too many connections; see `Retry-After`.")
     .status(502, "The broker cannot be reached.")
     .status(503, "The relay is full.")
 }

@@ -17,7 +17,6 @@ use serde::de::DeserializeOwned;
 
 use super::query::Query;
 use crate::access::{ConnectionInfo, Visitor};
-use crate::defaults::MAX_BODY_BYTES;
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 
@@ -159,13 +158,9 @@ impl<T: DeserializeOwned> Body<T> {
     }
 
     fn into_bytes(self) -> ApiResult<Bytes> {
-        self.bytes.map_err(|rejection| {
-            let message = format!(
-                "the body of the request cannot be read, or has over {MAX_SMALL_BODY_BYTES} bytes \
-                 ({MAX_BODY_BYTES} for settings)"
-            );
-            ApiError::new(rejection.status(), message)
-        })
+        // `name_body_limit` replaces the message of a 413.
+        let message = "the body of the request cannot be read";
+        self.bytes.map_err(|rejection| ApiError::new(rejection.status(), message))
     }
 }
 

@@ -213,13 +213,17 @@ pub(crate) fn ping_router(base_path: &BasePath) -> Router<Arc<AppState>> {
 pub(crate) fn router() -> Router<Arc<AppState>> {
     let routes = all().into_iter().filter(|route| !is_ping(route.path));
     routes.fold(Router::new().fallback(dashboard), |router, Route { path, handler, .. }| {
-        let limit = if path.starts_with("/api/v1/settings/") {
-            MAX_BODY_BYTES
-        } else {
-            MAX_SMALL_BODY_BYTES
-        };
-        router.route(path, handler.layer(DefaultBodyLimit::max(limit)))
+        router.route(path, handler.layer(DefaultBodyLimit::max(body_limit(path))))
     })
+}
+
+/// The maximum size of the body of a request for `path`, which has no base path.
+pub(crate) fn body_limit(path: &str) -> usize {
+    match path {
+        check_import::PATH => resources_import::Upload::MAX_BYTES,
+        _ if path.starts_with("/api/v1/settings/") => MAX_BODY_BYTES,
+        _ => MAX_SMALL_BODY_BYTES,
+    }
 }
 
 /// Serves the health probes, which are also available outside the base path.

@@ -47,6 +47,19 @@ pub(super) async fn check_host(
     ApiError::new(status, message).into_response()
 }
 
+/// Makes every 413 name the limit of its route, whichever layer or handler has refused the body.
+pub(super) async fn name_body_limit(
+    State(base_path): State<Arc<str>>,
+    request: Request,
+    next: Next,
+) -> Response {
+    let path = request.uri().path();
+    let limit = crate::api::body_limit(path.strip_prefix(&*base_path).unwrap_or(path));
+    let response = next.run(request).await;
+    let is_too_large = response.status() == StatusCode::PAYLOAD_TOO_LARGE;
+    if is_too_large { ApiError::too_large(limit).into_response() } else { response }
+}
+
 /// Whether a browser is about to show the response to a person.
 fn wants_html(request: &Request) -> bool {
     let accepted = request.headers().get(ACCEPT).and_then(|types| types.to_str().ok());

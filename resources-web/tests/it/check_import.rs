@@ -18,10 +18,14 @@ async fn a_file_is_converted_within_its_own_limits_unless_editing_is_locked() {
     // Larger than any other request may be.
     let large = dashboard.send("POST", path, &[], &"#".repeat(3 << 20)).await;
     assert!(large.status == 400 && large.text().contains("2 MiB"), "{}", large.text());
-    assert_eq!(
-        dashboard.request("POST", path, &[("content-length", "268435457")]).await.status,
-        413
-    );
+    for (path, limit) in [
+        (path, "256 MiB"),
+        ("/monitor/api/v1/settings/rules/changes", "2 MiB"),
+        ("/monitor/api/v1/silences", "16 KiB"),
+    ] {
+        let refused = dashboard.request("POST", path, &[("content-length", "268435457")]).await;
+        assert!(refused.status == 413 && refused.text().contains(limit), "{}", refused.text());
+    }
     dashboard.stop().await;
 
     let locked = Dashboard::start_personal(&["--editing", "off"]).await;

@@ -53,7 +53,7 @@ pub(super) const COMMON_ERRORS: [CommonError; 9] = [
     },
     CommonError {
         status: 413,
-        meaning: "The body is larger than 16 KiB.",
+        meaning: "The body is larger than 16 KiB, or 2 MiB for settings. The error names the limit.",
         applies: |_, one| one.body.is_some(),
     },
     CommonError {
