@@ -44,6 +44,20 @@ describe('the state of alerting', () => {
 });
 
 describe('the notice', () => {
+  it('offers to sign in while a reverse proxy refuses requests', async () => {
+    let isExpired = true;
+    await open('#/', {
+      routes: (api) => {
+        api.on('GET session', () => (isExpired ? new Response('', { status: 401 }) : api.login));
+      },
+    });
+    expect(text(one('.notice'))).toContain('The reverse proxy asks you to sign in.');
+    expect(text(button('Sign in', one('.notice')))).toBe('Sign in');
+    isExpired = false;
+    await pass(10_000);
+    expect(text()).not.toContain('reverse proxy');
+  });
+
   it('says that the broker accepts no messages of the server', async () => {
     const server = await open('#/');
     server.push({

@@ -9,7 +9,7 @@ import { socketUrl } from './lib/address';
 import { connection } from './lib/live/connection.svelte';
 import { cleanField } from './lib/bidi';
 import { printing } from './lib/printing.svelte';
-import { whenUnauthorized } from './lib/request';
+import { whenProxyAsks, whenUnauthorized } from './lib/request';
 import { route } from './lib/route.svelte';
 import { theme } from './lib/theme.svelte';
 import { visitor } from './lib/visitor.svelte';
@@ -30,6 +30,7 @@ window.addEventListener('hashchange', () => {
 whenUnauthorized(() => {
   visitor.renewLink();
 });
+whenProxyAsks((isAsking) => (connection.needsProxySignIn = isAsking));
 route.start();
 window.addEventListener('input', cleanField, { capture: true });
 

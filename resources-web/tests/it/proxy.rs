@@ -201,7 +201,7 @@ async fn a_login_is_needed(dashboard: &Dashboard) {
     }
 }
 
-/// Checks that the proxy requires no credentials for the relay, and only for the relay.
+/// Checks that the proxy requires no credentials for the relay, but for the paths beside it.
 async fn the_relay_is_open(dashboard: &Dashboard) {
     let mut socket = relay::open(dashboard, "/monitor/relay", &[("host", NAME)]).await.unwrap();
     assert!(relay::is_carried(&mut socket, b"\x16\x03").await);
@@ -213,6 +213,22 @@ async fn the_relay_is_open(dashboard: &Dashboard) {
     // The proxy takes this for the relay's path, and the server must not take it for another.
     let path = "/monitor/api/v1/hosts/..%2f..%2f..%2frelay";
     assert_ne!(dashboard.request("GET", path, &[("host", NAME)]).await.status, 200);
+}
+
+/// Checks that pings need no credentials, and that large bodies reach the server.
+async fn pings_and_large_bodies_arrive(dashboard: &Dashboard) {
+    for path in ["/monitor/ping/0123456789", "/monitor/api/push/0123456789"] {
+        let response = dashboard.request("GET", path, &[("host", NAME)]).await;
+        assert!(response.text().contains("no job has this URL"), "{path}: {}", response.status);
+    }
+    for path in ["/monitor/ping/../api/v1/hosts", "/monitor/api/v1/hosts/..%2f..%2f..%2fping/a"] {
+        let response = dashboard.request("GET", path, &[("host", NAME)]).await;
+        let is_ping = response.text().contains("no job has this URL");
+        assert!(response.status == 401 || is_ping, "{path}: {}", response.status);
+    }
+    let (path, large) = ("/monitor/api/v1/settings/rules/changes", " ".repeat(1_500_000));
+    let response = dashboard.send("POST", path, &[("host", NAME), ANNA], &large).await;
+    assert_eq!(response.status, 400, "{}", response.text());
 }
 
 /// Checks that a silence gets the name of the proxy's user, whatever the request claims.
@@ -248,6 +264,7 @@ async fn passes_everything_on(start: impl AsyncFnOnce(SocketAddr) -> Proxy) {
     is_served(&dashboard).await;
     a_login_is_needed(&dashboard).await;
     the_relay_is_open(&dashboard).await;
+    pings_and_large_bodies_arrive(&dashboard).await;
     the_login_is_the_name(&dashboard).await;
     a_quiet_socket_stays(&dashboard).await;
     dashboard.stop().await;

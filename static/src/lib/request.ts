@@ -2,6 +2,7 @@
 
 import { parseJson, restoreMarks } from './bidi';
 import type { ApiErrorCode } from './generated';
+import { PROXY } from './messages/sign-in';
 
 interface Details {
   readonly code?: ApiErrorCode;
@@ -15,7 +16,10 @@ export class RequestError extends Error {
   override readonly name = 'RequestError';
   /** The HTTP status; `undefined` if there was no response. */
   readonly status: number | undefined;
-  /** The server's error message; `undefined` when the response came from a reverse proxy. */
+  /**
+   * The server's error message. For a response from a reverse proxy it is our own explanation, or
+   * `undefined` if there is none.
+   */
   readonly serverMessage: string | undefined;
   /** Identifies some errors. Decide by this code, never by the message. */
   readonly code: ApiErrorCode | undefined;
@@ -46,7 +50,19 @@ export type Fetch = (address: string, options: RequestInit) => Promise<Response>
 /** The default timeout. It is well above the 5 s after which the server itself gives up. */
 const TIMEOUT_MS = 15_000;
 
+/**
+ * The status of a `RequestError` when a reverse proxy wants a sign-in, whichever status it has used.
+ * The server never sends it.
+ */
+export const PROXY_SIGN_IN = 511;
+
 let unauthorized: (() => void) | undefined;
+let proxyAsks: ((isAsking: boolean) => void) | undefined;
+
+/** Tells `listener` after each request whether a reverse proxy has asked for a sign-in instead. */
+export function whenProxyAsks(listener: (isAsking: boolean) => void): void {
+  proxyAsks = listener;
+}
 
 /**
  * Calls `listener` whenever the server responds with 401, which means that the user must sign in.
@@ -70,7 +86,7 @@ export async function request(
 ): Promise<unknown> {
   const { text, status } = await fetchText(address, options, timeoutMs, fetch);
   const body = parsed(text);
-  // A body that is not JSON, such as a reverse proxy's sign-in page, did not come from the server.
+  // A body that is not JSON did not come from the server.
   if (body !== undefined || text === '') return body;
   throw new RequestError('something unexpected', status);
 }
@@ -110,21 +126,40 @@ async function fetchText(address: string, options: RequestInit, timeoutMs: numbe
   try {
     response = await fetch(restoreMarks(address), {
       ...options,
+      // The API never redirects. Following a proxy to another origin would look like an outage.
+      redirect: 'manual',
       ...(typeof options.body === 'string' && { body: restoreMarks(options.body) }),
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
     });
     text = await response.text();
   } catch (error) {
     signal?.throwIfAborted();
+    proxyAsks?.(false);
     throw new RequestError(error instanceof Error ? error.message : String(error));
   }
   const { ok, status, headers } = response;
+  const body = ok ? undefined : parsed(text);
+  const serverMessage = errorOf(body);
+  // The server never refuses to report the session, so such a refusal is a proxy's even as JSON.
+  const isReadingSession = address.endsWith('/v1/session') && (options.method ?? 'GET') === 'GET';
+  const isAsking = asksToSignIn(
+    response,
+    status === 401 && isReadingSession ? undefined : serverMessage,
+  );
+  proxyAsks?.(isAsking);
+  if (isAsking) throw new RequestError(`status ${status}`, PROXY_SIGN_IN, PROXY.signIn);
   if (ok) return { text, status, headers };
   if (status === 401) unauthorized?.();
-  const body = parsed(text);
-  const serverMessage = errorOf(body);
   const details = serverMessage === undefined ? undefined : (body as Details);
-  throw new RequestError(`status ${status}`, status, serverMessage, details);
+  const message = serverMessage ?? (status === 413 ? PROXY.tooLarge : undefined);
+  throw new RequestError(`status ${status}`, status, message, details);
+}
+
+/** Whether a reverse proxy has responded with a redirect, its sign-in page or its own refusal. */
+function asksToSignIn({ type, ok, status, headers }: Response, serverMessage?: string): boolean {
+  if (ok) return headers.get('content-type')?.startsWith('text/html') === true;
+  const isRefusal = [401, 403, PROXY_SIGN_IN].includes(status) && serverMessage === undefined;
+  return isRefusal || type === 'opaqueredirect';
 }
 
 /**

@@ -104,6 +104,8 @@ export class Connection {
   #hasFailed = $state(false);
   /** Why the WebSocket fails although the server responds over HTTP; empty if that is unknown. */
   socketProblem = $state('');
+  /** Whether a reverse proxy has answered the latest request by asking for a sign-in. */
+  needsProxySignIn = $state(false);
   /** Whether this browser has a network at all, as far as it knows. */
   online = $state(true);
   /** Whether the connection is open, but has had no message for `QUIET_MS`. */
@@ -178,6 +180,7 @@ export class Connection {
       isQuiet,
       wasOpen,
       socketProblem,
+      needsProxySignIn: this.needsProxySignIn,
       link,
       pipeline,
       hasHosts,

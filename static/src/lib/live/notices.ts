@@ -4,7 +4,7 @@
  */
 
 import type { Link, Pipeline } from '../generated';
-import { socketRejectedNotice } from '../messages/sign-in';
+import { PROXY_NOTICE, socketRejectedNotice } from '../messages/sign-in';
 import * as messages from '../messages/status';
 import type { SocketState } from './socket';
 
@@ -19,6 +19,8 @@ export interface ConnectionState {
   readonly wasOpen: boolean;
   /** Why the WebSocket fails although the server responds over HTTP; empty or absent if unknown. */
   readonly socketProblem?: string;
+  /** Whether a reverse proxy has answered the latest request by asking for a sign-in. */
+  readonly needsProxySignIn?: boolean;
   readonly link: Link | undefined;
   readonly pipeline: Pipeline | undefined;
   /** Whether the fleet has any host. */
@@ -33,6 +35,8 @@ export function noticeOf(page: ConnectionState): messages.Notice | null {
   const isOpen = state.phase === 'open';
   // The network can be down long before the browser closes the WebSocket.
   if (!online && (!isOpen || isQuiet)) return messages.OFFLINE;
+  // An open WebSocket outlives the session at the proxy, while every request fails.
+  if (page.needsProxySignIn) return PROXY_NOTICE;
   if (!isOpen && page.socketProblem) return socketRejectedNotice(page.socketProblem);
   if (!isOpen) return messages.connectionNotice(state, wasOpen, nowMs);
   if (isQuiet) return messages.QUIET;

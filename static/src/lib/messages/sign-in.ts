@@ -42,6 +42,21 @@ export function socketRejectedNotice(problem: string): Notice {
   return { health: 'bad', summary, why: asSentence(problem), next: '', action: 'retry' };
 }
 
+/** The texts for a request that a reverse proxy has refused. */
+export const PROXY = {
+  signIn: 'The reverse proxy asks you to sign in again, and did not pass the request on.',
+  newTab: 'Sign in with a new tab, and then try again here',
+  tooLarge:
+    'The request is too large for the reverse proxy. Raise its limit (nginx: client_max_body_size).',
+} as const;
+
+export const PROXY_NOTICE: Notice = {
+  health: 'bad',
+  summary: 'The reverse proxy asks you to sign in.',
+  next: 'Your session there has probably expired.',
+  action: 'signIn',
+};
+
 export const ROLE_DESCRIPTIONS: Readonly<Record<Role, string>> = {
   viewer: 'Viewer: sees hosts, history and alerts',
   operator: 'Operator: also handles alerts, silences and thresholds',

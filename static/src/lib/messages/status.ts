@@ -96,11 +96,11 @@ export interface Notice {
   readonly next: string;
   /** A command that helps. */
   readonly command?: string;
-  readonly action: 'retry' | 'reload' | 'nothing';
+  readonly action: 'retry' | 'reload' | 'signIn' | 'nothing';
 }
 
 /** The label of a notice's button, by its action. */
-export const NOTICE_ACTIONS = { retry: 'Try now', reload: 'Reload' } as const;
+export const NOTICE_ACTIONS = { retry: 'Try now', reload: 'Reload', signIn: 'Sign in' } as const;
 
 /** The browser has no network, so the state of the hub is unknown. */
 export const OFFLINE: Notice = {
