@@ -35,8 +35,8 @@ enum Action {
     /// Renew all certificates. Creates the certificate authority and the broker's certificate if
     /// they do not exist.
     Renew {
-        /// Renew only certificates that are missing, expire within 30 days or lack an address of
-        /// this hub.
+        /// Renew only certificates that are missing, are not yet valid, expire within 30 days or
+        /// lack an address of this hub.
         #[arg(long)]
         due: bool,
     },
@@ -106,7 +106,7 @@ fn table(certificates: &[Certificate]) -> String {
     let mut text = format!("{:width$}  {:20}  names\n", "for", "until");
     for certificate in certificates {
         let names: Vec<_> = certificate.names.iter().map(String::as_str).collect();
-        let until = time(certificate.expires_ms);
+        let until = time(certificate.validity_ms.as_ref().map(|validity| validity.end));
         text += &format!("{:width$}  {until:20}  {}\n", certificate.name(), names.join(", "));
     }
     text

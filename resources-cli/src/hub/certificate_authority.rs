@@ -6,17 +6,19 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, UNIX_EPOCH};
 
 use rcgen::{
     BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa,
     Issuer, KeyPair, KeyUsagePurpose, SerialNumber,
 };
-use resources_core::bus::inspect::certificate_expiries_ms;
 use resources_core::service::{Failure, now_ms};
 use resources_service::hub_layout::ISSUED_CERTIFICATES;
+use resources_service::trust::validities_ms;
 use ring::digest::{SHA256, digest};
+use ring::rand::{SystemRandom, generate};
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
@@ -38,18 +40,18 @@ const KEY_FILE: &str = "key.pem";
 const NAMES_FILE: &str = "names";
 const LOCK: &str = "lock";
 
-const DAY: Duration = Duration::from_secs(24 * 3_600);
+const DAY_MS: u64 = 24 * 3_600_000;
 
-/// How long the CA is valid. When it expires, all hosts have to be added again.
-const CA_VALIDITY: Duration = DAY.saturating_mul(20 * 365);
+/// How long the CA is valid.
+const CA_VALIDITY_MS: u64 = 20 * 365 * DAY_MS;
 
-const VALIDITY: Duration = DAY.saturating_mul(90);
+const VALIDITY_MS: u64 = 90 * DAY_MS;
 
 /// A certificate is renewed when it expires within this time.
-const RENEWAL_MARGIN: Duration = DAY.saturating_mul(30);
+const RENEWAL_MARGIN_MS: u64 = 30 * DAY_MS;
 
 /// Certificates are backdated by this much, for hosts whose clock is behind.
-const BACKDATING: Duration = DAY;
+const BACKDATING_MS: u64 = DAY_MS;
 
 /// The hub's CA. It holds a file lock, so that concurrent commands cannot undo each other's
 /// changes.
@@ -66,24 +68,29 @@ pub(crate) struct CertificateAuthority {
 pub(crate) struct Certificate {
     dir: PathBuf,
     pub(crate) names: BTreeSet<String>,
-    /// When it expires. `None` if it has not been issued yet, or if its file is damaged.
-    pub(crate) expires_ms: Option<u64>,
+    /// When it is valid. `None` if it has not been issued yet, or if its file is damaged.
+    pub(crate) validity_ms: Option<Range<u64>>,
     pem: String,
 }
 
 impl CertificateAuthority {
     /// Opens the CA in `dir`, and creates it if there is none. Blocks while another process has
     /// it open.
+    ///
+    /// A CA that is not valid now was made under a wrong clock. Its certificate is then signed again
+    /// for a longer period. Key and name stay, so clients with the old certificate keep working.
     pub(crate) fn open(dir: &Path) -> Result<Self, Failure> {
-        let mut params = params(Vec::new(), CA_VALIDITY)?;
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        params.distinguished_name.push(DnType::CommonName, "Resources hub");
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
         let lock = lock(&dir.join(LOCK))?;
         let key = key(&dir.join(CA_KEY_FILE), 0o600)?;
         let path = dir.join(CA_FILE);
-        let pem = match read(&path)? {
+        let stored = read(&path)?;
+        let wrong_ms = stored.as_deref().and_then(validity_of).filter(|it| !it.contains(&now_ms()));
+        let mut params = params(Vec::new(), CA_VALIDITY_MS, wrong_ms.clone())?;
+        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+        params.distinguished_name.push(DnType::CommonName, "Resources hub");
+        let pem = match stored.filter(|_| wrong_ms.is_none()) {
             Some(pem) => pem,
             None => {
                 let pem = params.self_signed(&key).map_err(Failure::failed)?.pem();
@@ -105,7 +112,9 @@ impl CertificateAuthority {
         let dir = &certificate.dir;
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
         let key = key(&dir.join(KEY_FILE), 0o640)?;
-        let mut params = params(certificate.names.iter().cloned().collect(), VALIDITY)?;
+        let future_ms = certificate.validity_ms.clone().filter(|it| now_ms() < it.start);
+        let names = certificate.names.iter().cloned().collect();
+        let mut params = params(names, VALIDITY_MS, future_ms)?;
         params.use_authority_key_identifier_extension = true;
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         params.distinguished_name.push(DnType::CommonName, "Resources");
@@ -115,7 +124,7 @@ impl CertificateAuthority {
         // certificate lacks.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
         write(&dir.join(NAMES_FILE), &names, 0o644)?;
-        certificate.expires_ms = certificate_expiries_ms(signed.pem().as_bytes()).first().copied();
+        certificate.validity_ms = validity_of(&signed.pem());
         certificate.pem = signed.pem();
         self.list_issued()
     }
@@ -144,7 +153,7 @@ impl Certificate {
         let pem = read(&dir.join(CERTIFICATE_FILE))?.unwrap_or_default();
         Ok(Self {
             names: names.map(str::to_owned).collect(),
-            expires_ms: certificate_expiries_ms(pem.as_bytes()).first().copied(),
+            validity_ms: validity_of(&pem),
             pem,
             dir,
         })
@@ -155,10 +164,12 @@ impl Certificate {
         name(&self.dir).into_owned()
     }
 
-    /// Whether it needs renewal because it is missing, expires soon or lacks one of its names.
+    /// Whether it needs renewal because it is missing, is not yet valid, expires soon or lacks one
+    /// of its names. One that was issued for longer than usual is renewed at the usual age.
     pub(crate) fn is_due(&self) -> bool {
-        let left_ms = self.expires_ms.unwrap_or_default().saturating_sub(now_ms());
-        Duration::from_millis(left_ms) < RENEWAL_MARGIN
+        let Range { start, end } = self.validity_ms.clone().unwrap_or_default();
+        let end = end.min(start + BACKDATING_MS + VALIDITY_MS);
+        !(start..end.saturating_sub(RENEWAL_MARGIN_MS)).contains(&now_ms())
             || self
                 .names
                 .iter()
@@ -198,15 +209,31 @@ pub(crate) fn certificates(dir: &Path) -> Result<Vec<Certificate>, Failure> {
     Ok(found)
 }
 
+fn validity_of(pem: &str) -> Option<Range<u64>> {
+    validities_ms(pem.as_bytes()).next()
+}
+
 /// The parameters that the CA's certificate and server certificates have in common.
-fn params(names: Vec<String>, validity: Duration) -> Result<CertificateParams, Failure> {
+///
+/// `other_ms` is the validity of a predecessor that disagrees with the clock. The new certificate
+/// covers that period too, because the clock may be wrong now rather than then, as on a host that
+/// has just booted without a hardware clock.
+fn params(
+    names: Vec<String>,
+    validity_ms: u64,
+    other_ms: Option<Range<u64>>,
+) -> Result<CertificateParams, Failure> {
     let mut params = CertificateParams::new(names)
         .map_err(|error| settings_failure!("a certificate cannot have these names: {error}"))?;
     params.distinguished_name = DistinguishedName::new();
-    let now = SystemTime::now();
-    params.not_before = (now - BACKDATING).into();
-    params.not_after = (now + validity).into();
-    params.serial_number = Some(SerialNumber::from(now_ms()));
+    let usual_ms = now_ms().saturating_sub(BACKDATING_MS)..now_ms() + validity_ms;
+    let other_ms = other_ms.unwrap_or_else(|| usual_ms.clone());
+    let time = |ms| (UNIX_EPOCH + Duration::from_millis(ms)).into();
+    params.not_before = time(usual_ms.start.min(other_ms.start));
+    params.not_after = time(usual_ms.end.max(other_ms.end));
+    let random = generate::<[u8; 16]>(&SystemRandom::new());
+    let random = random.map_err(|_| failure!("the system provides no random numbers"))?;
+    params.serial_number = Some(SerialNumber::from_slice(&random.expose()));
     Ok(params)
 }
 

@@ -31,7 +31,7 @@ const RENEWAL_INTERVAL: Duration = Duration::from_hours(24);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Renew {
     All,
-    /// Only certificates that are missing, expire soon or lack a name.
+    /// Only certificates that are missing, are not yet valid, expire soon or lack a name.
     Due,
 }
 

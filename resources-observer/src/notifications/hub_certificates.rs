@@ -1,14 +1,17 @@
-//! Watches whether the hub's certificates are about to expire, after which hosts could no longer
-//! connect.
+//! Watches whether the hub's certificates are about to expire or not yet valid, so that hosts
+//! cannot connect.
 
 use std::path::PathBuf;
 use std::time::{Duration, UNIX_EPOCH};
 
-use resources_core::bus::inspect::certificate_expiries_ms;
 use resources_service::hub_layout::RENEWAL_OVERDUE;
+use resources_service::trust::validities_ms;
 
 /// How often the file is read, and so how long a renewal may take to clear the alert.
 const READ_EVERY_MS: u64 = 60_000;
+
+const NOT_YET_VALID: &str = "a certificate is not yet valid by the hub's clock; check the clock, \
+                             and run `resources certificate renew` on the hub";
 
 /// Reads the file that lists the certificates that the hub has issued.
 #[derive(Debug)]
@@ -33,8 +36,10 @@ impl HubCertificates {
             let is_overdue = |end_ms: &u64| {
                 Duration::from_millis(end_ms.saturating_sub(now_ms)) < RENEWAL_OVERDUE
             };
-            self.problem =
-                certificate_expiries_ms(&pem).into_iter().min().filter(is_overdue).map(describe);
+            let first_end_ms = validities_ms(&pem).map(|validity| validity.end).min();
+            let is_early = validities_ms(&pem).any(|validity| now_ms < validity.start);
+            let early = is_early.then(|| NOT_YET_VALID.to_owned());
+            self.problem = early.or_else(|| first_end_ms.filter(is_overdue).map(describe));
         }
         self.problem.as_deref()
     }
@@ -75,5 +80,6 @@ mod tests {
         }
         std::fs::write(&file, expiring(2031)).unwrap();
         assert_eq!(certificates.problem(START_OF_2030_MS + DAY_MS + READ_EVERY_MS), None);
+        assert_eq!(certificates.problem(0), Some(NOT_YET_VALID));
     }
 }

@@ -1,12 +1,14 @@
-//! Checks when certificates expire and whether the hub's certificate includes all of the hub's
+//! Checks when certificates are valid and whether the hub's certificate includes all of the hub's
 //! addresses, and explains TLS errors.
 
+use std::ops::Range;
 use std::path::Path;
 use std::time::Duration;
 
-use resources_core::bus::inspect::{Inspector, certificate_expiries_ms, certificate_expiry_ms};
+use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{BusConfig, Protocol};
 use resources_service::hub_layout::RENEWAL_OVERDUE;
+use resources_service::trust::{validities_ms, validity_ms};
 
 use super::findings::{Findings, format_duration};
 #[cfg(unix)]
@@ -22,6 +24,9 @@ pub(super) const HUB_CERTIFICATE: &str = "/etc/resources/tls/broker/certificate.
 
 /// The advice for a certificate that has expired, or soon will.
 const RENEW: &str = "renew it, on a hub with `resources certificate renew`";
+
+/// The advice for a server's certificate that begins in the future.
+const NOT_VALID_YET: &str = "correct this host's clock, or renew the server's certificate";
 
 /// The advice for a certificate error for which there is no more specific advice.
 const CHECK_CERTIFICATES: &str =
@@ -39,28 +44,40 @@ pub(super) fn check_files(config: &BusConfig, now_ms: u64, findings: &mut Findin
     if !may_use_tls(config) {
         return;
     }
-    let ends = |pem: &[u8]| certificate_expiries_ms(pem).into_iter();
     // One valid CA certificate is enough, as the file may also contain its predecessors and
     // successors.
-    let authorities = config.tls.authorities.as_ref().and_then(|pem| ends(pem.as_bytes()).max());
-    // A chain is valid only until the earliest expiry among its certificates.
-    let identity = config.tls.identity.as_ref().and_then(|(chain, _)| ends(chain).min());
-    for (name, expires_ms) in [
+    let best = |pem: &[u8]| validities_ms(pem).max_by_key(|it| (it.contains(&now_ms), it.end));
+    let authorities = config.tls.authorities.as_ref().and_then(|pem| best(pem.as_bytes()));
+    let identity = config.tls.identity.as_ref().and_then(|(chain, _)| chain_validity_ms(chain));
+    for (name, validity_ms) in [
         ("the certificate in --broker-ca-file", authorities),
         ("the certificate in --broker-cert-file", identity),
     ] {
-        if let Some(expires_ms) = expires_ms {
-            check_expiry(name, expires_ms, now_ms, findings);
+        if let Some(validity_ms) = validity_ms {
+            check_validity(name, validity_ms, now_ms, findings);
         }
     }
 }
 
-/// Checks the expiry of `file`, normally [`HUB_CERTIFICATE`]. Only root on a hub can read it, so
-/// this does nothing elsewhere.
+/// A chain is valid only while all of its certificates are.
+fn chain_validity_ms(pem: &[u8]) -> Option<Range<u64>> {
+    validities_ms(pem).reduce(|one, other| one.start.max(other.start)..one.end.min(other.end))
+}
+
+/// Checks the validity of `file`, normally [`HUB_CERTIFICATE`], and of the dashboard's and the CA's
+/// certificates beside it. Only root on a hub can read it, so this does nothing elsewhere.
 pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) {
-    let Ok(pem) = std::fs::read(file) else { return };
-    if let Some(expires_ms) = certificate_expiries_ms(&pem).into_iter().min() {
-        check_expiry("the hub's certificate for other hosts", expires_ms, now_ms, findings);
+    let read = |file: &Path| chain_validity_ms(&std::fs::read(file).ok()?);
+    let Some(validity_ms) = read(file) else { return };
+    check_validity("the hub's certificate for other hosts", validity_ms, now_ms, findings);
+    for (name, path) in [
+        ("the hub's certificate for the dashboard", "../page/certificate.pem"),
+        ("the certificate of the hub's CA", "../authority.pem"),
+    ] {
+        if let Some(wrong_ms) = read(&file.with_file_name(path)).filter(|it| !it.contains(&now_ms))
+        {
+            check_validity(name, wrong_ms, now_ms, findings);
+        }
     }
 }
 
@@ -82,14 +99,19 @@ pub(super) async fn check_broker(config: &BusConfig, now_ms: u64, findings: &mut
 
 /// Checks the expiry of a certificate that a server has presented.
 pub(super) fn check_presented(name: &str, der: &[u8], now_ms: u64, findings: &mut Findings) {
-    if let Some(expires_ms) = certificate_expiry_ms(der) {
-        check_expiry(name, expires_ms, now_ms, findings);
+    if let Some(validity_ms) = validity_ms(der) {
+        check_validity(name, validity_ms, now_ms, findings);
     }
 }
 
-fn check_expiry(name: &str, expires_ms: u64, now_ms: u64, findings: &mut Findings) {
+fn check_validity(name: &str, validity_ms: Range<u64>, now_ms: u64, findings: &mut Findings) {
+    let Range { start: begins_ms, end: expires_ms } = validity_ms;
     let left = Duration::from_secs(expires_ms.saturating_sub(now_ms) / 1_000);
-    if left.is_zero() {
+    if now_ms < begins_ms {
+        let wait = format_duration(Duration::from_secs((begins_ms - now_ms) / 1_000));
+        let text = format!("{name} is not valid yet, and begins only in {wait}");
+        findings.wrong("certificate", text, &format!("check this host's clock, and then {RENEW}"));
+    } else if left.is_zero() {
         let ago = Duration::from_secs(now_ms.saturating_sub(expires_ms) / 1_000);
         let text = format!("{name} expired {} ago", format_duration(ago));
         findings.wrong("certificate", text, RENEW);
@@ -114,8 +136,8 @@ pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> 
         ("InvalidContentType", "this port has no TLS: give another one, or a URL without TLS"),
         ("certificate expired", "renew the server's certificate, or correct this host's clock"),
         ("Expired", "renew the server's certificate, or correct this host's clock"),
-        ("not valid yet", "correct this host's clock, or wait until the certificate becomes valid"),
-        ("NotValidYet", "correct this host's clock, or wait until the certificate becomes valid"),
+        ("not valid yet", NOT_VALID_YET),
+        ("NotValidYet", NOT_VALID_YET),
         ("UnknownIssuer", trust),
         ("not valid for name", "use one of the certificate's names in the URL"),
         ("NotValidForName", "use one of the certificate's names in the URL"),

@@ -74,3 +74,54 @@ fn a_damaged_key_is_named_and_not_replaced() {
     assert!(error.contains(CA_KEY_FILE) && !error.contains("secret"), "{error}");
     assert_eq!(fs::read_to_string(path).unwrap(), "secret");
 }
+
+/// Replaces the certificate at `path` with one that is valid in these years.
+fn replace_with_years(path: &Path, years: Range<i32>) -> Range<u64> {
+    let mut params = CertificateParams::new(["hub".to_owned()]).unwrap();
+    params.not_before = rcgen::date_time_ymd(years.start, 1, 1);
+    params.not_after = rcgen::date_time_ymd(years.end, 1, 1);
+    let pem = params.self_signed(&KeyPair::generate().unwrap()).unwrap().pem();
+    fs::write(path, &pem).unwrap();
+    validity_of(&pem).unwrap()
+}
+
+#[test]
+fn a_certificate_from_the_future_is_replaced_by_one_that_is_valid_by_both_clocks() {
+    let dir = tempfile::tempdir().unwrap();
+    let authority = CertificateAuthority::open(dir.path()).unwrap();
+    fs::create_dir(dir.path().join("page")).unwrap();
+    let future_ms = replace_with_years(&dir.path().join("page").join(CERTIFICATE_FILE), 2200..2201);
+    let mut page = authority.certificate("page").unwrap();
+    page.names.insert("hub".to_owned());
+    assert!(page.is_due());
+    authority.renew(&mut page).unwrap();
+    let validity_ms = page.validity_ms.clone().unwrap();
+    assert!(validity_ms.contains(&now_ms()) && validity_ms.end == future_ms.end && !page.is_due());
+
+    page.validity_ms = Some(now_ms() - 62 * DAY_MS..future_ms.end);
+    assert!(page.is_due());
+    authority.renew(&mut page).unwrap();
+    assert!(page.validity_ms.unwrap().end <= now_ms() + VALIDITY_MS);
+}
+
+#[test]
+fn a_ca_that_was_made_under_a_wrong_clock_becomes_valid_and_keeps_its_key() {
+    let dir = tempfile::tempdir().unwrap();
+    let pem = || CertificateAuthority::open(dir.path()).unwrap().pem;
+    let key = || fs::read(dir.path().join(CA_KEY_FILE)).unwrap();
+    pem();
+    let first_key = key();
+    for years in [2200..2220, 1970..1990] {
+        replace_with_years(&dir.path().join(CA_FILE), years);
+        let corrected = pem();
+        assert!(validity_of(&corrected).unwrap().contains(&now_ms()));
+        assert_eq!((pem(), key()), (corrected, first_key.clone()));
+    }
+}
+
+#[test]
+fn serial_numbers_are_long_and_differ_within_a_millisecond() {
+    let serial = || params(Vec::new(), VALIDITY_MS, None).unwrap().serial_number.unwrap();
+    let serials: BTreeSet<_> = (0..100).map(|_| serial().to_bytes()).collect();
+    assert!(serials.len() == 100 && serials.iter().all(|serial| serial.len() == 16));
+}

@@ -11,7 +11,7 @@ fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
         (now_ms - DAY_MS, Status::Wrong, "expired 24 h ago"),
     ] {
         let mut findings = Findings::default();
-        check_expiry("the broker's certificate", expires_ms, now_ms, &mut findings);
+        check_validity("the broker's certificate", 0..expires_ms, now_ms, &mut findings);
         let finding = &findings.all()[0];
         assert_eq!(finding.status, status);
         assert!(finding.text.contains(words), "{}", finding.text);
@@ -30,6 +30,26 @@ fn on_a_hub_the_certificate_for_other_hosts_is_checked() {
     check_hub_file(&file, u64::MAX, &mut findings);
     let [finding] = findings.all() else { panic!("{findings:?}") };
     assert!(finding.status == Status::Wrong && finding.text.contains("hub"), "{finding:?}");
+}
+
+#[test]
+fn each_certificate_of_a_hub_that_begins_in_the_future_is_named() {
+    let dir = tempfile::tempdir().unwrap();
+    let files = ["broker/certificate.pem", "page/certificate.pem", "authority.pem"];
+    let files = files.map(|file| dir.path().join(file));
+    for file in &files {
+        std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+        // It is valid from 1975.
+        let made = rcgen::generate_simple_self_signed(["hub".to_owned()]).unwrap();
+        std::fs::write(file, made.cert.pem()).unwrap();
+    }
+    let mut findings = Findings::default();
+    check_hub_file(&files[0], 0, &mut findings);
+    assert_eq!(findings.all().len(), 3);
+    for (finding, name) in findings.all().iter().zip(["other hosts", "dashboard", "CA"]) {
+        let is_named = finding.text.contains(&format!("{name} is not valid yet"));
+        assert!(finding.status == Status::Wrong && is_named, "{finding:?}");
+    }
 }
 
 #[test]
