@@ -199,8 +199,15 @@ impl<'a> Array<'a> {
                 item = item.with_fact(fact, text);
             }
         }
+        let mut remedy = remedy.to_owned();
         item = match (state, counts) {
             (ItemState::Failed, Some((disks, active))) if self.status == "active" => {
+                // Some arrays, such as the system arrays of QNAP, are degraded by design.
+                remedy += &format!(
+                    ". To ignore {0} on all hosts, set `enabled = false` under \
+                     `[default.states.\"raid:{0}\"]` in the rules file",
+                    self.name
+                );
                 // Each missing disk adds two to the severity, and a running rebuild subtracts one.
                 // If the rebuild fails, the severity rises again, which sends a new notification.
                 item.with_problem(
@@ -212,7 +219,8 @@ impl<'a> Array<'a> {
             (ItemState::Warning, _) => item.with_problem("has a failed member", 0),
             _ => item,
         };
-        let text = parts.join(", ") + remedy;
+        let room = Item::MAX_TEXT.saturating_sub(remedy.len());
+        let text = format!("{:.room$}{remedy}", parts.join(", "));
         if text.is_empty() { item } else { item.with_text(&text) }
     }
 }

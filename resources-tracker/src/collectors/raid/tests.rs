@@ -15,6 +15,16 @@ fn mirror(members: &str, rest: &str) -> String {
 const REBUILD: &str =
     "[2/1] [U_]\n      [==>......]  recovery = 12.6% (38912/306176) finish=0.5min speed=7782K/sec";
 
+const IGNORE: &str = ". To ignore md0 on all hosts, set `enabled = false` under \
+                      `[default.states.\"raid:md0\"]` in the rules file";
+
+#[test]
+fn many_failed_members_do_not_displace_the_way_to_ignore_an_array() {
+    let members: String = (0..20).map(|at| format!("sd{at}[{at}](F) ")).collect();
+    let [item] = fuzz(&mirror(&members, "[24/4]")).items.try_into().unwrap();
+    assert!(item.text.unwrap().ends_with(IGNORE));
+}
+
 #[test]
 fn a_mirror_is_failed_from_the_loss_of_a_member_until_it_is_whole() {
     let (_root, mut host) = Host::with_files(&[]);
@@ -34,6 +44,7 @@ fn a_mirror_is_failed_from_the_loss_of_a_member_until_it_is_whole() {
     ] {
         host.write("/proc/mdstat", &mirror(members, rest));
         let [item] = raid.read(&mut host).unwrap().try_into().unwrap();
+        let text = if state == Failed { text + IGNORE } else { text };
         assert_eq!((item.state, &*item.text.unwrap_or_default()), (Some(state), &*text));
     }
     host.write("/sys/fs/cgroup/cgroup.events", "");
