@@ -22,6 +22,9 @@ const LAST_REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 const HEADER_BYTES: usize = 8;
 
+/// The highest group that every kernel accepts in `ping_group_range`.
+const MAX_GROUP: u64 = i32::MAX as u64;
+
 type Token = [u8; 16];
 
 pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Result<(), Status> {
@@ -144,11 +147,22 @@ fn cause_of_socket(error: io::Error) -> Status {
     if error.kind() != ErrorKind::PermissionDenied {
         return cause(error);
     }
-    no_local_socket(
+    let last = last_group(&std::fs::read_to_string("/proc/self/gid_map").unwrap_or_default());
+    no_local_socket(&format!(
         "this host does not allow ping; to allow it for good, run on the host: echo \
-         'net.ipv4.ping_group_range = 0 2147483647' | sudo tee /etc/sysctl.d/60-ping.conf && sudo \
+         'net.ipv4.ping_group_range = 0 {last}' | sudo tee /etc/sysctl.d/60-ping.conf && sudo \
          sysctl -p /etc/sysctl.d/60-ping.conf",
-    )
+    ))
+}
+
+/// The highest group with which `ping_group_range` can end. In a user namespace, such as an
+/// unprivileged LXC guest, the kernel accepts only a group that `gid_map` lists.
+fn last_group(gid_map: &str) -> u64 {
+    let last = gid_map.lines().filter_map(|line| {
+        let mut numbers = line.split_whitespace().flat_map(str::parse::<u64>);
+        (numbers.next()? + numbers.last()?).checked_sub(1)
+    });
+    last.max().unwrap_or(MAX_GROUP).min(MAX_GROUP)
 }
 
 fn request(is_v6: bool, sequence: u16, token: &Token) -> Vec<u8> {

@@ -36,3 +36,16 @@ async fn a_reply_counts_once_and_only_with_its_sequence_and_payload() {
         assert_eq!(series.round_trips.len(), replies, "{packet:?}");
     }
 }
+
+#[test]
+fn the_range_in_the_remedy_ends_with_a_group_that_exists() {
+    for (gid_map, last) in [
+        ("         0          0 4294967295\n", 2_147_483_647),
+        ("         0     100000      65536\n", 65_535),
+        ("45 100045 65491\n0 100000 44\n44 44 1\n", 65_535),
+        ("0 1000 1\n", 0),
+        ("", 2_147_483_647),
+    ] {
+        assert_eq!(last_group(gid_map), last, "{gid_map}");
+    }
+}
