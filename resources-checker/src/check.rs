@@ -1,13 +1,16 @@
 //! Defines a [`Check`]: its target, its timing, and what it expects.
 
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use resources_model::checks::Expiry;
 use resources_model::contract::DisplayName;
 
 use crate::outcome::{Cause, CauseKind, Outcome, Status};
 use crate::probe::Probe;
+use crate::probe::budget::BUDGET;
 
 /// One check from the checks file. Two checks are equal if their settings, including the contents
 /// of the files that they name, are equal.
@@ -42,9 +45,15 @@ impl Check {
         self.name == other.name && *self == Self { display_name, group, ..other.clone() }
     }
 
-    /// Makes one attempt, which ends within the timeout.
+    /// Makes one attempt, which ends within the timeout. Before that, it may wait for memory for an
+    /// interval, or for the timeout if that is longer. A panic makes only this check unknown.
     pub async fn attempt(&self) -> Outcome {
-        let mut outcome = self.probe.attempt(self.timeout).await;
+        let max_wait = self.every.max(self.timeout);
+        let attempt = Box::pin(self.probe.attempt(self.timeout, max_wait, &BUDGET));
+        let mut outcome = AssertUnwindSafe(attempt).catch_unwind().await.unwrap_or_else(|_| {
+            Status::Unknown("an internal error ended the attempt; see the checker's log".into())
+                .into()
+        });
         self.mark_slow(&mut outcome);
         outcome
     }
@@ -76,6 +85,14 @@ impl Check {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn an_attempt_that_panics_is_unknown() {
+        // No file can set this timeout, which overflows the clock.
+        let check = Check { timeout: Duration::MAX, ..Check::from_url("tcp://[::1]:1").unwrap() };
+        let status = check.attempt().await.status;
+        assert!(matches!(status, Status::Unknown(it) if it.as_str().contains("internal error")));
+    }
 
     #[test]
     fn only_a_pass_above_the_threshold_is_slow() {

@@ -67,7 +67,7 @@ impl Format for ChecksFile {
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
-        let Ok(whole) = DeTable::parse(text) else { return Vec::new() };
+        let Some(whole) = resources_service::nesting::parse(text) else { return Vec::new() };
         let table = |name| whole.get_ref().get(name).and_then(|value| value.get_ref().as_table());
         let checks = table("check").into_iter().flat_map(DeTable::values);
         let tables = checks.filter_map(|check| check.get_ref().as_table()).chain(table("default"));
@@ -223,7 +223,9 @@ fn misplaced(name: &str, value: &DeValue<'_>) -> String {
 /// Finds the word in `known` of which `word` seems to be a misspelling.
 fn nearest<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let word = word.to_ascii_lowercase();
-    let distances = known.into_iter().map(|it| (strsim::damerau_levenshtein(&word, it), it));
+    // The distance needs a table of both lengths, so skip a word that is too long to be near.
+    let known = known.into_iter().filter(|it| word.len() <= 3 * it.len());
+    let distances = known.map(|it| (strsim::damerau_levenshtein(&word, it), it));
     distances.filter(|(distance, it)| *distance <= it.len() / 3).min().map(|(_, it)| it)
 }
 

@@ -3,6 +3,7 @@
 //!
 //! Whether a failed attempt is retried, and when, is decided in the module `schedule`.
 
+pub(crate) mod budget;
 pub(crate) mod content;
 pub(crate) mod dns;
 pub(crate) mod expectation;
@@ -21,11 +22,13 @@ mod trace;
 mod uplink;
 
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt as _;
-use tokio::time::timeout_at;
+use tokio::time::{Instant, timeout_at};
 
+use self::budget::{Budget, Lease, Turn};
 use self::route::Route;
 use self::trace::Trace;
 use crate::outcome::{Outcome, Status};
@@ -36,6 +39,7 @@ pub(crate) struct Probe {
     pub(crate) route: Route,
     pub(crate) kind: Kind,
     pub(crate) certificate_days: Option<u16>,
+    pub(crate) turn: Turn,
 }
 
 #[derive(PartialEq)]
@@ -55,8 +59,30 @@ impl fmt::Debug for Probe {
 }
 
 impl Probe {
-    pub(crate) async fn attempt(&self, timeout: Duration) -> Outcome {
-        let mut trace = Trace::new(timeout);
+    /// Makes one attempt. If `budget` has no room for the response, it waits and starts over. The
+    /// wait is not part of `timeout` or of the response time, and ends after `max_wait`.
+    pub(crate) async fn attempt(
+        &self,
+        timeout: Duration,
+        max_wait: Duration,
+        budget: &'static Budget,
+    ) -> Outcome {
+        let (until, mut refused) = (Instant::now() + max_wait, None);
+        loop {
+            let lease = match Lease::take(budget, &self.turn, refused, until).await {
+                Ok(lease) => Arc::new(lease),
+                Err(status) => return status.into(),
+            };
+            let outcome = self.call(Trace::new(timeout, Arc::clone(&lease))).await;
+            // A reservation is the largest lease of its pool, so each pool refuses at most once.
+            refused = lease.end();
+            if refused.is_none() {
+                return outcome;
+            }
+        }
+    }
+
+    async fn call(&self, mut trace: Trace) -> Outcome {
         trace.certificate_days = self.certificate_days;
         let (route, deadline) = (&self.route, trace.deadline);
         // Box the attempt's large future, so that its memory is allocated only while the attempt

@@ -13,6 +13,7 @@
 //! To keep these waits short, other checks are run ahead of their schedule. Those that are run to
 //! find out whether the network works are called *controls*.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -165,11 +166,12 @@ pub(crate) struct Schedule {
 impl Schedule {
     /// Replaces the checks. An unchanged check keeps its result and its schedule.
     pub(crate) fn set(&mut self, checks: &[Check], now_ms: u64) {
-        let mut before = std::mem::take(&mut self.slots);
+        let before = self.slots.drain(..).map(|slot| (slot.check.name.clone(), slot));
+        let mut before: HashMap<_, _> = before.collect();
         let mut due_ms = now_ms;
         for check in checks {
-            let slot = match before.iter().position(|slot| slot.check.runs_like(check)) {
-                Some(at) => Slot { displayed: Arc::new(check.clone()), ..before.swap_remove(at) },
+            let slot = match before.remove(&check.name).filter(|it| it.check.runs_like(check)) {
+                Some(slot) => Slot { displayed: Arc::new(check.clone()), ..slot },
                 None => {
                     due_ms += PACE_MS;
                     let check = Arc::new(check.clone());

@@ -61,7 +61,7 @@ impl Checker {
     /// Runs the checks until `stop`.
     ///
     /// # Errors
-    /// When an attempt has panicked.
+    /// When the runtime has cancelled an attempt's task.
     pub fn run(self, stop: CancellationToken) -> BoxFuture<'static, Result<(), Failure>> {
         // Boxed, so that the service is compiled once here, and not again in each crate that awaits
         // it.

@@ -2,6 +2,8 @@
 //! Those checks are added to the ones in the operator's file (the checks file that is written by
 //! hand), and never change them.
 
+use std::collections::HashSet;
+
 use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, overlay};
 use toml::{Table, Value};
 
@@ -27,8 +29,9 @@ impl Editable for ChecksFile {
         let checks = checks.as_table().ok_or_else(|| {
             EditError::at(&[CHECK], "checks are a table in which each check has a name")
         })?;
+        let taken = lower_case_names(&operator);
         for (name, check) in checks {
-            if has_check(&operator, name) {
+            if taken.contains(&name.to_ascii_lowercase()) {
                 let reason = format!(
                     "the checks file already has a check called {name}; choose another name, or \
                      remove one of them"
@@ -52,7 +55,8 @@ impl Editable for ChecksFile {
 
     fn remove_conflicts(operator: &Table, dashboard: &mut Table) {
         if let Some(Value::Table(checks)) = dashboard.get_mut(CHECK) {
-            checks.retain(|name, _| !has_check(operator, name));
+            let taken = lower_case_names(operator);
+            checks.retain(|name, _| !taken.contains(&name.to_ascii_lowercase()));
         }
     }
 
@@ -85,9 +89,9 @@ fn key_at(path: &[&str]) -> Option<&'static Key> {
     }
 }
 
-fn has_check(file: &Table, name: &str) -> bool {
-    let mut names = file.get(CHECK).and_then(Value::as_table).into_iter().flat_map(Table::keys);
-    names.any(|other| other.eq_ignore_ascii_case(name))
+fn lower_case_names(file: &Table) -> HashSet<String> {
+    let names = file.get(CHECK).and_then(Value::as_table).into_iter().flat_map(Table::keys);
+    names.map(|name| name.to_ascii_lowercase()).collect()
 }
 
 #[cfg(test)]

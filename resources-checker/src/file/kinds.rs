@@ -16,6 +16,7 @@ use rustls::pki_types::ServerName;
 use super::keys::{Keys, Value};
 use super::target::{Scheme, Target};
 use super::{conditions, proxy, request};
+use crate::probe::budget::Turn;
 use crate::probe::content::Content;
 use crate::probe::dns::{self, Dns};
 use crate::probe::expectation::Pattern;
@@ -156,7 +157,8 @@ pub(super) fn probe(
         }
         Scheme::Dns => Kind::Dns(Box::new(question(&target.query_name, keys)?)),
     };
-    Ok(Probe { route, kind, certificate_days: settings.certificate_days.flatten() })
+    let certificate_days = settings.certificate_days.flatten();
+    Ok(Probe { route, kind, certificate_days, turn: Turn::default() })
 }
 
 fn route(target: &Target, keys: &Keys<'_>, settings: &Inherited) -> Result<Route, SpannedError> {

@@ -1,5 +1,6 @@
 //! Parses the keys of an HTTP check.
 
+use std::collections::HashSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -90,7 +91,7 @@ fn statuses(value: Value<'_>) -> Result<RangeInclusive<u16>, String> {
 fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, SpannedError> {
     let remedy = || "write a table such as { Accept = \"text/html\" }".to_owned();
     let entries = keys.read("headers", |value| value.entries().ok_or_else(remedy))?;
-    let mut headers = Vec::new();
+    let (mut headers, mut names) = (Vec::new(), HashSet::new());
     for (name, value) in entries.unwrap_or_default() {
         let reject = |reason: &str| value.error("headers", reason);
         let name = HeaderName::try_from(name)
@@ -98,7 +99,7 @@ fn headers(keys: &Keys<'_>) -> Result<Vec<(HeaderName, HeaderValue)>, SpannedErr
         if [CONTENT_LENGTH, TRANSFER_ENCODING].contains(&name) {
             return Err(reject(&format!("{name} is set automatically from `body`; remove it")));
         }
-        if headers.iter().any(|(other, _)| *other == name) {
+        if !names.insert(name.as_str().to_owned()) {
             return Err(reject(&format!("{name} appears twice; remove one")));
         }
         let secret = value.secret().map_err(|reason| reject(&reason))?;

@@ -3,16 +3,18 @@
 use std::sync::Arc;
 
 use resources_model::quantity::size;
-use resources_model::text::without_mark;
-use serde_json::Value;
 
+use super::budget::Lease;
 use super::expectation::{Mismatch, Pattern};
-use super::json::Field;
+use super::json::{Field, document};
 use super::trace::unknown;
 use crate::outcome::Status;
 
 /// A longer body is searched on another thread, so that it delays no other check.
 const SHORT_BYTES: usize = 8 * 1024;
+
+/// One byte of a body becomes at most this many in UTF-8.
+pub(super) const DECODED_FACTOR: usize = 3;
 
 #[derive(PartialEq)]
 pub(crate) struct Content {
@@ -36,35 +38,42 @@ impl Content {
     pub(super) fn describe(&self) -> impl Iterator<Item = String> {
         let contains = self.contains.iter().map(|text| format!("the text {text:?}"));
         let lacks = self.lacks.iter().map(|text| format!("not the text {text:?}"));
-        let matches = self.matches.iter().map(|it| format!("a match of {:?}", it.0.as_str()));
+        let matches = self.matches.iter().map(|it| format!("a match of {:?}", it.0));
         let fields = self.fields.iter().map(|field| format!("JSON with {field}"));
         contains.chain(lacks).chain(matches).chain(fields)
     }
 
-    /// Checks `body`, and returns it with the first unmet expectation. `is_cut` means that the body
-    /// was truncated at the size limit.
-    pub(super) async fn examine(
-        self: &Arc<Self>,
-        body: Vec<u8>,
-        is_cut: bool,
-    ) -> Result<(Vec<u8>, Option<Mismatch>), Status> {
-        let (content, is_short) = (Arc::clone(self), body.len() <= SHORT_BYTES);
-        let examine = move || {
-            let mismatch = content.mismatch(&body, is_cut);
-            (body, mismatch)
-        };
-        if is_short {
-            return Ok(examine());
-        }
-        let examined = tokio::task::spawn_blocking(examine).await;
-        examined.map_err(|_| unknown("the search in the body was aborted"))
+    /// Whether `body` is examined so quickly that this needs no other thread.
+    pub(super) fn is_quick(&self, body: &[u8]) -> bool {
+        body.len() <= SHORT_BYTES && self.matches.is_empty() && self.fields.is_empty()
     }
 
-    /// Tests the body for expected and forbidden keywords, then for patterns and JSON conditions.
-    pub(super) fn mismatch(&self, body: &[u8], is_cut: bool) -> Option<Mismatch> {
-        let text = String::from_utf8_lossy(body);
-        let mismatch =
-            |cause: &str, step, is_final| Some(Mismatch { cause: cause.into(), step, is_final });
+    /// Returns the first expectation that `body` does not meet. `is_cut` means that the body was
+    /// truncated at the size limit.
+    pub(super) fn mismatch(
+        &self,
+        body: &[u8],
+        is_cut: bool,
+        lease: &Lease,
+    ) -> Result<Option<Mismatch>, Status> {
+        match str::from_utf8(body) {
+            Ok(text) => self.mismatch_in(text, is_cut, lease),
+            Err(_) => lease.during(DECODED_FACTOR * body.len(), || {
+                self.mismatch_in(&String::from_utf8_lossy(body), is_cut, lease)
+            })?,
+        }
+    }
+
+    /// Tests `text` for expected and forbidden keywords, then for patterns and JSON conditions.
+    fn mismatch_in(
+        &self,
+        text: &str,
+        is_cut: bool,
+        lease: &Lease,
+    ) -> Result<Option<Mismatch>, Status> {
+        let mismatch = |cause: &str, step, is_final| {
+            Ok(Some(Mismatch { cause: cause.into(), step, is_final }))
+        };
         if let Some(found) = self.lacks.iter().find(|it| text.contains(&***it)) {
             return mismatch(
                 "forbidden text found",
@@ -73,10 +82,12 @@ impl Content {
             );
         }
         let absent = self.contains.iter().find(|it| !text.contains(&***it));
-        let absent = absent.map(|it| format!("the response lacks the text {it:?}")).or_else(|| {
-            let pattern = self.matches.iter().find(|it| !it.0.is_match(&text))?;
-            Some(format!("the response does not match {:?}", pattern.0.as_str()))
-        });
+        let mut absent = absent.map(|it| format!("the response lacks the text {it:?}"));
+        for pattern in &self.matches {
+            if absent.is_none() && !pattern.is_match(text, lease)? {
+                absent = Some(format!("the response does not match {:?}", pattern.0));
+            }
+        }
         match (absent, is_cut) {
             (Some(step), false) => return mismatch("text missing", step, false),
             (Some(step), true) => {
@@ -90,20 +101,36 @@ impl Content {
                 let step = "`lacks` and `json` need the whole body; raise `max_body`".to_owned();
                 return mismatch(&format!("body larger than {}", self.limit()), step, true);
             }
-            (None, _) if self.fields.is_empty() => return None,
+            (None, _) if self.fields.is_empty() => return Ok(None),
             (None, _) => {}
         }
-        let json: Value = match serde_json::from_slice(without_mark(body)) {
-            Ok(json) => json,
-            Err(error) => {
+        let json = text.strip_prefix('\u{feff}').unwrap_or(text);
+        lease.during(document::MEMORY_FACTOR * json.len(), || {
+            if let Err(error) = document::validate(json) {
                 let step = format!("the JSON is invalid at line {} of the body", error.line());
                 return mismatch("body is not JSON", step, true);
             }
-        };
-        self.fields.iter().find_map(|field| field.mismatch(&json))
+            let mut results = self.fields.iter().map(|field| field.mismatch(json.trim(), lease));
+            results.find_map(Result::transpose).transpose()
+        })?
     }
 
     fn limit(&self) -> String {
         size(self.max_bytes as u64)
     }
+}
+
+/// Runs `work` on another thread, unless it `is_quick`. That thread keeps the lease, because it
+/// continues if the attempt times out.
+pub(super) async fn search<T: Send + 'static>(
+    is_quick: bool,
+    lease: &Arc<Lease>,
+    work: impl FnOnce(&Lease) -> Result<T, Status> + Send + 'static,
+) -> Result<T, Status> {
+    if is_quick {
+        return work(lease);
+    }
+    let lease = Arc::clone(lease);
+    let result = tokio::task::spawn_blocking(move || work(&lease)).await;
+    result.map_err(|_| unknown("the search in the body was aborted"))?
 }

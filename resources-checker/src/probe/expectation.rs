@@ -1,9 +1,19 @@
 //! Defines the types that the text conditions in `content` and the JSON conditions in `json` share.
 
-use regex_lite::Regex;
+use regex_lite::{Regex, RegexBuilder};
 
-use super::trace::{Trace, failed};
+use super::budget::Lease;
+use super::trace::{Trace, failed, unknown};
 use crate::outcome::Status;
+
+/// The length limit of a regular expression. The library limits its depth to 50.
+const MAX_PATTERN_BYTES: usize = 16 << 10;
+
+/// The library does not tell the size of a compiled expression, so these limits are tried in turn.
+const COMPILED_BYTES: [usize; 4] = [4 << 10, 32 << 10, 256 << 10, 1 << 20];
+
+/// The memory limit of one search.
+const MAX_SEARCH_BYTES: usize = 16 << 20;
 
 /// An expectation that a body does not meet.
 #[derive(Debug, PartialEq)]
@@ -23,19 +33,43 @@ impl Mismatch {
     }
 }
 
-/// A regular expression.
-pub(crate) struct Pattern(pub(super) Regex);
+/// The text of a regular expression. Ten characters can compile to megabytes, so it is compiled for
+/// each search, within the attempt's lease.
+#[derive(PartialEq)]
+pub(crate) struct Pattern(pub(super) Box<str>);
 
 impl Pattern {
+    /// Checks only the syntax. An expression beyond the limits makes its check unknown, and does
+    /// not invalidate the file with all other checks.
     pub(crate) fn new(text: &str) -> Result<Self, String> {
-        Regex::new(text).map(Self).map_err(|error| {
-            format!("{error}; correct the regular expression, or use `contains` for plain text")
-        })
+        // With a size limit of zero, a valid expression gets the same error as an empty one.
+        if text.len() <= MAX_PATTERN_BYTES
+            && let Err(error) = compile(text, 0)
+            && compile("", 0).err().as_ref() != Some(&error)
+        {
+            return Err(format!(
+                "{error}; correct the regular expression, or use `contains` for plain text"
+            ));
+        }
+        Ok(Self(text.into()))
+    }
+
+    pub(super) fn is_match(&self, text: &str, lease: &Lease) -> Result<bool, Status> {
+        for size in COMPILED_BYTES.into_iter().filter(|_| self.0.len() <= MAX_PATTERN_BYTES) {
+            let Ok(regex) = lease.during(2 * size, || compile(&self.0, size))? else { continue };
+            // A search has a slot for each group in each state.
+            let bytes = size * (regex.captures_len() + 3);
+            if bytes <= MAX_SEARCH_BYTES {
+                return lease.during(bytes, || regex.is_match(text));
+            }
+        }
+        Err(unknown(
+            "a regular expression in `matches` is too large; shorten it, lower its counts in {}, \
+             or write its groups as (?:…)",
+        ))
     }
 }
 
-impl PartialEq for Pattern {
-    fn eq(&self, other: &Self) -> bool {
-        self.0.as_str() == other.0.as_str()
-    }
+fn compile(pattern: &str, max_bytes: usize) -> Result<Regex, regex_lite::Error> {
+    RegexBuilder::new(pattern).size_limit(max_bytes).build()
 }

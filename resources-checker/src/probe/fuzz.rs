@@ -9,6 +9,7 @@ use resources_model::checks::host_of_target;
 use resources_service::reload::Format as _;
 use url::Url;
 
+use super::budget::Lease;
 use super::content::Content;
 use super::dns::{self, Dns, Reply};
 use super::expectation::Pattern;
@@ -16,7 +17,7 @@ use super::http::body::unpack;
 use super::http::charset::to_utf8;
 use super::http::cookies::Cookies;
 use super::http1::{Body, Head};
-use super::json::{Condition, Field};
+use super::json::{Condition, Field, document};
 use super::ping::sequence_of_reply;
 use super::tls::certificate::Fields;
 use super::tls::survey;
@@ -46,42 +47,49 @@ pub fn any_response(bytes: &[u8]) {
         fields: Field::new("a[0].b", Condition::OneOf([true.into()].into())).into_iter().collect(),
         max_bytes: 64,
     };
-    assert!(content.mismatch(bytes, true).is_some(), "a part of a body cannot prove `lacks`");
-    content.mismatch(bytes, false);
+    let lease = &Lease::detached();
+    let of_part = content.mismatch(bytes, true, lease);
+    assert_ne!(of_part, Ok(None), "a part of a body cannot prove `lacks`");
+    content.mismatch(bytes, false, lease).ok();
     for is_gzip in [false, true] {
-        assert!(unpack(bytes, is_gzip, false, 64).is_none_or(|(body, _)| body.len() <= 64));
+        let unpacked = unpack(bytes, is_gzip, false, 64, lease).ok().flatten();
+        assert!(unpacked.is_none_or(|(body, _)| body.len() <= 64));
     }
     for content_type in [b"text/html", bytes] {
-        assert!(str::from_utf8(&to_utf8(bytes.to_vec(), content_type, false)).is_ok());
+        let text = to_utf8(bytes.to_vec(), content_type, false, lease).unwrap_or_default();
+        assert!(str::from_utf8(&text).is_ok());
     }
     let name = "a.shop.test".try_into().expect("the name is valid");
     let is_for_name = Fields::parse(bytes).is_some_and(|it| it.is_for(&name));
     assert!(!is_for_name || bytes.to_ascii_lowercase().windows(9).any(|it| it == b"shop.test"));
     survey::choice(&mut { bytes }).now_or_never().expect("a slice never blocks");
-    response(bytes).now_or_never().expect("a slice never blocks");
+    response(bytes, lease).now_or_never().expect("a slice never blocks");
     for is_v6 in [false, true] {
         assert!(sequence_of_reply(bytes, is_v6, &[7; 16]).is_none() || bytes.ends_with(&[7; 16]));
     }
-    json(bytes);
+    json(bytes, lease);
     cookies(bytes);
     records(bytes);
 }
 
-async fn response(mut bytes: &[u8]) {
-    let Ok(head) = Head::read(&mut bytes).await else { return };
+async fn response(mut bytes: &[u8], lease: &Lease) {
+    let Ok(head) = Head::read(&mut bytes, lease).await else { return };
     let (rest, mut body) = (bytes.len(), Body { limit: 64, kept: Some(Vec::new()), count: 0 });
-    head.read_body(&Method::GET, &mut bytes, &mut body).await.ok();
+    head.read_body(&Method::GET, &mut bytes, &mut body, lease).await.ok();
     assert!((101..=999).contains(&head.status) && body.count <= rest);
     assert_eq!(body.kept.map(|it| it.len()), Some(body.count.min(64)));
 }
 
 /// Asserts that a condition and its opposite never both hold, and that the cause of a mismatch
 /// stays short, however large the body is.
-fn json(bytes: &[u8]) {
-    let Ok(json) = serde_json::from_slice(bytes) else { return };
+fn json(bytes: &[u8], lease: &Lease) {
+    let Some(json) = str::from_utf8(bytes).ok().filter(|it| document::validate(it).is_ok()) else {
+        return;
+    };
     for path in ["$", "a", "[0]"] {
         let holds = |condition| {
-            let mismatch = Field::new(path, condition).expect("the path is valid").mismatch(&json);
+            let field = Field::new(path, condition).expect("the path is valid");
+            let mismatch = field.mismatch(json.trim(), lease).expect("only `matches` can fail");
             assert!(mismatch.as_ref().is_none_or(|it| it.cause.len() <= 40), "{mismatch:?}");
             mismatch.is_none()
         };

@@ -25,6 +25,12 @@ use crate::outcome::{CauseKind, Status};
 
 const USER_AGENT: &str = concat!("resources-checker/", env!("CARGO_PKG_VERSION"));
 
+/// The limit of a check's own headers. A `HeaderMap` panics beyond 24,576.
+const MAX_HEADERS: usize = 1_000;
+
+/// The length limit of the URL to which a redirect leads.
+const MAX_URL_BYTES: usize = 64 * 1024;
+
 /// These headers describe the client and are not credentials, so they are also sent to another
 /// origin after a redirect.
 const PUBLIC_HEADERS: [HeaderName; 6] = [
@@ -85,6 +91,9 @@ impl Http {
         check_route: &Route,
         trace: &mut Trace,
     ) -> Result<(), Status> {
+        if self.headers.len() > MAX_HEADERS {
+            return Err(unknown(format!("more than {MAX_HEADERS} `headers`; remove some")));
+        }
         let mut hop = Hop {
             url: self.url.clone(),
             method: self.method.clone(),
@@ -237,7 +246,7 @@ impl Http {
     ) -> Result<Redirect, Status> {
         let head = match proxy {
             Some(proxy) => Box::pin(proxy.response(from, trace)).await?,
-            None => Head::read(from).await?,
+            None => Head::read(from, &trace.lease).await?,
         };
         trace.end();
         let status = head.status;
@@ -248,7 +257,7 @@ impl Http {
             // The charset of the header is unknown, so percent-encode its non-ASCII bytes as they
             // are, without decoding them.
             let location = percent_encode(location.as_bytes(), &AsciiSet::EMPTY).to_string();
-            let next = hop.url.join(&location).ok();
+            let next = hop.url.join(&location).ok().filter(|it| it.as_str().len() <= MAX_URL_BYTES);
             let next = next.filter(|url| matches!(url.scheme(), "http" | "https"));
             return Ok(Some((status, next.ok_or_else(bad_redirect)?)));
         }
@@ -287,6 +296,8 @@ impl Http {
                 "a redirect would send the body to another origin; write its target as `url`",
             ));
         }
+        // Each cookie may have a copy of the old URL's path, and the next request has the new URL.
+        trace.lease.add(hop.url.as_str().len() * hop.cookies.count() + 2 * url.as_str().len())?;
         hop.url = url;
         Ok(())
     }

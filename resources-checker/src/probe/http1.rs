@@ -9,6 +9,7 @@ use hyper::header::{self, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Method};
 use tokio::io::{AsyncBufRead, AsyncBufReadExt as _, AsyncReadExt as _};
 
+use super::budget::{Lease, make_room};
 use super::tls_error::connection_status;
 use super::trace::{failed, failed_as};
 use crate::outcome::{CauseKind, Status};
@@ -18,6 +19,12 @@ const MAX_HEAD_BYTES: usize = 300 * 1024;
 
 /// The size limit of a chunk's header line, including its extensions.
 const MAX_CHUNK_LINE_BYTES: usize = 16 * 1024;
+
+/// A line is read in pieces of this size, so that a long one is in the lease before it ends.
+const PIECE_BYTES: usize = 16 * 1024;
+
+/// The memory that a header takes in addition to its text.
+const HEADER_OVERHEAD_BYTES: usize = 200;
 
 /// The headers that a check needs. All others are dropped.
 const KEPT: [&str; 9] = [
@@ -58,7 +65,7 @@ pub(super) struct Head {
 
 impl Head {
     /// Reads the status and the headers. Skips interim responses, and reads nothing of the body.
-    pub(super) async fn read(from: &mut impl Input) -> Result<Self, Status> {
+    pub(super) async fn read(from: &mut impl Input, lease: &Lease) -> Result<Self, Status> {
         // Reject other protocols early, as they may never send a line ending.
         let start = from.fill_buf().await.or_else(|error| nothing_at_end(&error))?;
         if !start.trim_ascii_start().iter().zip(b"HTTP/").all(|(a, b)| a.eq_ignore_ascii_case(b)) {
@@ -66,13 +73,15 @@ impl Head {
         }
         let mut budget = MAX_HEAD_BYTES;
         loop {
-            let first = line(from, &mut budget).await?.ok_or_else(no_response)?;
+            let first = line(from, &mut budget, lease).await?.ok_or_else(no_response)?;
             if first.trim_ascii().is_empty() {
                 continue;
             }
             let status = status_of(&first).ok_or_else(not_http)?;
             let mut lines: Vec<Vec<u8>> = Vec::new();
-            while let Some(line) = line(from, &mut budget).await?.filter(|it| !it.is_empty()) {
+            while let Some(line) = line(from, &mut budget, lease).await?.filter(|it| !it.is_empty())
+            {
+                lease.add(line.len() + HEADER_OVERHEAD_BYTES)?;
                 match lines.last_mut() {
                     Some(folded) if matches!(line[0], b' ' | b'\t') => folded.extend(line),
                     _ => lines.push(line),
@@ -86,9 +95,9 @@ impl Head {
     }
 
     /// The comma-separated values of a header, in lower case.
-    pub(super) fn list(&self, name: HeaderName) -> Vec<String> {
+    pub(super) fn list(&self, name: HeaderName) -> impl DoubleEndedIterator<Item = String> {
         let lines = self.headers.get_all(name).into_iter().filter_map(|it| it.to_str().ok());
-        lines.flat_map(|line| line.split(',')).map(|it| it.trim().to_ascii_lowercase()).collect()
+        lines.flat_map(|line| line.split(',')).map(|it| it.trim().to_ascii_lowercase())
     }
 
     /// Reads the body that follows this head into `body`, up to its limit.
@@ -97,21 +106,21 @@ impl Head {
         method: &Method,
         from: &mut impl Input,
         body: &mut Body,
+        lease: &Lease,
     ) -> Result<(), Status> {
         if method == Method::HEAD || matches!(self.status, 101 | 204 | 304) {
             return Ok(());
         }
         let incomplete = || failed("body incomplete");
-        if self.list(header::TRANSFER_ENCODING).iter().any(|it| it == "chunked") {
-            return body.read_chunks(from).await.ok_or_else(incomplete);
+        if self.list(header::TRANSFER_ENCODING).any(|it| it == "chunked") {
+            return body.read_chunks(from, lease).await.ok_or_else(incomplete);
         }
-        let lengths = self.list(header::CONTENT_LENGTH);
-        let mut lengths = lengths.iter().filter_map(|it| it.parse::<u64>().ok());
-        let length = lengths.next();
-        if lengths.any(|other| Some(other) != length) {
+        let lengths = || self.list(header::CONTENT_LENGTH).filter_map(|it| it.parse::<u64>().ok());
+        let length = lengths().next();
+        if lengths().any(|other| Some(other) != length) {
             return Err(failed("the response has conflicting Content-Length headers"));
         }
-        match (body.read(from, length.unwrap_or(u64::MAX)).await, length) {
+        match (body.read(from, length.unwrap_or(u64::MAX), lease).await, length) {
             // A body without a length must end with an orderly close, as a reset may have truncated
             // it.
             (Ok(()), _) | (Err(ErrorKind::UnexpectedEof), None) => Ok(()),
@@ -140,11 +149,21 @@ fn nothing_at_end<T: Default>(error: &std::io::Error) -> Result<T, Status> {
 
 /// Reads a line of at most `budget` bytes, and subtracts its length. Returns it without its ending,
 /// or `None` if the connection was closed before it began.
-async fn line(from: &mut impl Input, budget: &mut usize) -> Result<Option<Vec<u8>>, Status> {
+async fn line(
+    from: &mut impl Input,
+    budget: &mut usize,
+    lease: &Lease,
+) -> Result<Option<Vec<u8>>, Status> {
     let mut line = Vec::new();
-    let read = from.take(*budget as u64).read_until(b'\n', &mut line).await;
-    read.or_else(|error| nothing_at_end(&error))?;
-    *budget -= line.len();
+    loop {
+        let read = from.take(PIECE_BYTES.min(*budget) as u64).read_until(b'\n', &mut line).await;
+        let count = read.or_else(|error| nothing_at_end(&error))?;
+        *budget -= count;
+        if count < PIECE_BYTES || line.ends_with(b"\n") {
+            break;
+        }
+        lease.add(count)?;
+    }
     match line.pop() {
         Some(b'\n') => {
             while line.pop_if(|byte| *byte == b'\r').is_some() {}
@@ -179,7 +198,12 @@ pub(super) struct Body {
 }
 
 impl Body {
-    async fn read(&mut self, from: &mut impl Input, length: u64) -> Result<(), ErrorKind> {
+    async fn read(
+        &mut self,
+        from: &mut impl Input,
+        length: u64,
+        lease: &Lease,
+    ) -> Result<(), ErrorKind> {
         let mut from = from.take(length);
         while from.limit() > 0 && self.count <= self.limit {
             let data = from.fill_buf().await.map_err(|error| error.kind())?;
@@ -188,6 +212,8 @@ impl Body {
                 return Err(ErrorKind::UnexpectedEof);
             }
             if let Some(kept) = &mut self.kept {
+                lease.add(count).map_err(|_| ErrorKind::OutOfMemory)?;
+                make_room(kept, count);
                 kept.extend_from_slice(&data[..count.min(self.limit - self.count)]);
             }
             self.count += count;
@@ -197,16 +223,16 @@ impl Body {
     }
 
     /// Reads a chunked body, without waiting for the trailers.
-    async fn read_chunks(&mut self, from: &mut impl Input) -> Option<()> {
+    async fn read_chunks(&mut self, from: &mut impl Input, lease: &Lease) -> Option<()> {
         while self.count <= self.limit {
             let (mut budget, mut size) = (MAX_CHUNK_LINE_BYTES, Vec::new());
             while size.is_empty() {
-                size = line(from, &mut budget).await.ok()??;
+                size = line(from, &mut budget, lease).await.ok()??;
             }
             let digits = size.split(|byte| *byte == b';').next()?.trim_ascii();
             match u64::from_str_radix(str::from_utf8(digits).ok()?, 16).ok()? {
                 0 => break,
-                length => self.read(from, length).await.ok()?,
+                length => self.read(from, length, lease).await.ok()?,
             }
         }
         Some(())

@@ -1,12 +1,20 @@
 //! Evaluates conditions on the fields of a JSON body. The cause that is reported for a failure
 //! never quotes a value from the body.
 
+pub(super) mod document;
+
 use std::cmp::Ordering;
 use std::fmt;
 
 use serde_json::{Number, Value};
 
+use super::budget::Lease;
 use super::expectation::{Mismatch, Pattern};
+use crate::outcome::Status;
+
+/// A [`Value`] and its text need at most this many times the length of the text that it was parsed
+/// from. The worst case is a chain of objects with one key each.
+const TREE_FACTOR: usize = 140;
 
 /// The maximum length of a path. A cause includes it, and must fit into an item's text.
 const MAX_PATH_BYTES: usize = 200;
@@ -55,32 +63,37 @@ impl Field {
         Ok(Self { path: path.into(), steps: steps.into(), condition })
     }
 
-    pub(super) fn mismatch(&self, json: &Value) -> Option<Mismatch> {
-        let found = self.steps.iter().try_fold(json, |value, step| match value {
-            Value::Array(items) => items.get(step.parse::<usize>().ok()?),
-            _ => value.get(&**step),
-        });
+    /// Tests the document `json`, which must be valid, and have no whitespace around it.
+    pub(super) fn mismatch(&self, json: &str, lease: &Lease) -> Result<Option<Mismatch>, Status> {
+        let found = self.steps.iter().try_fold(json, |json, step| document::child(json, step));
         let mut remedy = "";
         let flaw = match found {
-            Some(found) => self.condition.flaw(found)?,
-            None if self.condition == Condition::Exists(false) => return None,
+            Some(found) => self.condition.flaw(found, lease)?,
+            None if self.condition == Condition::Exists(false) => None,
             None => {
                 // The user may have meant an operator: the table form reads
                 // `json = { count = { above = 1 } }` as the field `count.above`.
                 if self.steps.last().is_some_and(|last| OPERATORS.contains(&&**last)) {
                     remedy = "; operators need the list form, json = [{ path = \"a\", above = 1 }]";
                 }
-                "missing"
+                Some("missing")
             }
         };
-        let step = format!("the body does not have {self}{remedy}");
-        Some(Mismatch { cause: format!("JSON field {} {flaw}", self.path), step, is_final: true })
+        Ok(flaw.map(|flaw| Mismatch {
+            cause: format!("JSON field {} {flaw}", self.path),
+            step: format!("the body does not have {self}{remedy}"),
+            is_final: true,
+        }))
     }
 }
 
 impl Condition {
-    /// Describes what is wrong with `found`, as the end of a cause; `None` if the condition holds.
-    fn flaw(&self, found: &Value) -> Option<&'static str> {
+    /// Describes what is wrong with the value `json`, as the end of a cause; `None` if the
+    /// condition holds.
+    fn flaw(&self, json: &str, lease: &Lease) -> Result<Option<&'static str>, Status> {
+        let parse = || serde_json::from_str::<Value>(json).unwrap_or_default();
+        // Expected values are scalars, so an empty array can stand for any array or object.
+        let found = &if json.starts_with(['[', '{']) { Value::Array(Vec::new()) } else { parse() };
         let compare = |bound, accepts: fn(Ordering) -> bool, flaw| match number_in(found) {
             Some(number) => (order(&number, bound).is_some_and(accepts), flaw),
             None => (false, "is not a number"),
@@ -102,19 +115,24 @@ impl Condition {
             Self::Exists(is_wanted) => (*is_wanted, "is present"),
             Self::Length(condition) => {
                 let length = match found {
-                    Value::Array(items) => items.len(),
-                    Value::Object(fields) => fields.len(),
+                    Value::Array(_) => document::length(json),
                     Value::String(text) => text.chars().count(),
-                    _ => return Some("has no length"),
+                    _ => return Ok(Some("has no length")),
                 };
-                (condition.flaw(&length.into()).is_none(), "has the wrong length")
+                (condition.flaw(&length.to_string(), lease)?.is_none(), "has the wrong length")
             }
-            Self::Matches(pattern) => match found {
-                Value::String(text) => (pattern.0.is_match(text), "does not match"),
-                other => (pattern.0.is_match(&other.to_string()), "does not match"),
-            },
+            Self::Matches(pattern) => {
+                let is_match = match found {
+                    Value::String(text) => pattern.is_match(text, lease),
+                    // The pattern sees compact JSON with sorted keys, which needs the tree.
+                    _ => lease.during(json.len().saturating_mul(TREE_FACTOR), || {
+                        pattern.is_match(&parse().to_string(), lease)
+                    })?,
+                };
+                (is_match?, "does not match")
+            }
         };
-        (!holds).then_some(flaw)
+        Ok((!holds).then_some(flaw))
     }
 }
 
@@ -162,7 +180,7 @@ impl fmt::Display for Condition {
             Self::AtMost(bound) => write!(f, "<= {bound}"),
             Self::Exists(is_wanted) => f.write_str(if *is_wanted { "present" } else { "absent" }),
             Self::Length(condition) => write!(f, "of length {condition}"),
-            Self::Matches(pattern) => write!(f, "matching {:?}", pattern.0.as_str()),
+            Self::Matches(pattern) => write!(f, "matching {:?}", pattern.0),
         }
     }
 }

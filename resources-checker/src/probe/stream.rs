@@ -10,7 +10,8 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::client::TlsStream;
 
-use super::content::Content;
+use super::budget::{make_room, slow_search};
+use super::content::{Content, search};
 use super::http1::no_response;
 use super::route::Route;
 use super::starttls::StartTls;
@@ -90,7 +91,7 @@ impl Stream {
         let (mut response, limit) = (Vec::new(), self.content.max_bytes);
         loop {
             let is_first = response.is_empty();
-            response.reserve(512);
+            make_room(&mut response, 512);
             let count = match from.read_buf(&mut response).await {
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => 0,
                 read => read.map_err(|error| connection_status(&error))?,
@@ -101,11 +102,17 @@ impl Stream {
                 }
                 trace.end();
                 trace.begin(Phase::Transfer);
+                trace.timeout_status = Some(slow_search());
             }
+            trace.lease.add(count)?;
             let is_cut = response.len() > limit;
             response.truncate(limit);
+            let (content, is_quick) = (Arc::clone(&self.content), self.content.is_quick(&response));
             let mismatch;
-            (response, mismatch) = self.content.examine(response, is_cut).await?;
+            (mismatch, response) = search(is_quick, &trace.lease, move |lease| {
+                Ok((content.mismatch(&response, is_cut, lease)?, response))
+            })
+            .await?;
             match mismatch {
                 Some(mismatch) if !mismatch.is_final && count > 0 => {
                     trace.timeout_status = Some(failed(mismatch.cause));

@@ -1,9 +1,11 @@
 //! Tests checks against servers on loopback.
 
+mod budget;
 mod curl;
 mod dns;
 mod http;
 mod isolated;
+mod limits;
 mod route;
 mod tls;
 

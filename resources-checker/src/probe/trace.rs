@@ -13,6 +13,7 @@ use resources_service::now_ms;
 use rustix::io::Errno;
 use tokio::time::Instant;
 
+use super::budget::Lease;
 use crate::outcome::{Cause, CauseKind, Certificate, Outcome, Phases, Status};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -27,6 +28,7 @@ pub(crate) enum Phase {
 pub(crate) struct Trace {
     pub(super) deadline: Instant,
     pub(super) outcome: Outcome,
+    pub(super) lease: Arc<Lease>,
     /// The status to report if the current phase times out, instead of the default for the phase.
     pub(super) timeout_status: Option<Status>,
     pub(super) certificate_days: Option<u16>,
@@ -39,12 +41,13 @@ pub(crate) struct Trace {
 }
 
 impl Trace {
-    pub(super) fn new(timeout: Duration) -> Self {
+    pub(super) fn new(timeout: Duration, lease: Arc<Lease>) -> Self {
         let now = Instant::now();
         let (outcome, phase) = (Status::Passed.into(), Phase::Lookup);
         Self {
             deadline: now + timeout,
             outcome,
+            lease,
             timeout_status: None,
             certificate_days: None,
             called: Vec::new(),
@@ -57,7 +60,7 @@ impl Trace {
     /// A separate trace with the same deadline, for an extra connection whose times and steps do
     /// not count.
     pub(super) fn detached(&self) -> Self {
-        Self::new(self.time_left())
+        Self::new(self.time_left(), Arc::clone(&self.lease))
     }
 
     pub(super) fn begin(&mut self, phase: Phase) {

@@ -10,7 +10,8 @@ use hyper::header::{CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, TRANSFER_ENC
 
 use super::charset;
 use crate::outcome::Status;
-use crate::probe::content::Content;
+use crate::probe::budget::{Lease, make_room, slow_search};
+use crate::probe::content::{Content, search};
 use crate::probe::http1::{Body, Head, Input};
 use crate::probe::trace::{Phase, Trace, failed, unknown};
 
@@ -24,6 +25,9 @@ const STREAMS: [&str; 5] =
 
 /// The maximum number of compression layers that are unpacked.
 const MAX_CODINGS: usize = 3;
+
+/// This much is decompressed at a time, before it is added to the lease.
+const PIECE_BYTES: usize = 32 * 1024;
 
 pub(super) async fn evaluate(
     head: Head,
@@ -44,28 +48,34 @@ pub(super) async fn evaluate(
         trace.timeout_status =
             Some(failed("timed out reading the body; if it has no end, lower `max_body`"));
     }
-    head.read_body(method, from, &mut body).await?;
+    head.read_body(method, from, &mut body, &trace.lease).await?;
     trace.end();
     let mut is_cut = body.count > limit;
     let rest = if is_cut { ", and left the rest" } else { "" };
     trace.step(format!("read {} bytes of the body{rest}", body.count.min(limit)));
     let Some(mut body) = body.kept else { return Ok(()) };
-    trace.timeout_status = Some(unknown("the search in the body took too long; lower `max_body`"));
-    let mut codings = [head.list(CONTENT_ENCODING), head.list(TRANSFER_ENCODING)].concat();
-    codings.retain(|it| CODINGS.contains(&&**it) && !body.is_empty());
-    for (layer, coding) in codings.iter().rev().enumerate() {
-        let is_gzip = coding.ends_with("gzip");
-        if layer == MAX_CODINGS || !(is_gzip || coding == "deflate") {
-            return Err(unknown(format!(
-                "the checker cannot decompress {coding}; set the header Accept-Encoding to gzip"
-            )));
+    trace.timeout_status = Some(slow_search());
+    let codings = head.list(CONTENT_ENCODING).chain(head.list(TRANSFER_ENCODING)).rev();
+    let codings = codings.filter(|it| CODINGS.contains(&&**it) && !body.is_empty());
+    let codings: Vec<_> = codings.take(MAX_CODINGS + 1).collect();
+    let is_quick = codings.is_empty() && content.is_quick(&body);
+    let (content, content_type) = (Arc::clone(content), content_type.to_vec());
+    let mismatch = search(is_quick, &trace.lease, move |lease| {
+        for (layer, coding) in codings.iter().enumerate() {
+            let is_gzip = coding.ends_with("gzip");
+            if layer == MAX_CODINGS || !(is_gzip || coding == "deflate") {
+                return Err(unknown(format!(
+                    "the checker cannot decompress {coding}; set the header Accept-Encoding to gzip"
+                )));
+            }
+            let unpacked = unpack(&body, is_gzip, is_cut, limit, lease)?;
+            lease.remove(body.len());
+            (body, is_cut) =
+                unpacked.ok_or_else(|| failed(format!("body is not valid {coding}")))?;
         }
-        let unpacked = tokio::task::spawn_blocking(move || unpack(&body, is_gzip, is_cut, limit));
-        let unpacked = unpacked.await.ok().flatten();
-        (body, is_cut) = unpacked.ok_or_else(|| failed(format!("body is not valid {coding}")))?;
-    }
-    let body = charset::to_utf8(body, content_type, is_cut);
-    content.examine(body, is_cut).await?.1.map_or(Ok(()), |mismatch| Err(mismatch.report(trace)))
+        content.mismatch(&charset::to_utf8(body, &content_type, is_cut, lease)?, is_cut, lease)
+    });
+    mismatch.await?.map_or(Ok(()), |mismatch| Err(mismatch.report(trace)))
 }
 
 fn is_stream(content_type: &[u8]) -> bool {
@@ -80,7 +90,8 @@ pub(in crate::probe) fn unpack(
     is_gzip: bool,
     is_cut: bool,
     limit: usize,
-) -> Option<(Vec<u8>, bool)> {
+    lease: &Lease,
+) -> Result<Option<(Vec<u8>, bool)>, Status> {
     let mut body = Vec::new();
     let is_valid = loop {
         let decoder: Box<dyn Read> = match *packed {
@@ -91,7 +102,18 @@ pub(in crate::probe) fn unpack(
             // Some servers omit the zlib header.
             _ => Box::new(DeflateDecoder::new(&mut packed)),
         };
-        let read = decoder.take((limit + 1 - body.len()) as u64).read_to_end(&mut body);
+        let mut decoder = decoder.take((limit + 1 - body.len()) as u64);
+        let read = loop {
+            let before = body.len();
+            // One byte more lets `read_to_end` find the end of the piece without growing.
+            make_room(&mut body, PIECE_BYTES + 1);
+            let read = decoder.by_ref().take(PIECE_BYTES as u64).read_to_end(&mut body);
+            lease.add(body.len() - before)?;
+            if !matches!(read, Ok(PIECE_BYTES)) {
+                break read;
+            }
+        };
+        drop(decoder);
         // Continue only if another gzip member follows. Anything else, such as stray output from a
         // script on the server, is ignored.
         if read.is_err() || body.len() > limit || !packed.starts_with(&[0x1f, 0x8b]) {
@@ -100,5 +122,5 @@ pub(in crate::probe) fn unpack(
     };
     let is_cut = is_cut || body.len() > limit;
     body.truncate(limit);
-    (is_valid || is_cut).then_some((body, is_cut))
+    Ok((is_valid || is_cut).then_some((body, is_cut)))
 }

@@ -1,17 +1,39 @@
 //! Converts a body to UTF-8. As in browsers, its charset comes from its byte order mark, its
 //! header, or its markup.
 
-use resources_model::text::charset::{self, Encoding, named};
+use resources_model::text::charset::{self, Encoding, UTF_8, named};
+
+use crate::outcome::Status;
+use crate::probe::budget::Lease;
+use crate::probe::content::DECODED_FACTOR;
 
 /// How much of a body is searched for a charset declaration.
 const MARKUP_BYTES: usize = 4096;
 
-pub(in crate::probe) fn to_utf8(body: Vec<u8>, content_type: &[u8], is_cut: bool) -> Vec<u8> {
+/// `body` must be in `lease`, where the result takes its place.
+pub(in crate::probe) fn to_utf8(
+    mut body: Vec<u8>,
+    content_type: &[u8],
+    is_cut: bool,
+    lease: &Lease,
+) -> Result<Vec<u8>, Status> {
     let may_be_markup =
         content_type.is_empty() || content_type.windows(2).any(|it| it.eq_ignore_ascii_case(b"ml"));
     let declared = charset::declared(&body, content_type)
         .or_else(|| may_be_markup.then(|| in_markup(&body))?);
-    charset::to_utf8(body, declared, is_cut)
+    let (length, error) = (body.len(), str::from_utf8(&body).err());
+    if error.is_none_or(|it| is_cut && it.error_len().is_none())
+        && declared.is_none_or(|it| it.is_single_byte() || it == UTF_8)
+    {
+        // This body needs no copy, once a character that the size limit has split is removed.
+        body.truncate(error.map_or(length, |it| it.valid_up_to()));
+    } else {
+        body =
+            lease.during(DECODED_FACTOR * length, || charset::to_utf8(body, declared, is_cut))?;
+    }
+    body.shrink_to_fit();
+    lease.remove(length);
+    lease.add(body.len()).map(|()| body)
 }
 
 fn in_markup(body: &[u8]) -> Option<&'static Encoding> {

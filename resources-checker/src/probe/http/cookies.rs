@@ -37,6 +37,10 @@ impl Cookies {
         }
     }
 
+    pub(in crate::probe) const fn count(&self) -> usize {
+        self.0.len()
+    }
+
     /// Builds the `Cookie` header for `url` from the check's `configured` cookies and the stored
     /// ones. Returns `None` if no stored cookie applies.
     pub(in crate::probe) fn header(

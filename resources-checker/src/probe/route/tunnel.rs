@@ -2,6 +2,7 @@
 //! target, so it makes the check unknown.
 
 use std::net::IpAddr;
+use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -154,6 +155,7 @@ impl Tunnel<'_> {
         // A proxy sends nothing while it waits for a dead target, but also when the proxy itself
         // hangs. To tell these apart, test halfway to the deadline whether the proxy still responds
         // on another connection. If it does, a timeout is the target's fault.
+        let lease = Arc::clone(&trace.lease);
         let watch = async {
             tokio::time::sleep(trace.time_left() / 2).await;
             if self.responds(trace).await.is_some() {
@@ -163,11 +165,11 @@ impl Tunnel<'_> {
         };
         let head = tokio::select! {
             biased;
-            head = Head::read(from) => head.map_err(blame_proxy)?,
+            head = Head::read(from, &lease) => head.map_err(blame_proxy)?,
             never = watch => never,
         };
         let is_from_proxy = head.headers.contains_key("x-squid-error")
-            || head.list(SERVER).iter().any(|it| it.starts_with("tinyproxy"))
+            || head.list(SERVER).any(|it| it.starts_with("tinyproxy"))
             || head
                 .headers
                 .get("proxy-status")
