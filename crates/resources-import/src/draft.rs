@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use regex_lite::Regex;
+use regex_lite::{Regex, RegexBuilder};
 use resources_model::contract::DisplayName;
 use resources_model::text::plain_line;
 use ring::rand::{SystemRandom, generate};
@@ -36,6 +36,8 @@ const MAX_REDIRECTS: u64 = 30;
 const MAX_FAILURES: u64 = 100;
 const MAX_CERTIFICATE_DAYS: u64 = 3_650;
 const MAX_PATH_BYTES: usize = 200;
+const MAX_PATTERN_BYTES: usize = 16 << 10;
+const MAX_COMPILED_BYTES: usize = 1 << 20;
 
 #[derive(Debug, Default)]
 pub(crate) struct Draft {
@@ -295,7 +297,7 @@ impl Draft {
     /// # Errors
     /// When the checker's regular expressions do not support `pattern`.
     pub(crate) fn matches(&mut self, pattern: String) -> Result<(), &'static str> {
-        Regex::new(&pattern).map_err(|_| "the checker cannot read its regular expression")?;
+        compile(&pattern).ok_or("the checker cannot read its regular expression")?;
         self.push("matches", pattern);
         Ok(())
     }
@@ -387,6 +389,12 @@ impl Draft {
             notes: self.notes.iter().map(|note| plain_line(note)).collect(),
         }
     }
+}
+
+/// Returns `None` if `pattern` is invalid, or too large for the checker.
+pub(crate) fn compile(pattern: &str) -> Option<Regex> {
+    let compile = || RegexBuilder::new(pattern).size_limit(MAX_COMPILED_BYTES).build().ok();
+    (pattern.len() <= MAX_PATTERN_BYTES).then(compile)?
 }
 
 fn is_plain_path(path: &str) -> bool {

@@ -6,6 +6,9 @@ use std::time::Duration;
 use resources_model::text::{parse_duration, parse_switch};
 use serde_json::{Map, Value};
 
+/// The limit of a table of strings, such as headers.
+pub(crate) const MAX_PAIRS: usize = 100;
+
 /// The remaining keys of one table. Reading a key removes it, unless its value is invalid, in which
 /// case it is reported with the unknown keys. Nested keys are written as `client.timeout`.
 #[derive(Debug, Clone, Default)]
@@ -117,7 +120,8 @@ pub(crate) fn text(value: &Value) -> Option<String> {
 }
 
 pub(crate) fn pairs(table: &Value) -> Option<Vec<(String, String)>> {
-    table.as_object()?.iter().map(|(name, value)| Some((name.clone(), text(value)?))).collect()
+    let table = table.as_object().filter(|it| it.len() <= MAX_PAIRS)?;
+    table.iter().map(|(name, value)| Some((name.clone(), text(value)?))).collect()
 }
 
 fn keys(table: &Map<String, Value>, depth: usize) -> Vec<String> {

@@ -140,7 +140,7 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
         let values = placeholders.into_iter().zip([names[0], names[1], &written]);
         // Limit the replacements, as long or repeated values would multiply the size of the body.
         let values = values.filter(|(_, value)| value.len() <= 200);
-        values.fold(body, |body, (placeholder, value)| body.replacen(placeholder, value, 100))
+        values.fold(body, |body, (placeholder, value)| body.replacen(placeholder, value, 10))
     });
     // Consume these keys for every type of endpoint, so that they get no note where they do not
     // apply. Gatus also ignores settings that do not fit an endpoint's type.

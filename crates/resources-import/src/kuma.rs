@@ -2,6 +2,7 @@
 
 mod database;
 mod request;
+mod schema;
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -9,7 +10,7 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use self::database::{Database, Row};
+use self::database::{Database, Row, parse_json};
 use crate::draft::{Draft, EVERY_RANGE, in_url};
 use crate::fields::Fields;
 use crate::report::{MAX_ENTRIES, Report};
@@ -54,7 +55,8 @@ const IGNORED_COLUMN_PREFIXES: &str = "user_id created_date weight parent push_t
 
 /// The settings that monitors take from other tables.
 struct Shared {
-    proxies: Vec<Row>,
+    /// The proxies by their ID.
+    proxies: HashMap<String, Row>,
     certificate_days: u64,
 }
 
@@ -67,13 +69,15 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
     if monitors.len() > MAX_ENTRIES {
         return Err(format!("it has more than {MAX_ENTRIES} monitors"));
     }
-    let shared = Shared {
-        proxies: database.rows("proxy")?,
-        certificate_days: certificate_days(&database.rows("setting")?).unwrap_or(CERTIFICATE_DAYS),
-    };
-    if !has_short_shared_values(&monitors, &shared.proxies) {
+    let proxies = database.rows("proxy")?;
+    if !has_short_shared_values(&monitors, &proxies) {
         return Err("a monitor's name or ID, or a proxy, is too long; shorten it in Kuma".into());
     }
+    let with_id = |row: Row| Some((row.get("id")?.as_str()?.to_owned(), row));
+    let shared = Shared {
+        proxies: proxies.into_iter().filter_map(with_id).collect(),
+        certificate_days: certificate_days(&database.rows("setting")?).unwrap_or(CERTIFICATE_DAYS),
+    };
     let by_id: HashMap<_, _> =
         monitors.iter().filter_map(|it| Some((it["id"].as_str()?, it))).collect();
     let parent = |row: &Row| by_id.get(row.get("parent")?.as_str()?).copied();
@@ -159,7 +163,7 @@ fn without_secrets(name: &str) -> String {
 fn certificate_days(settings: &[Row]) -> Option<u64> {
     let is_it = |row: &&Row| row.get("key").is_some_and(|key| key == "tlsExpiryNotifyDays");
     let days = settings.iter().find(is_it)?.get("value")?.as_str()?;
-    serde_json::from_str::<Vec<u64>>(days).ok()?.into_iter().max()
+    parse_json::<Vec<u64>>(days)?.into_iter().max()
 }
 
 fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), String> {
@@ -321,8 +325,10 @@ fn dns(draft: &mut Draft, monitor: &mut Fields) -> Result<(), String> {
     let (kind, name) = (monitor.text("dns_resolve_type").unwrap_or("A".into()), host(monitor)?);
     draft.set("url", format!("dns://{}{port}/{name}", in_url(server.trim())));
     draft.set("type", kind);
-    let is_list = |text: &str| serde_json::from_str::<Vec<Value>>(text).ok();
-    if monitor.parse("conditions", is_list).is_some_and(|conditions| !conditions.is_empty()) {
+    if monitor
+        .parse("conditions", parse_json::<Vec<Value>>)
+        .is_some_and(|conditions| !conditions.is_empty())
+    {
         draft.note(
             "its conditions are not checked: they ask for any one record, and `answers` names all",
         );

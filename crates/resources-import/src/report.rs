@@ -57,6 +57,8 @@ pub(crate) struct Report {
     left_out: Vec<String>,
     /// The notes that belong to no single entry.
     notes: Vec<String>,
+    /// The same notes, to find repetitions.
+    noted: BTreeSet<String>,
 }
 
 impl Report {
@@ -66,7 +68,7 @@ impl Report {
 
     pub(crate) fn note(&mut self, subject: &str, text: &str) {
         let note = plain_line(&format!("{subject}: {text}"));
-        if !self.notes.contains(&note) {
+        if self.noted.insert(note.clone()) {
             self.notes.push(note);
         }
     }

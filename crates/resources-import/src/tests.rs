@@ -105,6 +105,33 @@ fn anchors_cannot_fill_the_memory() {
 }
 
 #[test]
+fn a_text_that_is_too_deep_is_refused() {
+    let nested =
+        |open: &str, close: &str| format!("{}1{}", open.repeat(12_800), close.repeat(12_800));
+    let aliases: String = (1..6_400).map(|n| format!("a{n}: &a{n} [*a{}]\n", n - 1)).collect();
+    let merges: String = (1..6_400).map(|n| format!("a{n}: &a{n} {{<<: *a{}}}\n", n - 1)).collect();
+    for text in [
+        format!("endpoints: {}", nested("[", "]")),
+        format!("endpoints: {}", nested("{a: ", "}")),
+        format!("endpoints:\n{}", nested("- ", "")),
+        format!("endpoints:\n  {}", nested("? ", "")),
+        format!("endpoints: []\na0: &a0 x\n{aliases}"),
+        format!("endpoints: []\na0: &a0 {{a: b}}\n{merges}"),
+        format!("{{\"checks\": {}}}", nested("[", "]")),
+    ] {
+        assert!(of(&text).unwrap_err().contains("YAML"), "{text:.40}");
+    }
+}
+
+#[test]
+fn many_tiny_values_count_towards_the_size_limit() {
+    for tiny in [",", "$a"] {
+        let text = format!("a: &a '{}'\nendpoints: [{}]", tiny.repeat(1_000), "*a,".repeat(300));
+        assert!(of(&text).unwrap_err().contains("too large"), "{tiny}");
+    }
+}
+
+#[test]
 fn names_are_valid_and_unique_and_the_number_of_checks_is_limited() {
     let long = "x".repeat(70);
     let names = ["Shop API", "shop/api", "..", "⭐ Büro", "Почта", &long, &long]

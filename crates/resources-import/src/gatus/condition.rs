@@ -2,6 +2,9 @@
 
 use std::fmt;
 
+/// The length limit of a condition.
+const MAX_BYTES: usize = 8 << 10;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Operator {
     Equal,
@@ -82,6 +85,9 @@ impl<'a> Condition<'a> {
     /// Says why the checker cannot express the condition. The error never quotes the condition,
     /// which may contain a secret.
     pub(super) fn parse(text: &'a str) -> Result<Self, &'static str> {
+        if text.len() > MAX_BYTES {
+            return Err("it is longer than 8 KiB");
+        }
         let (sign, operator) = OPERATORS
             .into_iter()
             .find(|(sign, _)| text.contains(sign))

@@ -9,7 +9,7 @@ use resources_model::text::parse_duration;
 use super::condition::Operator::{Above, AtLeast, AtMost, Below, Equal, Unequal};
 use super::condition::{Condition, Function, Operand};
 use super::variables::has_variable;
-use crate::draft::{Draft, STATUS};
+use crate::draft::{Draft, STATUS, compile};
 use crate::value::Value;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -323,5 +323,5 @@ fn regex(pattern: &str) -> Result<Regex, &'static str> {
             _ => regex += &escape(&character.to_string()),
         }
     }
-    Regex::new(&format!(r"(?s)^\s*{regex}\s*$")).map_err(|_| "its pattern is not valid")
+    compile(&format!(r"(?s)^\s*{regex}\s*$")).ok_or("its pattern is not valid, or too long")
 }

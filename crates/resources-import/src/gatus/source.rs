@@ -13,6 +13,10 @@ use crate::yaml;
 /// The keys that list endpoints. `services` is the former name of `endpoints`.
 const LISTS: [&str; 4] = ["endpoints", "services", "external-endpoints", "suites"];
 
+/// What a value counts towards the size limit in addition to its text, because many tiny values
+/// take far more memory than their text.
+const VALUE_BYTES: usize = 32;
+
 #[derive(Default)]
 pub(crate) struct Source {
     merged: Value,
@@ -37,7 +41,11 @@ impl Source {
     fn add_marked(&mut self, text: &str, is_file: bool) -> Result<Vec<Value>, String> {
         let add = |document: Result<Value, String>| {
             let document = document?;
-            self.bytes += document.to_string().len();
+            // Each value follows one of these characters, also within `any(…)` and between
+            // environment variables.
+            let json = document.to_string();
+            let values = json.matches([',', '[', '{', variables::BEGIN]).count();
+            self.bytes += json.len() + values * VALUE_BYTES;
             if self.bytes > yaml::MAX_BYTES {
                 return Err(yaml::TOO_LARGE.into());
             }

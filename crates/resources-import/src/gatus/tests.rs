@@ -320,3 +320,20 @@ proptest! {
         prop_assert_eq!(converted.left_out == 0, holds);
     }
 }
+
+#[test]
+fn a_huge_condition_or_table_of_headers_gets_a_note() {
+    for (condition, note) in [
+        (format!("[BODY] == pat({})", "*".repeat(819_200)), "longer than 8 KiB"),
+        (
+            format!("{}[BODY]{} > 1", "len(".repeat(1_000), ")".repeat(1_000)),
+            "no known placeholder",
+        ),
+        (format!("[BODY].{}a == 1", "a.".repeat(4_000)), "names and positions"),
+    ] {
+        with("http://a", &[&condition]).notes("a", note);
+    }
+    let headers: String = (0..10_000).map(|n| format!("h{n}: a, ")).collect();
+    of(&format!("endpoints: [{{name: a, url: 'http://a', headers: {{{headers}}}}}]"))
+        .notes("a", "not imported");
+}

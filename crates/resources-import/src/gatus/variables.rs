@@ -8,7 +8,7 @@ use crate::draft::Draft;
 use crate::value::Value;
 
 /// The private-use characters that enclose the name of a marked environment variable.
-const BEGIN: char = '\u{e000}';
+pub(super) const BEGIN: char = '\u{e000}';
 const END: char = '\u{e001}';
 
 /// Marks `$NAME`, `${NAME}` and the `${NAME:-default}` of templates, and turns `$$` into `$`.

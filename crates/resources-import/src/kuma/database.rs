@@ -10,14 +10,22 @@ use std::time::Duration;
 use rusqlite::config::DbConfig;
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, OpenFlags};
+use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 use tempfile::TempDir;
 use url::Url;
 
+use super::schema;
 use crate::report::MAX_ENTRIES;
 
 /// The size limit of one table's text.
 const MAX_BYTES: usize = 32 << 20;
+
+/// The size limit of one value. Its converted form may be several times as large.
+const MAX_VALUE_BYTES: usize = 1 << 20;
+
+/// The size limit of a value that is parsed as JSON, whose tree may be 100 times as large.
+const MAX_JSON_BYTES: usize = 64 << 10;
 
 /// A row with all values as strings. The columns differ between versions of Kuma.
 pub(super) type Row = Map<String, Value>;
@@ -30,6 +38,9 @@ pub(super) struct Database {
 impl Database {
     pub(super) fn open(file: &Path) -> Result<Self, String> {
         let mut file = file.canonicalize().map_err(|error| error.to_string())?;
+        if schema::is_too_large(&file) {
+            return Err("its schema is too large for a database of Uptime Kuma".into());
+        }
         let (has_log, has_index) = (beside(&file, "-wal").exists(), beside(&file, "-shm").exists());
         // Work on a copy if the write-ahead log has no index file (`-shm`). SQLite would otherwise
         // create that file in Kuma's directory under our user, and Kuma could not open it if it
@@ -90,8 +101,9 @@ impl Database {
             let mut row = Row::new();
             for (index, name) in names.iter().enumerate() {
                 let value = found.get_ref(index).map_err(unreadable)?;
-                bytes += name.len() + size_of::<Value>() + value.as_bytes().map_or(0, <[u8]>::len);
-                if bytes > MAX_BYTES {
+                let length = value.as_bytes().map_or(0, <[u8]>::len);
+                bytes += name.len() + size_of::<Value>() + length;
+                if bytes > MAX_BYTES || length > MAX_VALUE_BYTES {
                     return Err(format!("its table {table} is too large to import"));
                 }
                 row.insert(name.clone(), text(value));
@@ -100,6 +112,11 @@ impl Database {
         }
         Ok(rows)
     }
+}
+
+/// Parses a value that holds JSON. Returns `None` if it is invalid or too large.
+pub(super) fn parse_json<T: DeserializeOwned>(text: &str) -> Option<T> {
+    (text.len() <= MAX_JSON_BYTES).then(|| serde_json::from_str(text).ok())?
 }
 
 fn beside(file: &Path, end: &str) -> PathBuf {

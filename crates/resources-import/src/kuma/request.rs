@@ -1,14 +1,14 @@
 //! Converts the Uptime Kuma monitors that make an HTTP request.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use regex_lite::escape;
 use serde_json::Value as Json;
 use url::Url;
 
-use super::database::Row;
+use super::database::{Row, parse_json};
 use crate::draft::{Draft, STATUS, in_url};
-use crate::fields::{self, Fields};
+use crate::fields::{self, Fields, MAX_PAIRS};
 use crate::value::Value;
 
 /// The `Accept` header that Kuma sends. Without it, some applications respond with an error or a
@@ -19,7 +19,7 @@ pub(super) fn fill(
     draft: &mut Draft,
     monitor: &mut Fields,
     kind: &str,
-    proxies: &[Row],
+    proxies: &HashMap<String, Row>,
 ) -> Result<(), String> {
     let mut url = monitor.text("url").ok_or("it has no URL")?.trim().to_owned();
     if kind == "websocket-upgrade" {
@@ -46,8 +46,9 @@ pub(super) fn fill(
     // override those that are added below for authentication and the body.
     let mut has_authorization = false;
     if let Some(headers) = monitor.text("headers").filter(|text| !text.trim().is_empty()) {
-        let headers = serde_json::from_str(&headers).ok().and_then(|it| fields::pairs(&it));
-        for (name, value) in headers.ok_or("its headers are not a JSON object")? {
+        let headers = parse_json(&headers).and_then(|it| fields::pairs(&it));
+        let invalid = || format!("its headers are not a JSON object with at most {MAX_PAIRS} keys");
+        for (name, value) in headers.ok_or_else(invalid)? {
             has_authorization |= name.eq_ignore_ascii_case("Authorization");
             // Node.js also uses the `Host` header as the TLS server name.
             let host = value.split(':').next().filter(|_| name.eq_ignore_ascii_case("Host"));
@@ -72,7 +73,7 @@ pub(super) fn fill(
         draft.header("Content-Type", kind);
     }
     if let Some(id) = monitor.text("proxy_id") {
-        let row = proxies.iter().find(|row| row.get("id").is_some_and(|known| *known == id));
+        let row = proxies.get(&id);
         proxy(draft, row.and_then(|row| Fields::new(row.clone().into())).unwrap_or_default());
     }
     match kind {
@@ -119,7 +120,7 @@ fn proxy(draft: &mut Draft, mut proxy: Fields) {
 /// Expands a list such as `["200-299", "404"]` into status codes.
 fn accepted(list: &str) -> Option<BTreeSet<u64>> {
     let mut codes = BTreeSet::new();
-    for entry in serde_json::from_str::<Vec<Json>>(list).ok()? {
+    for entry in parse_json::<Vec<Json>>(list)? {
         let entry = fields::text(&entry)?;
         let (first, last) = entry.split_once('-').unwrap_or((&entry, &entry));
         let range = first.trim().parse().ok()?..=last.trim().parse().ok()?;

@@ -247,3 +247,96 @@ fn push_monitors_that_share_a_token_get_a_note() {
     converted.notes("d", "by hand");
     assert!(converted.entries[2].notes.is_empty());
 }
+
+/// Uploads a database that Kuma has closed.
+fn upload(statements: &[&str]) -> Result<Converted, String> {
+    let (dir, kuma) = running(statements);
+    drop(kuma);
+    let bytes = fs::read(dir.path().join("kuma.db")).unwrap();
+    crate::Upload::new().unwrap().append(&bytes).unwrap().convert()
+}
+
+/// Stores the SQL that the expression `sql` gives, `count` times and without parsing it.
+fn in_schema(count: usize, sql: &str) -> String {
+    format!(
+        "PRAGMA writable_schema = ON;
+         WITH RECURSIVE n(id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM n LIMIT {count})
+         INSERT INTO sqlite_schema SELECT 'view', 'v' || id, 'v' || id, 0,
+           'CREATE VIEW v' || id || ' AS SELECT ' || {sql} FROM n"
+    )
+}
+
+/// An SQL expression for `text`, repeated `count` times.
+fn repeated(text: &str, count: usize) -> String {
+    format!("replace(hex(zeroblob({count})), '00', '{text}')")
+}
+
+#[test]
+fn a_huge_schema_is_refused_before_sqlite_parses_it() {
+    let view = |count, values| {
+        in_schema(count, &format!("'1 IN (' || {} || '1)'", repeated("1,", values)))
+    };
+    upload(&[VERSION_1, &view(300, 100)]).unwrap();
+    for (page_size, views) in
+        [(4_096, view(1, 1_000_000)), (512, view(9_000, 50)), (65_536, view(300, 2_000))]
+    {
+        let error = upload(&[&format!("PRAGMA page_size = {page_size}"), VERSION_1, &views]);
+        assert!(error.unwrap_err().contains("schema is too large"));
+    }
+}
+
+#[test]
+fn a_schema_whose_pages_form_a_cycle_is_refused() {
+    let (dir, kuma) = running(&[VERSION_1]);
+    drop(kuma);
+    let file = dir.path().join("kuma.db");
+    let mut bytes = fs::read(&file).unwrap();
+    bytes[100..112].copy_from_slice(&[5, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
+    fs::write(&file, &bytes).unwrap();
+    assert!(super::schema::is_too_large(&file));
+    let mut state = 29_u64;
+    for _ in 0..300 {
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        let [at, byte, ..] = state.to_be_bytes();
+        bytes[[16, 17, 100, 103, 104, 108, 111, 112, 113][usize::from(at) % 9]] = byte;
+        fs::write(&file, &bytes).unwrap();
+        assert!(crate::convert(&file, &Targets::default(), &parser).is_err());
+    }
+}
+
+#[test]
+fn deep_sql_in_the_schema_is_an_error() {
+    for (open, close) in [("(", ")"), ("(SELECT ", ")"), ("1+", ""), ("1 UNION SELECT ", "")] {
+        let sql = format!("{} || '1' || {}", repeated(open, 60_000), repeated(close, 60_000));
+        let error = upload(&[VERSION_1, &in_schema(1, &sql)]).unwrap_err();
+        assert!(error.contains("cannot read the database"), "{open}: {error}");
+    }
+}
+
+#[test]
+fn a_monitor_with_a_huge_or_deep_value_affects_no_other() {
+    let headers: Vec<_> = (0..5_000).map(|n| format!("\"{n}\":1")).collect();
+    for (column, value, note) in [
+        ("headers", repeated("[", 12_800), "not a JSON object"),
+        ("headers", format!("'{{{}}}'", headers.join(",")), "at most 100 keys"),
+        (
+            "accepted_statuscodes_json",
+            format!("'[' || {} || '200]'", repeated("200,", 200_000)),
+            "cannot be read",
+        ),
+        ("json_path", repeated("$count(", 100_000), "no JSONata"),
+        ("json_path", repeated("a.", 10_000), "names and positions"),
+        ("expected_value", repeated("a", 1_000_000), "regular expression"),
+    ] {
+        let insert = format!(
+            "INSERT INTO monitor (name, type, url, {column}) VALUES \
+             ('a', 'json-query', 'http://a', {value}); \
+             INSERT INTO monitor (name, type, url) VALUES ('b', 'http', 'http://b')"
+        );
+        let converted = upload(&[VERSION_1, &insert]).unwrap();
+        converted.notes("a", note);
+        assert!(converted.table("b").contains("http://b"));
+    }
+    let insert = "INSERT INTO monitor (name, type, body) VALUES ('a', 'http', zeroblob(2000000))";
+    assert!(upload(&[VERSION_1, insert]).unwrap_err().contains("too large"));
+}
