@@ -8,7 +8,7 @@ use std::io::{self, Write as _};
 use std::sync::mpsc::SyncSender;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use resources_model::contract::{Item, ItemState};
+use resources_model::contract::{Item, ItemState, LogLines};
 
 use self::watcher::Watcher;
 use super::api;
@@ -17,6 +17,7 @@ use super::http::HttpResponse;
 use super::list::Splitter;
 use super::socket::Socket;
 use super::swarm::{self, Listing};
+use crate::job::MAX_WITH_LOGS;
 
 /// How long an engine may be unresponsive, as during its upgrade, before it counts as failed.
 const GRACE_MS: u64 = 60_000;
@@ -45,6 +46,20 @@ struct EngineState {
     may_shut_down: bool,
     /// When the engine last recovered from a failure.
     recovered_ms: Option<u64>,
+}
+
+impl EngineState {
+    /// Drops the log lines of the least important containers, beyond the number that a list shows.
+    fn limit_log_lines(&mut self) {
+        let all = self.containers.values_mut();
+        let mut logged: Vec<_> = all.filter(|history| !history.log_lines.is_empty()).collect();
+        logged.sort_by_key(|history| history.rank());
+        logged
+            .iter_mut()
+            .rev()
+            .skip(MAX_WITH_LOGS)
+            .for_each(|it| it.log_lines = LogLines::default());
+    }
 }
 
 /// The containers that the engine has, and that are not watched.

@@ -118,6 +118,20 @@ fn an_engine_that_fails_makes_its_containers_unknown() {
     assert_eq!(stage.engine.is_in_use(), None);
 }
 
+#[test]
+fn only_the_containers_that_failed_last_keep_their_log_lines() {
+    let mut known = EngineState::default();
+    for day in 10..30 {
+        let state = json!({"Status": "dead", "FinishedAt": format!("2026-01-{day}T00:00:00Z")});
+        let history = known.containers.entry(day.to_string()).or_default();
+        history.update(serde_json::from_value(json!({"State": state})).unwrap(), 0);
+        history.log_lines = LogLines::tail("disk full");
+    }
+    known.limit_log_lines();
+    let logged = known.containers.iter().filter(|(_, it)| !it.log_lines.is_empty());
+    assert!(logged.map(|(day, _)| day.clone()).eq((14..30).map(|day| day.to_string())));
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
 

@@ -212,6 +212,7 @@ impl Watcher {
             if takes_lines {
                 let lines = logs::read(api, &id, is_unhealthy);
                 self.change_container(&id, |history| history.log_lines = lines);
+                self.change(EngineState::limit_log_lines);
             }
         }
         Ok(())
