@@ -86,7 +86,10 @@ fn router(state: Arc<AppState>) -> Router {
 /// Adds the ping URLs, which bypass the middleware: a job authenticates only with its token, and
 /// scripts do not follow redirects to HTTPS.
 fn with_pings(state: Arc<AppState>, others: Router) -> Router {
-    api::ping_router(&state.settings.args.base_path).with_state(state).fallback_service(others)
+    api::ping_router(&state.settings.args.base_path)
+        .with_state(state)
+        .fallback_service(others)
+        .layer(axum::middleware::from_fn(middleware::discard_unread_body))
 }
 
 /// Builds the router of `--status-listen`. It needs no access checks, because all that it serves is

@@ -1,14 +1,20 @@
 //! The checks that every request and WebSocket passes before its handler, in this order: the `Host`
 //! header, the redirect to HTTPS, the `Origin` header, authentication, and the visitor's role.
+//! Further layers here make sure that a client learns why its body was refused.
 
 use std::net::{IpAddr, Ipv4Addr};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
+use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
 use axum::http::header::{ACCEPT, LOCATION, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
+use resources_service::lock;
+use tokio::time::timeout;
 
 use crate::access::{
     AccessRules, AuthError, ConnectionInfo, LocalSocketOwner, Peer, Requirement, Transport,
@@ -18,6 +24,9 @@ use crate::error::{ApiError, ApiResult};
 use crate::remedies::{self, RejectedRequest};
 use crate::security::authority;
 use crate::state::AppState;
+
+/// How long the rest of a body is read after the response.
+const LINGER: Duration = Duration::from_secs(2);
 
 /// Rejects with error 421 a `Host` that is neither this server's name nor in `--allowed-host`.
 pub(super) async fn check_host(
@@ -58,6 +67,22 @@ pub(super) async fn name_body_limit(
     let response = next.run(request).await;
     let is_too_large = response.status() == StatusCode::PAYLOAD_TOO_LARGE;
     if is_too_large { ApiError::too_large(limit).into_response() } else { response }
+}
+
+/// Discards what a handler has left unread of a body, for at most [`LINGER`]. Closing the connection
+/// at once would reset it, and a client that is still sending would lose the response. A reverse
+/// proxy would then report 502 instead of our error.
+pub(super) async fn discard_unread_body(request: Request, next: Next) -> Response {
+    if request.body().is_end_stream() {
+        return next.run(request).await;
+    }
+    let (head, body) = request.into_parts();
+    let shared = Arc::new(Mutex::new(body.into_data_stream().fuse()));
+    let [lent, rest] = [Arc::clone(&shared), shared]
+        .map(|chunks| stream::poll_fn(move |cx| lock(&chunks).poll_next_unpin(cx)));
+    let response = next.run(Request::from_parts(head, Body::from_stream(lent))).await;
+    tokio::spawn(timeout(LINGER, rest.try_for_each(|_| async { Ok(()) })));
+    response
 }
 
 /// Whether a browser is about to show the response to a person.

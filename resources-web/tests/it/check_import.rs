@@ -26,6 +26,9 @@ async fn a_file_is_converted_within_its_own_limits_unless_editing_is_locked() {
         let refused = dashboard.request("POST", path, &[("content-length", "268435457")]).await;
         assert!(refused.status == 413 && refused.text().contains(limit), "{}", refused.text());
     }
+    // A client that sends all of its body before it reads still gets the error.
+    let sent = dashboard.send("POST", "/monitor/api/v1/silences", &[], &" ".repeat(12 << 20)).await;
+    assert_eq!(sent.status, 413);
     dashboard.stop().await;
 
     let locked = Dashboard::start_personal(&["--editing", "off"]).await;

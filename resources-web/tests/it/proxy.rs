@@ -217,14 +217,17 @@ async fn the_relay_is_open(dashboard: &Dashboard) {
 
 /// Checks that pings need no credentials, and that large bodies reach the server.
 async fn pings_and_large_bodies_arrive(dashboard: &Dashboard) {
+    // The server refuses the token, or says that it does not know its jobs yet.
+    let is_ping = |response: &HttpResponse| {
+        ["no job has this URL", "is starting"].iter().any(|text| response.text().contains(text))
+    };
     for path in ["/monitor/ping/0123456789", "/monitor/api/push/0123456789"] {
         let response = dashboard.request("GET", path, &[("host", NAME)]).await;
-        assert!(response.text().contains("no job has this URL"), "{path}: {}", response.status);
+        assert!(is_ping(&response), "{path}: {}", response.text());
     }
     for path in ["/monitor/ping/../api/v1/hosts", "/monitor/api/v1/hosts/..%2f..%2f..%2fping/a"] {
         let response = dashboard.request("GET", path, &[("host", NAME)]).await;
-        let is_ping = response.text().contains("no job has this URL");
-        assert!(response.status == 401 || is_ping, "{path}: {}", response.status);
+        assert!(response.status == 401 || is_ping(&response), "{path}: {}", response.status);
     }
     let (path, large) = ("/monitor/api/v1/settings/rules/changes", " ".repeat(1_500_000));
     let response = dashboard.send("POST", path, &[("host", NAME), ANNA], &large).await;
