@@ -44,6 +44,9 @@ const SEGMENT_BYTES: u64 = 256 << 10;
 /// Segments are sized so that a spool holds at least this many. Dropping one then loses little.
 const MIN_SEGMENTS: u64 = 16;
 
+/// An eviction gives up after this many segments that cannot be deleted.
+const MAX_FAILED_DELETES: usize = 8;
+
 /// Where the spool is, and how large it may grow.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SpoolSettings {
@@ -161,7 +164,8 @@ impl Spool {
             self.bytes += segment.bytes;
             stored.extend(segment.samples);
         }
-        self.evict_to_fit(0);
+        // If this fails, the first append fails too, and logs the cause.
+        self.evict_to_fit(0).ok();
         let gone = self.take_dropped_segments();
         let (dropped, samples) =
             stored.into_iter().partition(|sample| gone.contains(&sample.location.segment));
@@ -177,8 +181,8 @@ impl Spool {
         let record = segment::encode(sample)?;
         let bytes = record.len() as u64;
         self.close_full(bytes);
-        self.evict_to_fit(bytes + segment::MAGIC.len() as u64);
-        match self.write(&record) {
+        let room = self.evict_to_fit(bytes + segment::MAGIC.len() as u64);
+        match room.and_then(|()| self.write(&record)) {
             Ok(location) => {
                 self.unsynced.open = true;
                 self.retry_at = None;
@@ -207,12 +211,21 @@ impl Spool {
     }
 
     /// Keeps the spool within its size limit: drops the oldest segments until `more` bytes fit.
-    fn evict_to_fit(&mut self, more: u64) {
+    /// Segments that are only left because they could not be deleted go first.
+    fn evict_to_fit(&mut self, more: u64) -> io::Result<()> {
+        let mut failed = Vec::new();
         while self.bytes + more > self.limit_bytes {
-            let Some((&oldest, _)) = self.segments.first_key_value() else { return };
-            self.remove(oldest);
-            self.dropped_segments.push(oldest);
+            let untried = self.segments.iter().filter(|(number, _)| !failed.contains(*number));
+            match untried.min_by_key(|(_, segment)| segment.needed > 0).map(|(number, _)| *number) {
+                Some(oldest) if failed.len() < MAX_FAILED_DELETES => {
+                    if self.remove(oldest) { &mut self.dropped_segments } else { &mut failed }
+                        .push(oldest);
+                }
+                _ if failed.is_empty() => break,
+                _ => return Err(io::Error::other("it is full, and its files cannot be deleted")),
+            }
         }
+        Ok(())
     }
 
     fn write(&mut self, record: &[u8]) -> io::Result<Location> {
@@ -330,21 +343,22 @@ impl Spool {
         }
     }
 
-    fn remove(&mut self, number: u64) {
+    /// Deletes a segment, and returns whether that worked. If not, the segment still counts towards
+    /// the size limit. Its samples are published again after a restart, and the hub skips them.
+    fn remove(&mut self, number: u64) -> bool {
         if self.open.take_if(|open| open.number == number).is_some() {
             self.unsynced.open = false;
         }
         self.reader.take_if(|reader| reader.number == number);
-        let Some(segment) = self.segments.remove(&number) else { return };
-        self.bytes -= segment.bytes;
         let path = directory::segment_path(&self.dir, number);
         if let Err(error) = fs::remove_file(&path)
             && error.kind() != io::ErrorKind::NotFound
         {
-            // This is harmless: the samples are published again after a restart, and the hub skips
-            // them.
             tracing::debug!(%error, "cannot delete {}", path.display());
+            return false;
         }
+        self.bytes -= self.segments.remove(&number).map_or(0, |segment| segment.bytes);
+        true
     }
 
     /// When the next sync is due; `None` if everything is synced.

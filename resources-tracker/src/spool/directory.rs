@@ -86,7 +86,7 @@ fn segment_number(name: &str) -> Option<u64> {
     ours.then(|| digits.parse().ok()).flatten()
 }
 
-/// A segment with intact samples.
+/// A segment with intact samples, or one without any that cannot be deleted.
 #[derive(Debug)]
 pub(super) struct FoundSegment {
     pub(super) number: u64,
@@ -146,8 +146,8 @@ fn read_segment(number: u64, path: &Path, damage: &mut Damage) -> io::Result<Opt
     }
     if contents.samples.is_empty() {
         drop(file);
-        fs::remove_file(path)?;
-        return Ok(None);
+        let left = FoundSegment { number, bytes: length, samples: Vec::new() };
+        return Ok(fs::remove_file(path).is_err().then_some(left));
     }
     if end < length {
         file.set_len(end)?;

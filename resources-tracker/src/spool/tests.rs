@@ -45,6 +45,26 @@ fn files(dir: &TempDir) -> Vec<PathBuf> {
     files
 }
 
+#[cfg(unix)]
+#[test]
+fn a_segment_that_cannot_be_deleted_counts_until_it_is() {
+    let (dir, now) = (TempDir::new().unwrap(), Instant::now());
+    let (mut spool, _) = open(&dir);
+    let mut written = 0;
+    while let Some(location) = spool.append(&sample(written, 100_000), now) {
+        // Not even root can delete a directory as a file.
+        let path = directory::segment_path(dir.path(), location.segment);
+        fs::remove_file(&path).unwrap();
+        fs::create_dir(&path).unwrap();
+        spool.release(location);
+        written += 1;
+        assert!(written * 100_000 <= SpoolSettings::MIN_BYTES, "the spool exceeds its limit");
+    }
+    assert_eq!((written, spool.take_dropped_segments()), (10, Vec::new()));
+    fs::remove_dir(&files(&dir)[3]).unwrap();
+    assert!(spool.append(&sample(written, 100_000), now + RETRY_PERIOD).is_some());
+}
+
 #[test]
 fn appended_samples_are_read_in_order_after_a_restart() {
     let dir = TempDir::new().unwrap();
