@@ -16,6 +16,7 @@ mod collector_args;
 pub(crate) mod counter;
 #[cfg(target_os = "linux")]
 mod cpu;
+pub(crate) mod cut;
 #[cfg(target_os = "linux")]
 mod disk;
 mod load;
@@ -44,10 +45,11 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use resources_model::contract::{
-    Coverage, CpuModes, HostName, MAX_INTEGER, Measure, Memory, System, Usage,
+    Coverage, CpuModes, HostName, MAX_INTEGER, Measure, Memory, System, Unreadable, Usage,
 };
 
 use self::backend::Backend;
+use self::cut::Cut;
 use self::load::Load;
 use self::process::Processes;
 use self::services::Services;
@@ -56,6 +58,8 @@ use crate::filter::NameFilter;
 pub use self::backend::BackendKind;
 pub use self::collector_args::CollectorArgs;
 pub(crate) use self::collector_args::Direction;
+#[cfg(target_os = "linux")]
+pub(crate) use self::disk::Writes;
 pub use self::process::ProcessSettings;
 
 /// The maximum number of disks, of interfaces and of sensors in one measure. It keeps a message far
@@ -147,6 +151,9 @@ pub struct HostReader {
     cpu_gap_logged: bool,
     load: Load,
     processes: Processes,
+    disks: Cut,
+    block_devices: Cut,
+    temperatures: Cut,
     pub(crate) services: Services,
     #[cfg(target_os = "linux")]
     sandbox: sandbox::Sandbox,
@@ -168,6 +175,9 @@ impl HostReader {
             cpu_read: Instant::now(),
             cpu_gap_logged: false,
             load: Load::default(),
+            disks: Cut::default(),
+            block_devices: Cut::default(),
+            temperatures: Cut::default(),
             services: if settings.collectors.admits(services::KIND) {
                 services::start_watching(settings.root(), &settings.wanted_services)
             } else {
@@ -204,14 +214,19 @@ impl HostReader {
         #[cfg(target_os = "linux")]
         self.sandbox.refresh(now);
         self.system.cores = u64::try_from(cpu.cores).ok().filter(|cores| *cores > 0);
+        let (disks, temperatures) =
+            (self.backend.disks(now).to_vec(), self.backend.temperatures(now));
         Some(Measure {
             load_average: self.load.average,
             memory: memory.main,
             swap: memory.swap,
-            disks: self.backend.disks(now).to_vec(),
-            block_devices,
+            disks: self.disks.apply(disks, |it| (&it.mount_point, cut::urgency(it))),
+            block_devices: (self.block_devices)
+                .apply(block_devices, |it| (&it.name, it.busy_percentage.ceil() as u64)),
             networks,
-            temperatures: self.backend.temperatures(now),
+            temperatures: self
+                .temperatures
+                .apply(temperatures, |it| (&it.label, it.celsius as u64)),
             uptime_seconds: self.load.uptime_seconds(now),
             processes,
             failed_services: self.services.failed(),
@@ -224,24 +239,30 @@ impl HostReader {
     /// Reports which sources could not be read for `measure`, the latest reading.
     #[cfg(target_os = "linux")]
     pub(crate) fn coverage(&self, measure: &Measure) -> Coverage {
-        use resources_model::contract::{Unreadable, UnreadableCode};
+        use resources_model::contract::UnreadableCode;
 
         let cpu = (!self.backend.is_cpu_counted()).then_some(UnreadableCode::CpuMissing);
         let memory = measure.memory.is_none().then_some(UnreadableCode::MemoryMissing);
         let codes = [cpu, memory, self.services.lock().problem].into_iter().flatten();
-        // Disks come last, because the number of entries is limited and there may be many disks.
-        let unreadable = codes
-            .map(Unreadable::from)
-            .chain(self.sandbox.unreadable())
-            .chain(self.backend.unreadable());
-        Coverage::new(unreadable, self.sandbox.has_shared_load)
+        let unreadable = codes.map(Unreadable::from).chain(self.sandbox.unreadable());
+        Coverage::new(self.with_backend(unreadable.collect()), self.sandbox.has_shared_load)
     }
 
     /// Reports which sources the backend could not read. Sandboxes and systemd, which can also hide
     /// data, exist only on Linux.
     #[cfg(not(target_os = "linux"))]
     pub(crate) fn coverage(&self, _: &Measure) -> Coverage {
-        Coverage::new(self.backend.unreadable(), false)
+        Coverage::new(self.with_backend(Vec::new()), false)
+    }
+
+    /// Adds to `sources` what the backend could not read, and what the last measure had no room for.
+    fn with_backend(&self, mut sources: Vec<Unreadable>) -> Vec<Unreadable> {
+        sources.extend(self.backend.unreadable());
+        cut::count_omitted(&mut sources, "disks", self.disks.omitted);
+        cut::count_omitted(&mut sources, "block_devices", self.block_devices.omitted);
+        cut::count_omitted(&mut sources, "temperatures", self.temperatures.omitted);
+        cut::fit(&mut sources);
+        sources
     }
 
     fn read_cpu(&mut self, now: Instant) -> Option<CpuUse> {

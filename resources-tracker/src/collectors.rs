@@ -8,6 +8,7 @@ mod battery;
 mod btrfs;
 mod check;
 mod container;
+mod disk_state;
 mod fan;
 mod gpu;
 mod inspector;

@@ -29,6 +29,9 @@ pub(crate) use self::wanted::SeriesPattern;
 /// its series, and only scripts may put it much earlier.
 const MAX_FAMILIES: usize = 512;
 
+/// The maximum length of a family's name. With [`MAX_FAMILIES`] it bounds the memory of a scrape.
+const MAX_FAMILY_BYTES: usize = 1024;
+
 /// The only column of a list in which each item has one value and its own unit.
 pub(crate) fn value_column() -> Column {
     Column::new("value", "")
@@ -47,6 +50,7 @@ pub(crate) struct Parser<'a> {
     /// The declared families, sorted by name.
     families: Vec<Family>,
     lines: usize,
+    has_series: bool,
     reading: SeriesSet,
 }
 
@@ -62,21 +66,38 @@ struct Family {
 impl<'a> Parser<'a> {
     pub(crate) fn new(wanted: &'a [SeriesPattern]) -> Self {
         let reading = SeriesSet { found: vec![false; wanted.len()], ..SeriesSet::default() };
-        Self { wanted, families: Vec::new(), lines: 0, reading }
+        Self { wanted, families: Vec::new(), lines: 0, has_series: false, reading }
     }
 
-    /// Parses the next line. An error names the line's number, but never quotes its text.
-    pub(crate) fn line(&mut self, text: &str) -> Result<(), String> {
+    /// Parses the next line. An invalid line is skipped.
+    pub(crate) fn line(&mut self, text: &str) {
+        match self.take(text) {
+            Ok(()) => self.lines += 1,
+            Err(error) => self.skip(error),
+        }
+    }
+
+    /// Counts the next line as omitted, so that the alert of its series does not end. The first
+    /// `error` is kept with the line's number. It must not quote the line.
+    pub(crate) fn skip(&mut self, error: &str) {
         self.lines += 1;
-        self.take(text).map_err(|error| format!("line {} {error}", self.lines))
+        self.reading.omitted = self.reading.omitted.saturating_add(1);
+        self.reading.error.get_or_insert_with(|| format!("line {} {error}", self.lines));
     }
 
-    pub(crate) fn finish(self) -> SeriesSet {
-        self.reading
+    /// Returns the series, or the first error if the text has only invalid ones.
+    pub(crate) fn finish(self) -> Result<SeriesSet, String> {
+        match self.reading.error {
+            Some(error) if !self.has_series => Err(error),
+            _ => Ok(self.reading),
+        }
     }
 
     fn take(&mut self, text: &str) -> Result<(), &'static str> {
         match line::parse(text)? {
+            Line::Type(name, _) | Line::Unit(name, _) if name.len() > MAX_FAMILY_BYTES => {
+                return Err("declares a name of more than 1,024 bytes");
+            }
             Line::Type(name, word) => {
                 let family = self.declare(name);
                 family.is_counter = word == "counter";
@@ -101,6 +122,7 @@ impl<'a> Parser<'a> {
     }
 
     fn keep(&mut self, series: &Series<'_>) {
+        self.has_series = true;
         let untyped = Family::default();
         let (family, suffix) = family_of(&self.families, series.name).unwrap_or((&untyped, ""));
         let stem = &series.name[..series.name.len() - suffix.len()];
@@ -202,6 +224,8 @@ pub(crate) struct SeriesSet {
     /// The series, sorted by name; at most [`List::MAX_ITEMS`].
     series: Vec<KeptSeries>,
     omitted: u32,
+    /// The first invalid line.
+    pub(crate) error: Option<String>,
     /// For each wanted pattern, whether a series matched it.
     pub(crate) found: Vec<bool>,
 }

@@ -85,6 +85,7 @@ pub mod fuzz {
         let devices = crate::nut::converse(responses, std::io::sink()).ok()?;
         list.items =
             devices.iter().map(|it| resources_model::contract::Item::new(&it.name)).collect();
+        resources_model::contract::repair_items(&mut list).ok()?;
         Some(list)
     }
 

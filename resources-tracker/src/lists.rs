@@ -6,6 +6,7 @@
 //! sample takes only the readings that have finished, so it never waits.
 
 mod collector;
+mod devices;
 mod host;
 mod kinds;
 mod readers;

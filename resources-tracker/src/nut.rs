@@ -11,6 +11,8 @@ const MAX_BYTES: u64 = 1 << 20;
 
 const MAX_DEVICES: usize = 64;
 
+const NO_RESPONSE: &str = "nothing about it in time";
+
 /// One UPS.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Device {
@@ -39,13 +41,18 @@ pub(crate) fn converse(responses: impl Read, mut requests: impl Write) -> io::Re
         return Err(io::Error::other("it has more than 64 devices"));
     }
     let mut devices: Vec<Device> = Vec::new();
+    let mut is_in_step = true;
     for (name, _) in names {
         // Validate the name, because it is inserted into the next request.
         let is_word = name.len() <= 128 && name.bytes().all(|byte| byte.is_ascii_graphic());
-        if !is_word || devices.iter().any(|other| other.name == name) {
-            return Err(protocol_error());
+        let mut variables = Err(if is_word { NO_RESPONSE } else { "an invalid name" }.to_owned());
+        if is_word && is_in_step {
+            match list(&format!("VAR {name}"), &mut responses, &mut requests) {
+                Ok(response) => variables = response,
+                // A late response would be taken for that of the next device.
+                Err(_) => is_in_step = false,
+            }
         }
-        let variables = list(&format!("VAR {name}"), &mut responses, &mut requests)?;
         devices.push(Device { name, variables });
     }
     Ok(devices)
@@ -72,7 +79,8 @@ fn list(
         if is_mark(&line, "END ") {
             return Ok(Ok(entries));
         }
-        entries.push(line.strip_prefix(subject).and_then(entry).ok_or_else(protocol_error)?);
+        // A malformed entry is skipped. If it was the status, its device is unknown.
+        entries.extend(entry(line.strip_prefix(subject).ok_or_else(protocol_error)?));
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod timer;
 
+use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
 use resources_core::bus::{Link, Message};
@@ -14,7 +15,7 @@ use resources_model::contract::{
 use tokio::sync::watch;
 
 use self::timer::Timer;
-use crate::collect::HostReader;
+use crate::collect::{HostReader, cut};
 use crate::config::Settings;
 use crate::lists::{self, Lists};
 use crate::sample::Sample;
@@ -347,7 +348,7 @@ fn encode_within_limit(
                  --disks-include and --disks-exclude"
                     .to_owned(),
             );
-            drop_half_of_disks(&mut sample.measure);
+            drop_half_of_disks(&mut sample);
         } else {
             problems.log(
                 "samples are too large: networks, temperatures, processes and disk I/O are \
@@ -355,9 +356,11 @@ fn encode_within_limit(
                     .to_owned(),
             );
             let measure = &mut sample.measure;
-            measure.block_devices.clear();
-            measure.networks.clear();
-            measure.temperatures.clear();
+            let sources = &mut sample.coverage.unreadable;
+            cut::count_omitted(sources, "block_devices", measure.block_devices.drain(..).count());
+            cut::count_omitted(sources, "networks", measure.networks.drain(..).count());
+            cut::count_omitted(sources, "temperatures", measure.temperatures.drain(..).count());
+            cut::fit(sources);
             measure.processes.clear();
             return to_message(&sample).filter(|message| message.body.len() <= MAX_BODY_BYTES);
         }
@@ -370,11 +373,13 @@ fn drop_log_lines(lists: &mut [List]) -> bool {
     items.map(|item| std::mem::take(&mut item.log_lines).lines().len()).sum::<usize>() > 0
 }
 
-/// Keeps the half of the disks that has the shorter names.
-fn drop_half_of_disks(measure: &mut Measure) {
-    measure.disks.sort_by_key(|disk| disk.mount_point.len());
-    measure.disks.truncate(measure.disks.len() / 2);
-    measure.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
+/// Keeps half of the disks: the full ones, and then those with the shorter names.
+fn drop_half_of_disks(sample: &mut MeasureMessage) {
+    let (disks, sources) = (&mut sample.measure.disks, &mut sample.coverage.unreadable);
+    disks.sort_by_key(|disk| (Reverse(cut::urgency(disk)), disk.mount_point.len()));
+    cut::count_omitted(sources, "disks", disks.split_off(disks.len() / 2).len());
+    cut::fit(sources);
+    disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
 }
 
 /// The maximum number of bytes that the analyzer adds for one level, not counting a disk's name.

@@ -79,7 +79,10 @@ impl Scraper {
         let patterns = self.exporter.wanted.iter().zip(&reading.found);
         let missing: Vec<_> =
             patterns.filter(|(_, found)| !**found).map(|it| it.0.as_str()).collect();
-        self.before = Some((reading, now));
+        if let Some(error) = &self.before.insert((reading, now)).0.error {
+            let item = item.with_problem("sends invalid lines", 0);
+            return item.with_state(ItemState::Failed).with_text(&format!("{error}; see its log"));
+        }
         let warning = if !missing.is_empty() {
             format!("no series matches {}; correct RESOURCES_SCRAPE", missing.join(" "))
         } else if list.omitted > 0 {

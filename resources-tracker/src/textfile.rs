@@ -32,7 +32,7 @@ pub(crate) const KIND: &str = "textfile";
 /// is not an error if this directory is missing, but it is for any other.
 pub(crate) const DEFAULT_DIR: &str = "/var/lib/resources-textfile";
 
-/// The maximum number of files.
+/// The maximum number of files. Further ones are only counted.
 const MAX_FILES: usize = 64;
 /// The maximum number of directory entries, including hidden and temporary files.
 const MAX_ENTRIES: usize = 4096;
@@ -59,6 +59,8 @@ pub(crate) struct Textfiles {
     /// The files in the order in which they appeared, so that a new file never displaces an older
     /// one.
     entries: Vec<Entry>,
+    /// How many files are beyond [`MAX_FILES`].
+    omitted: u32,
     /// Why the directory itself cannot be read.
     error: Option<String>,
 }
@@ -86,6 +88,7 @@ impl Textfiles {
             listed_ms: None,
             read_ms: 0,
             entries: Vec::new(),
+            omitted: 0,
             error: None,
         }
     }
@@ -153,7 +156,7 @@ impl Textfiles {
         }
         self.listed_ms = Some(now_ms);
         self.error = None;
-        let names = self.names().unwrap_or_else(|error| {
+        let mut names = self.names().unwrap_or_else(|error| {
             let is_absent = error.kind() == io::ErrorKind::NotFound;
             let reason = match is_absent {
                 true if self.dir == Path::new(DEFAULT_DIR) => return Vec::new(),
@@ -168,6 +171,13 @@ impl Textfiles {
         if self.error.is_some() {
             return;
         }
+        // Files that are already lists stay, and then those that can become one.
+        let is_list =
+            |name: &str| self.entries.iter().any(|it| it.name == name && it.kind.is_some());
+        if names.len() > MAX_FILES {
+            names.sort_by_cached_key(|name| (!is_list(name), kind_and_format(name).is_err()));
+        }
+        self.omitted = names.split_off(names.len().min(MAX_FILES)).len() as u32;
         for name in &names {
             entry(&mut self.entries, name);
         }
@@ -210,9 +220,8 @@ impl Textfiles {
             if !is_skipped(&name) && !is_subdirectory {
                 names.insert(names.partition_point(|other| *other < name), name);
             }
-            if count >= MAX_ENTRIES || names.len() > MAX_FILES {
-                let reason = "it has more than 64 files, or 4096 with temporary ones; remove some";
-                return Err(io::Error::other(reason));
+            if count >= MAX_ENTRIES {
+                return Err(io::Error::other("it has more than 4096 files; remove some"));
             }
         }
         Ok(names)
@@ -240,11 +249,13 @@ impl Textfiles {
 
     fn lists(&self, now_ms: u64) -> Vec<List> {
         let (mut lists, mut status_list) = (Vec::<List>::new(), Self::status_outline());
+        status_list.omitted = self.omitted;
         for Entry { name, kind, file } in &self.entries {
             let Some(content) = file.content(now_ms) else { continue };
             let (state, text) = match &content {
                 _ if self.error.is_some() => (ItemState::Unknown, None),
-                Ok(list) if list.omitted > 0 => {
+                Ok(Content { error: Some(error), .. }) => (ItemState::Failed, Some(&**error)),
+                Ok(content) if content.list.omitted > 0 => {
                     (ItemState::Warning, Some("items are left out, as a list has at most 256"))
                 }
                 Ok(_) => (ItemState::Ok, None),
@@ -258,7 +269,7 @@ impl Textfiles {
             let Some(kind) = kind.as_deref().filter(is_first) else { continue };
             lists.push(match (&self.error, content) {
                 (Some(error), _) => file.unknown_list(kind, error),
-                (None, Ok(list)) => list.clone(),
+                (None, Ok(content)) => content.list.clone(),
                 (None, Err(reason)) => {
                     let path = self.dir.join(name);
                     file.unknown_list(kind, &format!("{}: {reason}", path.display()))

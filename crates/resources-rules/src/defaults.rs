@@ -95,6 +95,8 @@ pub const STATES: &[StateDefault] = &[
     // The hold time is short, as the container engine has already waited before it reports a
     // container as unhealthy.
     StateDefault { kind: "container", hold_ms: 15 * SECOND_MS, is_urgent: false },
+    // A file system that has stopped taking writes never recovers by itself.
+    StateDefault { kind: "disk_state", hold_ms: 0, is_urgent: false },
     // A UPS notifies at once, as its battery lasts only minutes and may also power the hub.
     StateDefault { kind: "ups", hold_ms: 0, is_urgent: true },
 ];

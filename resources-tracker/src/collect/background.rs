@@ -73,6 +73,13 @@ impl<Q: Send + 'static, A: Send + 'static> Background<Q, A> {
         response
     }
 
+    /// Requests a reading and waits for it; `None` if it hangs.
+    pub(crate) fn call(&mut self, request: Q) -> Option<A> {
+        self.late = false;
+        self.request(request);
+        self.response(Instant::now() + HUNG).map(|(_, response)| response)
+    }
+
     /// Whether a reading is in progress.
     pub(crate) const fn is_busy(&self) -> bool {
         self.requested.is_some()

@@ -6,7 +6,7 @@ use std::time::Instant;
 use resources_model::contract::BlockDevice;
 
 use super::proc_file::ProcFile;
-use super::{MAX_LISTED, counter, round, usable};
+use super::{counter, round, usable};
 
 /// The kernel counts in sectors of this size, regardless of the device's real sector size.
 const SECTOR_BYTES: f64 = 512.0;
@@ -59,7 +59,6 @@ impl BlockDevices {
         self.before
             .iter()
             .filter_map(|(name, now)| between(name, before.get(name)?, now, seconds))
-            .take(MAX_LISTED)
             .collect()
     }
 }

@@ -7,6 +7,7 @@
 mod mounts;
 mod pools;
 mod readers;
+mod writes;
 
 use std::io;
 use std::os::fd::AsFd as _;
@@ -16,9 +17,11 @@ use std::time::{Duration, Instant};
 use resources_model::contract::{Disk, Inodes, MAX_INTEGER, Unreadable, UnreadableCode, Usage};
 use rustix::event::{PollFd, PollFlags, poll};
 
-use self::mounts::DiskMount;
+use self::mounts::MountKind;
 use self::pools::Pools;
 use self::readers::DiskReaders;
+pub(crate) use self::writes::Writes;
+use super::cut::count_omitted;
 use super::proc_file::ProcFile;
 use super::{MAX_LISTED, is_due};
 use crate::filter::NameFilter;
@@ -29,6 +32,10 @@ pub(super) const PERIOD: Duration = Duration::from_secs(1);
 
 /// How often the mount table is read even if the kernel reports no change.
 const LIST_PERIOD: Duration = Duration::from_secs(60);
+
+/// The maximum number of disks that are measured. It is more than a sample lists, so that a full
+/// disk is found among them. At most [`MAX_LISTED`] of them are remote, as each takes a thread.
+const MAX_MEASURED: usize = 4 * MAX_LISTED;
 
 /// Reads the disks of this host.
 #[derive(Debug)]
@@ -43,6 +50,8 @@ pub(super) struct Disks {
     /// When the disks were last measured.
     read: Option<Instant>,
     last: Vec<Disk>,
+    /// How many disks are selected, including those that are not measured.
+    selected: usize,
     warned: bool,
     /// Whether no disk at all is mounted below the host root.
     is_host_root_empty: bool,
@@ -59,6 +68,7 @@ impl Disks {
             pools: Pools::new(None),
             read: None,
             last: Vec::new(),
+            selected: 0,
             warned: false,
             is_host_root_empty: false,
         }
@@ -86,7 +96,9 @@ impl Disks {
         if self.is_host_root_empty {
             return vec![UnreadableCode::HostRootEmpty.into()];
         }
-        self.readers.unreadable()
+        let mut sources = self.readers.unreadable();
+        count_omitted(&mut sources, "disks", self.selected - self.readers.count());
+        sources
     }
 
     /// Selects the disks again if the mount table has changed.
@@ -108,39 +120,25 @@ impl Disks {
         self.is_host_root_empty = disks.is_empty()
             && self.host_root.is_some()
             && mounts::select(&table, self.host_root.as_deref(), &NameFilter::default()).is_empty();
-        if !self.warned {
-            self.warned = self.warn(&disks);
-        }
-        if disks.len() > MAX_LISTED {
-            // Keep the disks with the shortest names. This drops the mounts of containers first,
-            // which can be very many and have long names.
-            disks.sort_by_key(|disk| disk.name.len());
-            disks.truncate(MAX_LISTED);
-        }
-        self.pools.set_mounts(&disks, &table);
-        self.readers.set_mounts(disks);
-    }
-
-    /// Warns if there are too many disks, or none below the host root. Returns whether it warned.
-    fn warn(&self, disks: &[DiskMount]) -> bool {
-        let count = disks.len();
-        if count > MAX_LISTED {
-            tracing::warn!(
-                count,
-                most = MAX_LISTED,
-                "{count} disks are mounted, only {MAX_LISTED} are reported; select them with \
-                 --disks-include and --disks-exclude"
-            );
-        } else if let (0, Some(root)) = (count, &self.host_root) {
+        if let Some(root) = self.host_root.as_ref().filter(|_| disks.is_empty() && !self.warned) {
+            self.warned = true;
             tracing::warn!(
                 host_root = %root.display(),
                 "no disk is mounted at or below --host-root {}; mount the host's / there",
                 root.display()
             );
-        } else {
-            return false;
         }
-        true
+        self.selected = disks.len();
+        if disks.len() > MAX_LISTED {
+            // Keep the disks with the shortest names. This drops the mounts of containers first,
+            // which can be very many and have long names.
+            disks.sort_by_key(|disk| disk.name.len());
+            let mut threads = 0..MAX_LISTED;
+            disks.retain(|disk| disk.kind == MountKind::Local || threads.next().is_some());
+            disks.truncate(MAX_MEASURED);
+        }
+        self.pools.set_mounts(&disks, &table);
+        self.readers.set_mounts(disks);
     }
 }
 

@@ -116,7 +116,8 @@ impl Backend for Native {
     }
 
     fn unreadable(&self) -> Vec<Unreadable> {
-        self.temperatures.unreadable().chain(self.disks.unreadable()).collect()
+        let sources = self.networks.rates.omitted().into_iter();
+        sources.chain(self.temperatures.unreadable()).chain(self.disks.unreadable()).collect()
     }
 }
 

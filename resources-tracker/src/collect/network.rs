@@ -10,13 +10,13 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::time::Instant;
 
-use resources_model::contract::Network;
+use resources_model::contract::{Network, Unreadable};
 
 #[cfg(target_os = "linux")]
 use self::links::Links;
 #[cfg(target_os = "linux")]
 use super::proc_file::ProcFile;
-use super::{MAX_LISTED, counter, round, usable};
+use super::{MAX_LISTED, counter, cut, round, usable};
 use crate::filter::NameFilter;
 
 /// The byte counters of an interface since it came up.
@@ -42,7 +42,8 @@ pub(super) struct Rates {
     interfaces: HashMap<Box<str>, Interface>,
     reading: u64,
     read: Option<Instant>,
-    cut_logged: bool,
+    /// How many interfaces the last reading left out.
+    omitted: usize,
 }
 
 /// Above this number of remembered names, interfaces that no longer exist are forgotten. Containers
@@ -51,7 +52,7 @@ const MANY_NAMES: usize = 4096;
 
 impl Rates {
     pub(super) fn new(filter: NameFilter) -> Self {
-        Self { filter, interfaces: HashMap::new(), reading: 0, read: None, cut_logged: false }
+        Self { filter, interfaces: HashMap::new(), reading: 0, read: None, omitted: 0 }
     }
 
     /// Forgets the counters of these interfaces, so that they count as new.
@@ -92,25 +93,24 @@ impl Rates {
                 networks.extend(rates(name, last, counters, elapsed));
             }
         }
-        if networks.len() > MAX_LISTED {
+        self.omitted = networks.len().saturating_sub(MAX_LISTED);
+        if self.omitted > 0 {
             self.cut(&mut networks);
         }
         networks.sort_by(|a, b| a.interface.cmp(&b.interface));
         networks
     }
 
+    /// The entry of the coverage that counts the interfaces that are left out, if there are any.
+    pub(super) fn omitted(&self) -> Vec<Unreadable> {
+        let mut sources = Vec::new();
+        cut::count_omitted(&mut sources, "networks", self.omitted);
+        sources
+    }
+
     /// Keeps only the interfaces with the most traffic since they came up, which are usually the
     /// host's real ones. Among quiet interfaces short names win, because generated names are long.
-    fn cut(&mut self, networks: &mut Vec<Network>) {
-        let count = networks.len();
-        if !std::mem::replace(&mut self.cut_logged, true) {
-            tracing::warn!(
-                count,
-                most = MAX_LISTED,
-                "{count} network interfaces, only the busiest {MAX_LISTED} are reported; select \
-                 them with --networks-include and --networks-exclude"
-            );
-        }
+    fn cut(&self, networks: &mut Vec<Network>) {
         let mebibytes = |name: &str| {
             let counters = self.interfaces.get(name).and_then(|interface| interface.counters);
             counters.map_or(0, |c| c.received_bytes.saturating_add(c.transmitted_bytes) >> 20)
@@ -146,7 +146,7 @@ const MAX_READINGS: u32 = 3;
 pub(super) struct Networks {
     file: ProcFile,
     links: Links,
-    rates: Rates,
+    pub(super) rates: Rates,
 }
 
 #[cfg(target_os = "linux")]

@@ -23,8 +23,7 @@ use self::os::{Os, Ram};
 use super::backend::{Backend, ProcessTable, SystemNames};
 use super::network::{Counters, Rates};
 use super::{
-    CollectSettings, CpuUse, MAX_LISTED, MemoryUse, PLAUSIBLE_CELSIUS, ProcessUse, is_due, round,
-    usable, usage,
+    CollectSettings, CpuUse, MemoryUse, PLAUSIBLE_CELSIUS, ProcessUse, is_due, round, usable, usage,
 };
 use crate::filter::NameFilter;
 
@@ -118,7 +117,6 @@ impl Backend for Portable {
             self.disks.sort_by(|a, b| a.mount_point.cmp(&b.mount_point));
             // sysinfo also lists mounts that are hidden by another mount.
             self.disks.dedup_by(|a, b| a.mount_point == b.mount_point);
-            self.disks.truncate(MAX_LISTED);
         }
         &self.disks
     }
@@ -170,9 +168,9 @@ impl Backend for Portable {
         SystemNames { os: os_name(), kernel: System::kernel_version().ok(), cpu_model: cpu_model() }
     }
 
-    /// Returns nothing, because sysinfo silently omits what it cannot read.
+    /// Names no disk or sensor, because sysinfo silently omits what it cannot read.
     fn unreadable(&self) -> Vec<Unreadable> {
-        Vec::new()
+        self.rates.omitted()
     }
 }
 
@@ -201,7 +199,6 @@ fn hottest(sensors: impl Iterator<Item = Temperature>) -> Vec<Temperature> {
             Err(at) => hottest.insert(at, sensor),
         }
     }
-    hottest.truncate(MAX_LISTED);
     hottest
 }
 

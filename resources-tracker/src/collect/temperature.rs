@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use resources_model::contract::{Temperature, Unreadable, UnreadableCode};
 
 use super::background::{Background, WAIT};
+use super::is_due;
 use super::sensors::{self, Chip, Sleep, SleepGuard};
-use super::{MAX_LISTED, is_due};
 
 /// How often sensors are read, and so roughly the maximum age of a temperature in a sample. Devices
 /// that sleep when they are idle are read less often.
@@ -44,6 +44,9 @@ struct ChipState {
     chip: Arc<Chip>,
     guard: SleepGuard,
     latest: Option<(Instant, Vec<Temperature>)>,
+    /// The labels of the sensors that have worked, but gave no value at the last reading. A sensor
+    /// that has never worked is usually not connected.
+    failed: Vec<Box<str>>,
 }
 
 /// The temperatures of each chip that a thread has read, with the chip's directory.
@@ -74,11 +77,13 @@ impl Temperatures {
         temperatures
     }
 
-    /// The chips that currently hang.
+    /// The chips that currently hang, and the sensors that have stopped working.
     pub(super) fn unreadable(&self) -> impl Iterator<Item = Unreadable> {
         let hanging = self.readers.iter().filter(|reader| reader.thread.hangs());
         let dirs = hanging.filter_map(|reader| reader.dedicated_to.as_deref());
+        let failed = self.chips.iter().flat_map(|state| &state.failed);
         dirs.map(|dir| Unreadable::new(UnreadableCode::SensorHangs, dir.to_str()))
+            .chain(failed.map(|label| Unreadable::new(UnreadableCode::SensorFailed, Some(label))))
     }
 
     /// Returns the latest temperatures, sorted by label.
@@ -89,12 +94,6 @@ impl Temperatures {
         let now = Instant::now();
         let latest = self.chips.iter().filter_map(|state| state.fresh(now)).flatten();
         let mut temperatures: Vec<Temperature> = latest.cloned().collect();
-        if temperatures.len() > MAX_LISTED {
-            // There are too many sensors, as on a large server with one for each core. Keep the
-            // hottest.
-            temperatures.sort_by(|a, b| b.celsius.total_cmp(&a.celsius));
-            temperatures.truncate(MAX_LISTED);
-        }
         temperatures.sort_by(|a, b| a.label.cmp(&b.label));
         temperatures
     }
@@ -110,6 +109,9 @@ impl Temperatures {
             }
             for (dir, temperatures) in response {
                 if let Some(state) = self.chips.iter_mut().find(|one| one.chip.dir == dir) {
+                    let before = state.latest.take().into_iter().flat_map(|(_, all)| all);
+                    state.failed.extend(before.map(|temperature| temperature.label));
+                    state.failed.retain(|label| temperatures.iter().all(|it| it.label != *label));
                     state.latest = Some((at, temperatures));
                 }
             }
@@ -155,7 +157,12 @@ impl Temperatures {
             let known = before.iter().position(|state| state.chip.dir == chip.dir);
             let state = match known.map(|at| before.swap_remove(at)) {
                 Some(state) if *state.chip == chip => state,
-                _ => ChipState { chip: Arc::new(chip), guard: SleepGuard::default(), latest: None },
+                _ => ChipState {
+                    chip: Arc::new(chip),
+                    guard: SleepGuard::default(),
+                    latest: None,
+                    failed: Vec::new(),
+                },
             };
             self.chips.push(state);
         }

@@ -30,6 +30,7 @@ impl Collector for Battery {
             period: Duration::from_secs(30),
             columns: COLUMNS,
             states: &[
+                (ItemState::Unknown, "it cannot be read, or reports no charge"),
                 (ItemState::Warning, "the host has no mains power, or the battery reports a fault"),
                 (ItemState::Failed, "it is discharging and at 10 % or less, or it is dead"),
             ],
@@ -45,19 +46,19 @@ impl Collector for Battery {
         let (mut batteries, mut has_mains) = (Vec::new(), false);
         for name in host.names(SUPPLIES)? {
             let supply = Supply { host, name };
-            if supply.text("scope")? == "Device" {
-                continue;
-            }
-            if supply.text("type")? != "Battery" {
-                has_mains |= supply.number("online").is_some_and(|online| online > 0.0);
-            } else if supply.text("present")? != "0" {
-                batteries.push(supply);
+            match supply.is_battery(&mut has_mains) {
+                Ok(false) => {}
+                is_battery => batteries.push((supply, is_battery)),
             }
         }
         if batteries.is_empty() {
             return Err(ReadError::Absent);
         }
-        batteries.iter().map(|battery| battery.item(has_mains)).collect()
+        let item = |(supply, is_battery): (Supply<'_>, Result<bool, ReadError>)| {
+            let item = is_battery.and_then(|_| supply.item(has_mains));
+            item.unwrap_or_else(|error| error.item("battery", &supply.name))
+        };
+        Ok(batteries.into_iter().map(item).collect())
     }
 }
 
@@ -67,16 +68,26 @@ struct Supply<'a> {
 }
 
 impl Supply<'_> {
+    /// Whether this is a battery of the host. A supply that is online sets `has_mains`.
+    fn is_battery(&self, has_mains: &mut bool) -> Result<bool, ReadError> {
+        if self.text("scope")? == "Device" {
+            return Ok(false);
+        }
+        let is_battery = self.text("type")? == "Battery";
+        *has_mains |= !is_battery && self.number("online").is_some_and(|online| online > 0.0);
+        Ok(is_battery && self.text("present")? != "0")
+    }
+
     /// Reads an attribute. The text is empty if the driver lacks it or cannot read it now.
     fn text(&self, attribute: &str) -> Result<String, ReadError> {
-        match self.host.text(&format!("{SUPPLIES}/{}/{attribute}", self.name)) {
+        match self.host.device_text(&format!("{SUPPLIES}/{}/{attribute}", self.name)) {
             Err(ReadError::Absent | ReadError::Failed(_)) => Ok(String::new()),
             other => other,
         }
     }
 
     fn number(&self, attribute: &str) -> Option<f64> {
-        self.host.number(&format!("{SUPPLIES}/{}/{attribute}", self.name)).ok()
+        self.host.device_number(&format!("{SUPPLIES}/{}/{attribute}", self.name)).ok()
     }
 
     /// The attribute `part` as a percentage of `whole`. A driver reports either energy or charge.
@@ -139,6 +150,18 @@ mod tests {
             host.write(&format!("{SUPPLIES}/{path}"), &format!("{text}\n"));
         }
         Battery.read(&mut host)
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn only_a_battery_that_hangs_is_unknown() {
+        let (_root, mut host) = Host::with_files(&[]);
+        for (path, text) in [("A/type", "Battery"), ("B/type", "Battery"), ("B/health", "Dead")] {
+            host.write(&format!("{SUPPLIES}/{path}"), text);
+        }
+        host.hang(&format!("{SUPPLIES}/A/capacity"));
+        let states: Vec<_> = Battery.read(&mut host).unwrap().iter().map(|it| it.state).collect();
+        assert_eq!(states, [Some(ItemState::Unknown), Some(ItemState::Failed)]);
     }
 
     #[test]

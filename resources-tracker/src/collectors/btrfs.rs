@@ -121,8 +121,14 @@ impl Btrfs {
             let is_unique =
                 !label.is_empty() && labels.iter().filter(|it| *it == label).count() == 1;
             let name = if is_unique { label.clone() } else { format!("{label} {uuid}") };
-            let devices = Devices::read(host, uuid)?;
             let name = name.trim_start();
+            let devices = match Devices::read(host, uuid) {
+                Ok(devices) => devices,
+                Err(error) => {
+                    items.extend([name, &format!("{name} errors")].map(|it| error.item(KIND, it)));
+                    continue;
+                }
+            };
             items.push(item(host, name, uuid, &devices));
             if let Some(count) = devices.errors {
                 let base = self.base(host, uuid, count, now_ms);

@@ -96,7 +96,7 @@ impl Collector for Check {
         self.path = settings.checker_dir.as_ref().map(|dir| dir.join(FILE));
     }
 
-    fn read(&mut self, _: &mut Host) -> Result<Vec<Item>, ReadError> {
+    fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         (self.stamp, self.again, self.hint, self.has_ended) = (self.stamp_now(), None, None, false);
         let Some(path) = self.path.as_ref().filter(|_| self.stamp.is_some()) else {
             return Err(ReadError::Absent);
@@ -118,6 +118,7 @@ impl Collector for Check {
             return Err(ReadError::Failed(error.to_owned()));
         }
         self.hint.clone_from(&list.hint);
+        host.omitted.set(list.omitted);
         // Convert in place, as a copy of 1,000 items would take most of a MiB.
         let mut items = std::mem::take(&mut list.items);
         for item in &mut items {

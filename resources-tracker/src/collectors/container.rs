@@ -156,12 +156,13 @@ impl Container {
         if has_baseline {
             host.kills_in_containers.fetch_add(new_kills, Ordering::Relaxed);
         }
-        // Stopped containers fill only the remaining capacity of the list, newest first.
+        // Stopped containers come last, newest first, so that a shortened list loses the oldest.
         let is_stopped = |item: &Item| item.state.is_none() && item.values.is_empty();
         let mut stopped: Vec<Item> = items.extract_if(.., |item| is_stopped(item)).collect();
         stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
         items.sort_by(|one, other| one.name.cmp(&other.name));
-        items.extend(stopped.into_iter().take(List::MAX_ITEMS.saturating_sub(items.len())));
+        items.append(&mut stopped);
+        host.omitted.set(inspection.as_ref().map_or(0, |it| it.list.omitted));
         match inspection.and_then(|it| it.list.error) {
             Some(error) if items.is_empty() => Err(ReadError::Failed(error.into())),
             _ => Ok(items),
@@ -278,7 +279,15 @@ impl Container {
             if run.name_source == NameSource::Guess && named.kills.count() > 0 {
                 guessed.insert(run.cgroup.id.clone(), run.name.as_str().into());
             }
-            if run.has_ended || items.iter().any(|item| *item.name == run.name) {
+            // A container that has replaced another is listed once. A namesake under another
+            // engine is a different container.
+            let is_listed = |item: &Item| {
+                let engine = item.facts.get("engine").map(|engine| &**engine);
+                *item.name == run.name
+                    && (run.name_source == NameSource::Engine
+                        || engine.is_none_or(|engine| engine == run.cgroup.engine))
+            };
+            if run.has_ended || items.iter().any(is_listed) {
                 continue;
             }
             let mut item =

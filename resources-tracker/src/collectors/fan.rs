@@ -73,7 +73,7 @@ impl Collector for Fan {
                 self.chips.push(ChipState { dir: chip.dir.clone(), ..Default::default() });
                 self.chips.len() - 1
             });
-            items.extend_from_slice(self.chips[at].read(chip, now)?);
+            items.extend_from_slice(self.chips[at].read(host, chip, now));
         }
         if items.is_empty() { Err(ReadError::Absent) } else { Ok(items) }
     }
@@ -82,11 +82,10 @@ impl Collector for Fan {
 impl ChipState {
     /// Measures the chip's fans. A sleeping device is not woken. If the device is awake, but a
     /// measurement now would keep it from going to sleep, returns the last items.
-    fn read(&mut self, chip: &Chip, now: Instant) -> Result<&[Item], ReadError> {
+    fn read(&mut self, host: &Host, chip: &Chip, now: Instant) -> &[Item] {
         let fans = chip.sensors.iter();
         if self.guard.admits(chip, now) {
-            self.items.clear();
-            self.items = fans.map(|fan| self.measure(fan)).collect::<Result<_, _>>()?;
+            self.items = fans.map(|fan| self.measure(host, fan)).collect();
         } else if chip.is_off() || self.items.is_empty() {
             // The device sleeps, which is normal, so its fans get no state. Only a fan that had
             // failed before stays failed.
@@ -101,16 +100,18 @@ impl ChipState {
             };
             self.items = fans.map(item).collect();
         }
-        Ok(&self.items)
+        &self.items
     }
 
-    fn measure(&mut self, fan: &Sensor) -> Result<Item, ReadError> {
-        let speed = match Host::measure(fan, "input") {
-            Err(denied @ ReadError::Denied(_)) => return Err(denied),
+    fn measure(&mut self, host: &Host, fan: &Sensor) -> Item {
+        let speed = match host.measure(fan, "input") {
+            Err(error @ (ReadError::Denied(_) | ReadError::Hangs(_))) => {
+                return error.item("fan", &fan.label);
+            }
             speed => speed.ok().filter(|speed| *speed >= 0.0),
         };
-        let is_set = |flag| Host::measure(fan, flag).is_ok_and(|value| value > 0.0);
-        let (min, has_fault) = (Host::measure(fan, "min").ok(), is_set("fault"));
+        let is_set = |flag| host.measure(fan, flag).is_ok_and(|value| value > 0.0);
+        let (min, has_fault) = (host.measure(fan, "min").ok(), is_set("fault"));
         // The speed of a fan with a fault cannot be trusted.
         let speed = speed.filter(|_| !has_fault);
         let is_turning = speed.is_some_and(|speed| speed > 0.0);
@@ -127,15 +128,15 @@ impl ChipState {
             }
             _ if has_alarm => (ItemState::Failed, "its chip reports an alarm"),
             None => (ItemState::Unknown, "its speed cannot be read"),
-            Some(_) if is_turning => return Ok(item.with_state(ItemState::Ok)),
-            Some(_) => return Ok(item.with_text("stands still, or is not connected")),
+            Some(_) if is_turning => return item.with_state(ItemState::Ok),
+            Some(_) => return item.with_text("stands still, or is not connected"),
         };
         let item = match state {
             ItemState::Failed if is_turning => item.with_problem("is outside its speed range", 0),
             ItemState::Failed => item.with_problem("has stopped working", 1),
             _ => item,
         };
-        Ok(item.with_state(state).with_text(text))
+        item.with_state(state).with_text(text)
     }
 }
 
@@ -167,6 +168,28 @@ mod tests {
             write(&host, "hwmon0", attributes);
             let item = Fan::default().read(&mut host).unwrap().remove(0);
             assert_eq!((item.state, item.values), (state, values.into()), "{attributes}");
+        }
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn only_the_fans_of_a_chip_that_hangs_are_unknown_until_it_responds() {
+        let ((_root, mut host), mut fan) = (Host::with_files(&[]), Fan::default());
+        write(&host, "hwmon0", "name=stuck");
+        write(&host, "hwmon1", "name=fine fan1_input=0 fan1_alarm=1");
+        let input = "/sys/class/hwmon/hwmon0/fan1_input";
+        host.hang(input);
+        for _ in 0..2 {
+            let items = fan.read(&mut host).unwrap();
+            assert_eq!((items[0].state, items[1].state), (Some(Unknown), Some(Failed)));
+            assert!(items[0].text.as_deref().unwrap().contains("hwmon0 does not respond"));
+        }
+        host.write(input, "900");
+        std::fs::remove_file(host.path(input)).unwrap();
+        host.write(input, "900");
+        let begun = Instant::now();
+        while fan.read(&mut host).unwrap()[0].state != Some(ItemState::Ok) {
+            assert!(begun.elapsed() < Duration::from_secs(60));
         }
     }
 

@@ -147,7 +147,7 @@ impl AmdCard {
 
 fn measure(host: &Host, device: &str, name: &str) -> Item {
     let number = |file: &str| {
-        host.number(&format!("{device}/{file}")).ok().filter(|it| (0.0..1e15).contains(it))
+        host.device_number(&format!("{device}/{file}")).ok().filter(|it| (0.0..1e15).contains(it))
     };
     let hwmon = host.names(&format!("{device}/hwmon")).unwrap_or_default();
     let sensor = |file: &str| number(&format!("hwmon/{}/{file}", hwmon.first()?));
@@ -163,7 +163,8 @@ fn measure(host: &Host, device: &str, name: &str) -> Item {
         .with_value(celsius)
         .with_value(microwatts.map(|micro| (micro / 1e4).round() / 100.0));
     // Only some server cards report their product name.
-    let model = host.text(&format!("{device}/product_name")).ok().filter(|name| !name.is_empty());
+    let model =
+        host.device_text(&format!("{device}/product_name")).ok().filter(|name| !name.is_empty());
     item = item.with_fact("model", model.as_deref().unwrap_or("AMD"));
     if is_off_the_bus(host, device) {
         item.values.fill(None);

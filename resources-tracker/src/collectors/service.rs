@@ -95,7 +95,8 @@ fn items(host: &Host, now: Instant) -> Result<Vec<Item>, ReadError> {
 
 /// Attaches the log lines that the inspector has read to the items of their units.
 fn add_log_lines(items: &mut [Item], host: &Host) {
-    let failures = host.inspected(JOURNAL, std::iter::empty()).unwrap_or_default();
+    let journal = host.inspection(JOURNAL).filter(|it| it.list.error.is_none());
+    let failures = journal.map(|it| it.list.items).unwrap_or_default();
     let systemd = host.services.lock();
     let is_looping = |name: &str| {
         systemd.units.iter().flatten().any(|unit| unit.name == name && unit.keeps_restarting())

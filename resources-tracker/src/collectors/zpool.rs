@@ -80,8 +80,12 @@ impl Collector for Zpool {
         // are skipped, because the outer host reports them itself.
         if !names.is_empty() && !host.is_system_container() {
             for name in names {
-                let Ok(state) = host.text(&format!("{KSTAT_DIR}/{name}/state")) else { continue };
-                merge(&mut items, &name, &state);
+                match host.text(&format!("{KSTAT_DIR}/{name}/state")) {
+                    Ok(state) => merge(&mut items, &name, &state),
+                    Err(ReadError::Absent) => continue,
+                    Err(_) if items.iter().any(|item| *item.name == name) => {}
+                    Err(error) => items.push(error.item("zpool", &name)),
+                }
                 // List the errors as unknown while they cannot be read, so that their alert does
                 // not end.
                 let errors = Item::new(&format!("{name} errors"));
@@ -163,5 +167,12 @@ mod tests {
         host.age_inspection("zpool");
         assert_eq!(read("ONLINE", &mut host), (vec![Ok, Unknown], None, false));
         assert_eq!(read("DEGRADED", &mut host), (vec![Failed, Unknown], None, false));
+    }
+
+    #[test]
+    fn a_pool_whose_state_cannot_be_read_is_unknown() {
+        let (_root, mut host) = Host::with_files(&[("/proc/spl/kstat/zfs/tank/state/file", "")]);
+        let item = Zpool::default().read(&mut host).unwrap().remove(0);
+        assert_eq!((&*item.name, item.state), ("tank", Some(Unknown)));
     }
 }

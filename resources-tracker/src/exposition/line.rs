@@ -2,6 +2,9 @@
 
 use std::borrow::Cow;
 
+/// The maximum number of labels of a series. It bounds the time that sorting them takes.
+const MAX_LABELS: usize = 256;
+
 #[derive(Debug, PartialEq)]
 pub(super) enum Line<'a> {
     /// `# TYPE family word`.
@@ -37,7 +40,8 @@ pub(super) fn parse(line: &str) -> Result<Line<'_>, &'static str> {
         .filter(|(_, rest)| rest.is_empty() || rest.starts_with([' ', '\t', '{']))
         .ok_or("does not begin with a name of letters, digits, `_` and `:`")?;
     let (labels, rest) = match rest.trim_ascii_start().strip_prefix('{') {
-        Some(rest) => split_labels(rest).ok_or("has labels that are not like {a=\"1\",b=\"2\"}")?,
+        Some(rest) => split_labels(rest)
+            .ok_or("has labels that are not like {a=\"1\",b=\"2\"}, or more than 256")?,
         None => (Vec::new(), rest),
     };
     // An exemplar may follow a `#`.
@@ -67,7 +71,8 @@ fn split_labels(mut rest: &str) -> Option<(Labels<'_>, &str)> {
             labels.retain(|(_, value)| !value.is_empty());
             return Some((labels, rest));
         }
-        let (name, tail) = split_name(rest.trim_ascii_start())?;
+        let (name, tail) =
+            split_name(rest.trim_ascii_start()).filter(|_| labels.len() < MAX_LABELS)?;
         let (value, tail) = split_quoted(after(after(tail, '=')?, '"')?)?;
         let at = labels.binary_search_by(|(other, _)| other.cmp(&name)).err()?;
         labels.insert(at, (name, value));

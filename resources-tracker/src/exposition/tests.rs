@@ -6,8 +6,8 @@ use super::*;
 fn read(wanted: &[&str], text: &str) -> Result<SeriesSet, String> {
     let wanted: Vec<_> = wanted.iter().map(|text| SeriesPattern::new(text).unwrap()).collect();
     let mut parser = Parser::new(&wanted);
-    text.lines().try_for_each(|line| parser.line(line))?;
-    Ok(parser.finish())
+    text.lines().for_each(|line| parser.line(line));
+    parser.finish()
 }
 
 /// The list of the text `now`, read 10 s after the text `before`.
@@ -103,12 +103,12 @@ fn only_wanted_series_are_kept_and_a_pattern_without_any_is_noticed() {
 fn series_and_families_beyond_the_limits_take_no_memory() {
     let mut parser = Parser::new(&[]);
     for n in 0..2000 {
-        parser.line(&format!("# TYPE a{n} counter")).unwrap();
-        parser.line(&format!("a{n} 1")).unwrap();
+        parser.line(&format!("# TYPE a{n} counter"));
+        parser.line(&format!("a{n} 1"));
     }
     assert!(parser.families.len() <= MAX_FAMILIES);
     let mut list = List::new("node", 1000);
-    parser.finish().fill(&mut list, None);
+    parser.finish().unwrap().fill(&mut list, None);
     assert_eq!((list.items.len(), list.omitted), (256, 2000 - 256));
 }
 
@@ -125,9 +125,25 @@ fn a_wrong_line_is_named_by_its_number_and_not_quoted() {
         ("secret{a=\"1\",a=\"2\"} 1", "labels"),
         ("secret{a=\"1\\\"} 1", "labels"),
     ] {
-        let error = read(&[], &format!("first 1\n{line}")).unwrap_err();
+        let text = format!("first 1\n{line}\nlast 1");
+        let list = list(&[], None, &text);
+        assert_eq!((list.items.len(), list.omitted), (2, 1), "{line}");
+        let error = read(&[], &text).unwrap().error.unwrap();
         assert!(error.starts_with("line 2 ") && error.contains(words), "{line}: {error}");
         assert!(!error.contains("secret"), "{error}");
+    }
+}
+
+#[test]
+fn a_hundred_times_the_labels_or_the_length_of_a_name_loses_only_that_line() {
+    let labels = |count| (0..count).fold(String::new(), |all, n| all + &format!("l{n}=\"1\","));
+    assert_eq!(read(&[], &format!("a{{{}}} 1", labels(256))).unwrap().error, None);
+    for (line, words) in [
+        (format!("a{{{}}} 1", labels(25_600)), "more than 256"),
+        (format!("# TYPE {} counter", "a".repeat(100 * MAX_FAMILY_BYTES)), "1,024 bytes"),
+    ] {
+        let reading = read(&[], &format!("{line}\nlast 1")).unwrap();
+        assert!(reading.series.len() == 1 && reading.error.unwrap().contains(words), "{words}");
     }
 }
 
@@ -176,8 +192,10 @@ proptest! {
     ) {
         let wanted = Vec::from_iter(SeriesPattern::new(&pattern));
         let mut parser = Parser::new(&wanted);
-        lines.iter().for_each(|line| drop(parser.line(line)));
-        let (reading, mut list) = (parser.finish(), List::new("node", 1000));
+        for line in &lines {
+            parser.line(line);
+        }
+        let (reading, mut list) = (parser.finish().unwrap_or_default(), List::new("node", 1000));
         reading.fill(&mut list, Some((&reading, Duration::ZERO)));
         prop_assert_eq!(list.validate(), Ok(()));
     }

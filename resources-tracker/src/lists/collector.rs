@@ -159,17 +159,12 @@ impl Source for CollectorSource {
         let mut list = self.outline();
         let (begun, read) = (Instant::now(), self.collector.read(&mut self.host));
         self.absent = (read == Err(ReadError::Absent)).then_some(begun);
+        list.omitted = self.host.omitted.take();
         match read {
             Ok(items) => list.items = items.into_iter().map(|it| self.explained(it)).collect(),
             Err(ReadError::Absent) => return Vec::new(),
-            Err(ReadError::Failed(reason)) => list = list.with_error(&reason),
-            Err(ReadError::Denied(path)) => {
-                let reason = format!(
-                    "the tracker may not read {}; give its user that permission, or set \
-                     RESOURCES_COLLECTORS_EXCLUDE={}",
-                    path.display(),
-                    list.kind
-                );
+            Err(error) => {
+                let reason = error.reason(&list.kind);
                 list = list.with_error(&reason);
             }
         }

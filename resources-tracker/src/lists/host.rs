@@ -2,15 +2,17 @@
 //! Collectors pass paths as the host sees them, such as `/proc/mdstat`. With `--host-root`, this
 //! module looks them up below that directory.
 
+use std::cell::{Cell, RefCell};
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 
-use resources_model::contract::Item;
+use resources_model::contract::{Item, unreadable_item};
 
+use super::devices::Devices;
 use super::store::Store;
 use crate::collect::sensors::{self, Chip, Sensor};
 use crate::collect::services::Services;
@@ -29,12 +31,35 @@ pub(crate) enum ReadError {
     Absent,
     /// The tracker has no permission to read this path. The remedy is added to the list's error.
     Denied(PathBuf),
+    /// The device with this directory does not respond.
+    Hangs(PathBuf),
     /// Any other error, worded as `cause; remedy`.
     Failed(String),
 }
 
 impl ReadError {
-    pub(super) fn from_io(path: &Path, error: &io::Error) -> Self {
+    /// The cause and the remedy, for the collector `kind`.
+    pub(crate) fn reason(&self, kind: &str) -> String {
+        match self {
+            Self::Absent => "it no longer exists".to_owned(),
+            Self::Denied(path) => format!(
+                "the tracker may not read {}; give its user that permission, or set \
+                 RESOURCES_COLLECTORS_EXCLUDE={kind}",
+                path.display()
+            ),
+            Self::Hangs(dir) => {
+                format!("{} does not respond; see the kernel's log", dir.display())
+            }
+            Self::Failed(reason) => reason.clone(),
+        }
+    }
+
+    /// The unknown item `name`, for an error that must not affect the other items of `kind`.
+    pub(crate) fn item(&self, kind: &str, name: &str) -> Item {
+        unreadable_item(name, &self.reason(kind))
+    }
+
+    pub(crate) fn from_io(path: &Path, error: &io::Error) -> Self {
         use io::ErrorKind::{NotADirectory, NotFound, PermissionDenied, Unsupported};
         match error.kind() {
             NotFound | NotADirectory | Unsupported => Self::Absent,
@@ -51,6 +76,9 @@ impl ReadError {
 pub(crate) struct Host {
     root: PathBuf,
     open: Vec<(PathBuf, File)>,
+    devices: RefCell<Devices>,
+    /// How many items the source of the current reading has left out. It is added to the list.
+    pub(crate) omitted: Cell<u32>,
     /// The directory with the inspector's lists; `None` if it is turned off.
     inspector: Option<PathBuf>,
     /// The state of systemd's units.
@@ -67,6 +95,8 @@ impl Host {
         Self {
             root: root.to_owned(),
             open: Vec::new(),
+            devices: RefCell::default(),
+            omitted: Cell::default(),
             inspector: None,
             services,
             store: Store::default(),
@@ -95,7 +125,8 @@ impl Host {
         Some(crate::regular_file::modified_ms(&file.ok()?))
     }
 
-    /// The inspector's items of `kind`, with their values in the order of `columns`.
+    /// The inspector's items of `kind`, with their values in the order of `columns`. The items that
+    /// the inspector has left out count as [`omitted`](Self::omitted).
     pub(crate) fn inspected<'a>(
         &self,
         kind: &str,
@@ -105,6 +136,7 @@ impl Host {
         if let Some(error) = &inspection.list.error {
             return Err(ReadError::Failed(error.to_string()));
         }
+        self.omitted.set(inspection.list.omitted);
         let items = inspection.list.items.iter().map(|found| {
             let mut item = found.clone();
             item.values = columns.clone().map(|name| inspection.value(found, name)).collect();
@@ -142,7 +174,26 @@ impl Host {
 
     /// Reads a file that contains only a number.
     pub(crate) fn number(&self, path: &str) -> Result<f64, ReadError> {
-        number_at(&self.path(path))
+        number_at(&self.path(path), text_at)
+    }
+
+    /// Like [`text`](Self::text), for a file whose driver asks a device, which may hang.
+    pub(crate) fn device_text(&self, path: &str) -> Result<String, ReadError> {
+        self.devices.borrow_mut().read(&self.path(path), text_at)
+    }
+
+    /// Like [`number`](Self::number), for a file whose driver asks a device, which may hang.
+    pub(crate) fn device_number(&self, path: &str) -> Result<f64, ReadError> {
+        number_at(&self.path(path), |path| self.devices.borrow_mut().read(path, text_at))
+    }
+
+    /// How long the process `pid` has been running.
+    pub(crate) fn process_age(&self, pid: u32) -> Option<Duration> {
+        const TICKS_PER_SECOND: f64 = 100.0;
+        let stat = self.text(&format!("/proc/{pid}/stat")).ok()?;
+        let ticks: f64 = stat.rsplit_once(')')?.1.split_ascii_whitespace().nth(19)?.parse().ok()?;
+        let uptime: f64 = self.text("/proc/uptime").ok()?.split(' ').next()?.parse().ok()?;
+        Duration::try_from_secs_f64(uptime - ticks / TICKS_PER_SECOND).ok()
     }
 
     /// The hwmon chips that have sensors of one type, such as `fan`. This wakes no device.
@@ -152,8 +203,8 @@ impl Host {
 
     /// Reads a sensor's attribute, such as `input`. This may wake a device, so ask a `SleepGuard`
     /// first.
-    pub(crate) fn measure(sensor: &Sensor, attribute: &str) -> Result<f64, ReadError> {
-        number_at(&sensor.file(attribute))
+    pub(crate) fn measure(&self, sensor: &Sensor, attribute: &str) -> Result<f64, ReadError> {
+        number_at(&sensor.file(attribute), |path| self.devices.borrow_mut().read(path, text_at))
     }
 
     /// The sorted names in a directory.
@@ -208,6 +259,16 @@ impl Host {
         fs::write(path, text).unwrap();
     }
 
+    /// Makes a file of a fake host hang. It is a named pipe, which blocks until it has a writer.
+    #[cfg(test)]
+    #[cfg(target_os = "linux")]
+    pub(crate) fn hang(&self, path: &str) {
+        use rustix::fs::{CWD, FileType, Mode, mknodat};
+        self.write(path, "");
+        fs::remove_file(self.path(path)).unwrap();
+        mknodat(CWD, self.path(path), FileType::Fifo, Mode::RUSR | Mode::WUSR, 0).unwrap();
+    }
+
     /// Writes `list` as the inspector of a fake host would.
     #[cfg(test)]
     pub(crate) fn write_inspection(&self, list: &resources_model::contract::List) {
@@ -227,8 +288,11 @@ fn text_at(path: &Path) -> Result<String, ReadError> {
     File::open(path).and_then(|file| text(&file)).map_err(|error| ReadError::from_io(path, &error))
 }
 
-fn number_at(path: &Path) -> Result<f64, ReadError> {
-    let number = text_at(path)?.parse().ok().filter(|number: &f64| number.is_finite());
+fn number_at(
+    path: &Path,
+    read: impl FnOnce(&Path) -> Result<String, ReadError>,
+) -> Result<f64, ReadError> {
+    let number = read(path)?.parse().ok().filter(|number: &f64| number.is_finite());
     number.ok_or_else(|| ReadError::Failed(format!("{} holds no number", path.display())))
 }
 

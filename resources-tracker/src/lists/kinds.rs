@@ -5,7 +5,7 @@
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::time::{Duration, Instant};
 
-use resources_model::contract::{Item, List};
+use resources_model::contract::{List, repair_items};
 
 /// Even an unchanged list is sent again after this time, for hub services that have just started.
 const MAX_PAUSE: Duration = Duration::from_secs(60);
@@ -153,44 +153,15 @@ impl Kind {
     }
 }
 
-/// Makes `list` pass the validation that the hub applies, while losing as little as possible. Its
-/// kind and period must already be valid. Returns the first error in an item.
-///
-/// An invalid item keeps its name, state and problem, and its text describes the error. If the
-/// list's own fields are invalid, it is replaced by a list with that error.
+/// Makes `list` pass the validation that the hub applies. Its kind and period must already be
+/// valid. Returns the first error in an item. If the list's own fields are invalid, it is replaced
+/// by a list with that error.
 fn repair(list: &mut List) -> Option<String> {
-    list.keep_items(list.max_items());
-    let error = list.validate().err()?.to_string();
-    let items = std::mem::take(&mut list.items);
-    if list.validate().is_err() {
-        *list = List::new(&list.kind, list.every_ms).with_error(&error);
-        return None;
-    }
-    let mut alone = list.clone();
-    for mut item in items {
-        alone.items = vec![item.clone()];
-        if let Err(reason) = alone.validate() {
-            let Item { state, severity, missing, problem, log_lines, .. } = item;
-            item = Item::new(&item.name).with_text(&reason.to_string().replace("items[0].", ""));
-            (item.state, item.severity, item.missing, item.log_lines) =
-                (state, severity, missing, log_lines);
-            if let Some(problem) = problem {
-                item = item.with_problem(&problem, severity);
-            }
-        }
-        match list.items.iter_mut().find(|other| other.name == item.name) {
-            Some(other) if (other.state, other.severity) < (item.state, item.severity) => {
-                *other = item;
-            }
-            None if !item.name.is_empty() => {
-                list.items.push(item);
-                continue;
-            }
-            _ => {}
-        }
-        list.omitted = list.omitted.saturating_add(1);
-    }
-    Some(error)
+    let error = repair_items(list).unwrap_or_else(|error| {
+        *list = List::new(&list.kind, list.every_ms).with_error(&error.to_string());
+        None
+    });
+    error.map(|error| error.to_string())
 }
 
 fn has_kind(lists: &[List], kind: &str) -> bool {

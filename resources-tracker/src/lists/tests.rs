@@ -180,8 +180,9 @@ fn an_invalid_item_loses_only_its_values_and_an_invalid_list_affects_no_other() 
     long.items = (0..300).map(|number| Item::new(&number.to_string())).collect();
 
     let sent = Samples::new(&[&Fake::new(1_000, vec![items, columns, long])], 1_000).next();
-    let [one, huge, fine] = &sent[0].items[..] else { panic!("{sent:?}") };
-    assert_eq!((one.state, sent[0].omitted), (Some(ItemState::Warning), 2));
+    let [other, huge, fine, one, unnamed] = &sent[0].items[..] else { panic!("{sent:?}") };
+    assert_eq!((&*one.name, one.state), ("one", Some(ItemState::Warning)));
+    assert_eq!((&*other.name, unnamed.state), ("one (2)", Some(ItemState::Unknown)));
     assert_eq!((huge.state, huge.values.len()), (Some(ItemState::Failed), 0));
     assert!(huge.text.as_ref().unwrap().contains("2^53"));
     assert_eq!(fine.values, [Some(2.0)]);

@@ -17,11 +17,20 @@ fn an_error_about_one_device_affects_no_other() {
 }
 
 #[test]
+fn an_invalid_name_or_value_or_a_missing_response_leaves_the_other_devices() {
+    let responses = "BEGIN LIST UPS\nUPS a b \"\"\nUPS c \"\"\nUPS d \"\"\nEND LIST UPS\n\
+                   BEGIN LIST VAR c\nVAR c model \"open\nVAR c ups.status \"OB\"\nEND LIST VAR c\n";
+    let devices = converse(responses.as_bytes(), io::sink()).unwrap();
+    assert_eq!(devices[0].variables, Err("an invalid name".into()));
+    assert_eq!(devices[1].variables, Ok(vec![("ups.status".into(), "OB".into())]));
+    assert_eq!(devices[2].variables, Err(NO_RESPONSE.into()));
+}
+
+#[test]
 fn a_response_that_is_not_nut_or_is_truncated_or_endless_is_an_error() {
     for (responses, cause) in [
         ("HTTP/1.1 400 Bad Request\r\n", "not speak the NUT protocol"),
-        ("BEGIN LIST UPS\nUPS a b \"\"\nEND LIST UPS\n", "not speak the NUT protocol"),
-        ("BEGIN LIST UPS\nUPS a \"\"\nEND LIST UPS\nBEGIN LIST VAR a\n", "cut off"),
+        ("BEGIN LIST UPS\nUPS a \"\"\n", "cut off"),
         ("ERR ACCESS-DENIED\n", "ERR ACCESS-DENIED"),
     ] {
         let error = converse(responses.as_bytes(), io::sink()).unwrap_err().to_string();

@@ -98,10 +98,13 @@ fn a_sample_whose_analysis_would_be_too_large_keeps_the_disks_that_fit() {
         inodes: None,
     };
     measure.disks = (0..200).map(disk).collect();
+    measure.disks[199].used_bytes = 2;
     let mut problems = Problems::default();
     let message = encode(&topic, whole(measure.clone()), &mut problems).unwrap();
     let decoded = Measure::decode("me.measure", &message.body, 0).unwrap();
-    assert_eq!(decoded.disks, measure.disks[..100], "long names went first");
+    assert_eq!(decoded.disks[..99], measure.disks[..99], "long names went first");
+    assert_eq!(decoded.disks[99..], measure.disks[199..], "the full disk stays");
+    assert_eq!(Coverage::of_body(&message.body).unreadable[0].count, Some(100));
     assert!(message.body.len() * 3 < MAX_BODY_BYTES);
     encode(&topic, whole(measure), &mut problems).unwrap();
     assert_eq!(problems.0.len(), 1, "it is logged once");

@@ -79,18 +79,21 @@ pub(crate) fn parse_response(
 ) -> io::Result<Result<SeriesSet, String>> {
     let mut body = BufReader::new(body.take(MAX_BYTES + 1));
     let (mut parser, mut line) = (Parser::new(&exporter.wanted), Vec::new());
-    let error = loop {
+    loop {
         line.clear();
         let length = body.by_ref().take(MAX_LINE_BYTES).read_until(b'\n', &mut line)?;
         if body.get_ref().limit() == 0 {
-            break "its response is larger than 16 MiB; turn off some of its collectors".to_owned();
+            return Ok(Err(
+                "its response is larger than 16 MiB; turn off some of its collectors".to_owned()
+            ));
         } else if length == 0 {
-            return Ok(Ok(parser.finish()));
-        } else if let Err(error) = parser.line(&String::from_utf8_lossy(&line)) {
-            break format!("{error}; check that this path has the text format of Prometheus");
+            let remedy = "check that this path has the text format of Prometheus";
+            return Ok(parser.finish().map_err(|error| format!("{error}; {remedy}")));
         } else if length as u64 == MAX_LINE_BYTES && !line.ends_with(b"\n") {
-            break "a line is longer than 64 KiB; see the exporter's log".to_owned();
+            body.skip_until(b'\n')?;
+            parser.skip("is longer than 64 KiB");
+        } else {
+            parser.line(&String::from_utf8_lossy(&line));
         }
-    };
-    Ok(Err(error))
+    }
 }

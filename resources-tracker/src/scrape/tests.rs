@@ -77,6 +77,16 @@ fn an_invalid_response_fails_the_exporter_and_makes_its_list_unknown() {
 }
 
 #[test]
+fn an_invalid_or_endless_line_fails_the_exporter_and_leaves_the_other_series() {
+    let lines = ["a{ 1".to_owned(), "a".repeat(100 * (64 << 10))];
+    let scrapes = scrapes("a*", lines.map(|line| ok(&format!("a1 1\n{line}\na2 2\n"))).into());
+    for ((list, item), words) in scrapes.iter().zip(["line 2 has labels", "line 2 is longer"]) {
+        assert_eq!((list.items.len(), list.omitted, item.state), (2, 1, Some(ItemState::Failed)));
+        assert!(item.text.as_deref().unwrap().starts_with(words), "{item:?}");
+    }
+}
+
+#[test]
 fn a_redirect_within_the_exporter_and_a_missing_final_newline_are_accepted() {
     let redirect = "HTTP/1.1 307 Moved\r\nLocation: /metrics/\r\nConnection: close\r\n\r\n";
     let port = serve(vec![redirect.into(), ok("a 1")]);

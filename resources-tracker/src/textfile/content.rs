@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use resources_model::contract::List;
+use resources_model::contract::{List, repair_items};
 use resources_model::text::{decode, parse_duration};
 
 use super::{json, lines};
@@ -60,11 +60,13 @@ pub(super) fn kind_and_format(name: &str) -> Result<(&str, Format), String> {
     Ok((kind, format))
 }
 
-/// The content of a complete and valid file.
+/// The content of a complete file.
 #[derive(Debug)]
 pub(crate) struct Content {
     /// The file's list. Rates are still unknown, as they need the previous content.
     pub(crate) list: List,
+    /// The first invalid line or item. The other items are still in the list.
+    pub(super) error: Option<String>,
     /// How often the script runs.
     pub(super) period: Duration,
     /// The period as the file states it.
@@ -93,16 +95,18 @@ impl Content {
                         and rename a temporary file"
                 .into());
         }
-        let (mut list, mut series) = (List::new(kind, 1), None);
+        let (mut list, mut series, mut error) = (List::new(kind, 1), None, None);
         let period_text = if format == Format::Json {
-            json::read(&text, &mut list)?
+            json::read(&text, &mut list, &mut error)?
         } else {
             if format == Format::Lines {
-                lines::read(&text, &mut list)?;
+                error = lines::read(&text, &mut list);
             } else {
                 let mut parser = Parser::new(&[]);
-                text.lines().try_for_each(|line| parser.line(line))?;
-                series.insert(parser.finish()).fill(&mut list, None);
+                text.lines().for_each(|line| parser.line(line));
+                let series = series.insert(parser.finish()?);
+                series.fill(&mut list, None);
+                error.clone_from(&series.error);
             }
             list.title = comments(&text, "title").next().map(Into::into);
             // Ordinary comments may also begin with "every", so require a digit after it.
@@ -113,9 +117,11 @@ impl Content {
         let period = parse_duration(&period_text).ok().filter(|period| period.as_secs() > 0);
         let period = period.ok_or("`every` is not a period of at least 1s; write 30s, 5m or 1d")?;
         list.every_ms = period.min(RESEND).as_millis() as u64;
-        list.keep_items(List::MAX_ITEMS);
-        list.validate().map_err(|error| error.to_string())?;
-        Ok(Self { list, period, period_text, series })
+        let repaired = repair_items(&mut list).map_err(|error| error.to_string())?;
+        match error.or(repaired.map(|error| error.to_string())) {
+            Some(error) if list.items.is_empty() => Err(error),
+            error => Ok(Self { list, error, period, period_text, series }),
+        }
     }
 }
 

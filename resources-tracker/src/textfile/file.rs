@@ -194,14 +194,14 @@ impl File {
         matches!((&self.shown, &self.unconfirmed), (FileReading::Missing, None))
     }
 
-    /// The list to report, or the reason why it is unknown; `None` if there is nothing to report.
+    /// The content to report, or the reason why it is unknown; `None` if there is nothing to report.
     /// A script's file is stale, and its list unknown, once it is more than three periods old.
-    pub(super) fn content(&self, now_ms: u64) -> Option<Result<&List, String>> {
+    pub(super) fn content(&self, now_ms: u64) -> Option<Result<&Content, String>> {
         match &self.shown {
             FileReading::Content { content, written_ms } => {
                 let age = Duration::from_millis(now_ms.saturating_sub(*written_ms));
                 Some(if age <= content.period.saturating_mul(3) {
-                    Ok(&content.list)
+                    Ok(content)
                 } else {
                     Err(format!(
                         "it is stale, older than three periods of {}; check its script, or state \

@@ -3,9 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use resources_model::contract::{Column, Item, ItemState, List, classified_object};
+use resources_model::contract::{
+    Column, Item, ItemState, List, classified_object, unreadable_item,
+};
 use resources_model::serde_error::SerdeErrorKind;
 use serde::Deserialize;
+use serde_json::value::RawValue;
 
 use crate::exposition::value_column;
 
@@ -21,7 +24,7 @@ struct Written {
     every_ms: Option<u64>,
     #[serde(default)]
     columns: Vec<Column>,
-    items: Option<Vec<WrittenItem>>,
+    items: Option<Vec<Box<RawValue>>>,
     error: Option<String>,
     #[serde(default)]
     omitted: u32,
@@ -51,16 +54,28 @@ struct WrittenItem {
     facts: BTreeMap<String, String>,
 }
 
-/// Fills `list` from `text`. Returns the script's period as the file states it.
-pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String> {
-    let written: Written =
-        classified_object(text.as_bytes()).map_err(|error| match error.kind {
-            SerdeErrorKind::UnexpectedEnd => {
-                "it is half-written: the JSON does not end; write a temporary file and rename it"
-                    .into()
-            }
-            _ => error.reason,
-        })?;
+/// The name of an item that is otherwise invalid.
+#[derive(Default, Deserialize)]
+struct Named {
+    name: String,
+}
+
+/// Fills `list` from `text`. Returns the script's period as the file states it. An invalid item is
+/// unknown, and the first such error is left in `item_error`.
+pub(super) fn read(
+    text: &str,
+    list: &mut List,
+    item_error: &mut Option<String>,
+) -> Result<Option<String>, String> {
+    let written: Written = classified_object(text.as_bytes()).map_err(|error| {
+        // The items are only skipped here, and a number that is cut off then counts as invalid.
+        let ends_in_number = text.starts_with('{') && text.ends_with(['-', '+', '.', 'e', 'E']);
+        if ends_in_number || matches!(error.kind, SerdeErrorKind::UnexpectedEnd) {
+            "it is half-written: the JSON does not end; write a temporary file and rename it".into()
+        } else {
+            error.reason
+        }
+    })?;
     if written.kind.is_some_and(|kind| *kind != *list.kind) {
         return Err("`kind` is not the name of the file; leave it out, or rename the file".into());
     }
@@ -68,11 +83,19 @@ pub(super) fn read(text: &str, list: &mut List) -> Result<Option<String>, String
         return Err(format!("its script reports: {error}"));
     }
     let items = written.items.ok_or("`items` is missing; write \"items\": [] for an empty list")?;
-    for (i, written) in items.into_iter().enumerate() {
-        list.items.push(item(written).map_err(|error| format!("items[{i}].{error}"))?);
+    (list.omitted, list.hint, list.group_by) = (written.omitted, written.hint, written.group_by);
+    for (i, json) in items.iter().map(|json| json.get()).enumerate() {
+        let read = classified_object(json.as_bytes()).map_err(|error| error.reason);
+        list.items.push(read.and_then(|it| Ok(item(it)?)).unwrap_or_else(|error| {
+            item_error.get_or_insert_with(|| format!("items[{i}]: {error}"));
+            unreadable_item(&serde_json::from_str::<Named>(json).unwrap_or_default().name, &error)
+        }));
+        // Trim the list early, as an item takes many times the memory of its JSON.
+        if list.items.len() >= 2 * List::MAX_ITEMS {
+            list.keep_items(List::MAX_ITEMS);
+        }
     }
     list.title = written.title.map(Into::into);
-    (list.omitted, list.hint, list.group_by) = (written.omitted, written.hint, written.group_by);
     list.item_title = written.item_title;
     list.columns = written.columns;
     if list.columns.is_empty() && list.items.iter().any(|item| !item.values.is_empty()) {

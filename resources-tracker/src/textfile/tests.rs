@@ -197,13 +197,33 @@ fn a_new_file_displaces_no_other_and_gets_the_next_free_slot() {
 }
 
 #[test]
+fn too_many_files_are_counted_and_displace_no_list() {
+    let mut dir = Fixture::new();
+    dir.write("queue.txt", "mail 3\n");
+    dir.after(0);
+    (0..100).for_each(|n| dir.write(&format!("{n}.txt"), "a 1\n"));
+    dir.after(1);
+    assert_has(&dir.after(10), "queue: mail 3");
+    assert_eq!(dir.source.lists(dir.now_ms).last().unwrap().omitted, 101 - 64);
+}
+
+#[test]
+fn an_invalid_line_fails_its_file_and_leaves_the_other_items() {
+    let mut dir = Fixture::new();
+    dir.write("queue.txt", "print\nmail 3\n");
+    let lists = dir.after(0);
+    assert_has(&lists, "queue: mail 3");
+    assert_has(&lists, "queue.txt failed (line 1 has no number");
+}
+
+#[test]
 fn a_directory_that_cannot_be_listed_fails_and_its_lists_are_unknown() {
     let mut dir = Fixture::new();
     dir.write("queue.txt", "mail 3\n");
     dir.after(0);
-    (0..MAX_FILES).for_each(|n| dir.write(&format!("{n}.log"), ""));
+    (0..MAX_ENTRIES).for_each(|n| dir.write(&format!("{n}.tmp"), ""));
     let lists = dir.after(1);
-    assert_has(&lists, "queue: FOLDER: it has more than 64 files");
+    assert_has(&lists, "queue: FOLDER: it has more than 4096 files");
     assert_has(&lists, "textfile: queue.txt unknown FOLDER failed");
     fs::remove_dir_all(dir.path("")).unwrap();
     assert_has(&dir.after(1), "queue: FOLDER: it does not exist; create it");

@@ -33,15 +33,19 @@ pub(super) struct Mount {
     /// The id of the mount that contains this mount point.
     parent: u64,
     /// The filesystem's `major:minor`, which all its mounts share, including subvolumes.
-    device: Box<str>,
+    pub(super) device: Box<str>,
     /// The directory within the filesystem that is mounted.
-    root: Box<[u8]>,
-    mount_point: PathBuf,
-    fs_type: Box<str>,
+    pub(super) root: Box<[u8]>,
+    pub(super) mount_point: PathBuf,
+    pub(super) fs_type: Box<str>,
     /// A device, a network share, or an arbitrary word.
     source: Box<str>,
     /// Whether the filesystem itself is read-only, regardless of the options of this mount.
-    is_read_only: bool,
+    pub(super) is_read_only: bool,
+    /// Whether this mount is read-only, regardless of the filesystem.
+    pub(super) is_mounted_read_only: bool,
+    /// Whether the filesystem's options say that the kernel has stopped it after an error.
+    pub(super) is_stopped: bool,
     /// Whether the filesystem is a read-only image; see [`mark_images`].
     is_image: bool,
     /// For an automount point: the idle time after which its filesystem is unmounted.
@@ -50,7 +54,7 @@ pub(super) struct Mount {
 
 impl Mount {
     /// Classifies the mount; `None` if it is not a disk.
-    fn kind(&self, is_root: bool) -> Option<MountKind> {
+    pub(super) fn kind(&self, is_root: bool) -> Option<MountKind> {
         // ZFS mounts a snapshot whenever somebody looks into it, and a snapshot has no free space.
         if self.is_image || self.dataset().is_some_and(|name| name.contains('@')) {
             return None;
@@ -160,6 +164,7 @@ fn parse_line(line: &[u8]) -> Option<Mount> {
     let device = word(fields.next()?);
     let root = unescape(fields.next()?).into();
     let mount_point = PathBuf::from(OsString::from_vec(unescape(fields.next()?)));
+    let is_mounted_read_only = fields.next()?.split(|byte| *byte == b',').any(|it| it == b"ro");
     fields.find(|field| *field == b"-")?;
     let fs_type = word(fields.next()?);
     let source = word(fields.next()?);
@@ -176,6 +181,8 @@ fn parse_line(line: &[u8]) -> Option<Mount> {
         fs_type,
         source,
         is_read_only,
+        is_mounted_read_only,
+        is_stopped: options().any(|option| matches!(option, b"emergency_ro" | b"shutdown")),
         is_image: false,
         idle_timeout: Duration::from_secs(idle_seconds.min(MAX_IDLE_SECONDS)),
     })

@@ -172,6 +172,11 @@ impl DiskReaders {
         }
     }
 
+    /// The number of disks that are read.
+    pub(super) fn count(&self) -> usize {
+        self.readers.len()
+    }
+
     /// The disks whose last reading failed or hangs, sorted by mount point.
     pub(super) fn unreadable(&self) -> Vec<Unreadable> {
         let source =

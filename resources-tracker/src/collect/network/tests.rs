@@ -101,6 +101,7 @@ fn with_too_many_interfaces_the_busiest_are_kept_and_then_short_names() {
         assert_eq!((is_there("ens5"), is_there("zz-busy-uplink0")), (expected, expected));
         assert_eq!(networks.len(), if expected { MAX_LISTED } else { 0 });
     }
+    assert_eq!(rates.omitted()[0].count, Some(5_002 - MAX_LISTED));
 }
 
 #[test]

@@ -93,3 +93,14 @@ fn an_old_kernel_is_unknown_and_names_are_unique_even_if_labels_are_not() {
         [("data 1-a", Ok), ("data 1-a errors", Ok), ("data 2-b", Unknown), ("3-c", Unknown)]
     );
 }
+
+#[test]
+fn only_a_file_system_that_cannot_be_read_is_unknown() {
+    let (_root, mut host) = Host::with_files(&[
+        ("/sys/fs/btrfs/a-1/devinfo/1/missing/is-a-directory", ""),
+        ("/sys/fs/btrfs/b-2/devinfo/1/missing", "1"),
+    ]);
+    let items = Btrfs::default().read(&mut host).unwrap();
+    let states: Vec<_> = items.iter().map(|item| (&*item.name, item.state.unwrap())).collect();
+    assert_eq!(states, [("a-1", Unknown), ("a-1 errors", Unknown), ("b-2", Failed)]);
+}

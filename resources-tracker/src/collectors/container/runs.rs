@@ -121,7 +121,7 @@ impl Runs {
                 name,
                 name_source,
                 pid,
-                age: pid.and_then(|pid| age(host, pid)).unwrap_or_default(),
+                age: pid.and_then(|pid| host.process_age(pid)).unwrap_or_default(),
                 values: Values::default(),
                 kills: None,
                 has_ended: false,
@@ -200,14 +200,6 @@ fn network_id(host: &Host, pid: u32) -> Option<u64> {
     return Some(std::os::unix::fs::MetadataExt::ino(&file));
     #[cfg(not(unix))]
     return Some(file.len());
-}
-
-fn age(host: &Host, pid: u32) -> Option<Duration> {
-    const TICKS_PER_SECOND: f64 = 100.0;
-    let stat = host.text(&format!("/proc/{pid}/stat")).ok()?;
-    let ticks: f64 = stat.rsplit_once(')')?.1.split_ascii_whitespace().nth(19)?.parse().ok()?;
-    let uptime: f64 = host.text("/proc/uptime").ok()?.split(' ').next()?.parse().ok()?;
-    Duration::try_from_secs_f64(uptime - ticks / TICKS_PER_SECOND).ok()
 }
 
 /// Derives the name `NAMESPACE/POD/CONTAINER` from `log`, if that is the log of the container `id`.

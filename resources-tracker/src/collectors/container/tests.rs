@@ -284,8 +284,31 @@ fn stopped_containers_fill_only_the_remaining_capacity() {
     stage.report(
         (3..400).map(|number| stopped(&format!("a{number}"), number)).chain([running("z", 2)]),
     );
-    let items = stage.read();
-    assert_eq!((items.len(), &*items[0].name), (List::MAX_ITEMS, "z"));
+    let mut list = List::new("container", 1);
+    list.items = stage.read();
+    list.keep_items(List::MAX_ITEMS);
+    assert_eq!((list.omitted, &*list.items[0].name), (398 - 256, "z"));
+}
+
+#[test]
+fn the_containers_that_the_inspector_omits_are_counted() {
+    use crate::lists::{CollectorSource, Source as _};
+
+    let (_root, host) = Host::with_files(&[]);
+    let mut list = List::new("container", 60_000);
+    (list.items, list.omitted) = (vec![stopped("job", 1)], 7);
+    host.write_inspection(&list);
+    assert_eq!(CollectorSource::new(Box::<Container>::default(), host).read()[0].omitted, 7);
+}
+
+#[test]
+fn a_guest_is_listed_beside_a_container_of_the_same_name() {
+    let mut stage = Stage::new();
+    for (file, text) in [("cpu.stat", "usage_usec 1"), ("memory.current", "50")] {
+        stage.host.write(&format!("/sys/fs/cgroup/lxc.payload.db/{file}"), text);
+    }
+    stage.report([stopped("db", 1).with_fact("engine", "Docker")]);
+    assert_eq!(stage.read().iter().filter(|item| &*item.name == "db").count(), 2);
 }
 
 #[test]

@@ -77,17 +77,38 @@ fn a_wrong_file_has_its_cause() {
         (Lines, "# every 5 moons\n", "not a period"),
         (Lines, "# every 0s\n", "not a period"),
         (Prometheus, "a 1\nb{ 2\n", "line 2 has labels"),
-        (Json, "{\"items\": [\n{\"name\": \"a\", \"valeu\": 1}]}", "line 2"),
-        (Json, r#"{"items": [{"name": "a", "state": "fail"}]}"#, "items[0].state"),
+        (Json, "{\"items\": [\n{\"name\": \"a\", \"valeu\": 1}]}", "valeu"),
+        (Json, r#"{"items": [{"name": "a", "state": "fail"}]}"#, "items[0]: state"),
         (Json, r#"{"items": [{"name": "a", "value": 1, "values": [1]}]}"#, "either"),
         (Json, r#"{"items": [{"name": "a"}, {"name": "a"}]}"#, "items[1].name"),
         (Json, r#"{"kind": "service", "items": []}"#, "not the name of the file"),
         (Json, r#"{"error": "no tape"}"#, "reports: no tape"),
         (Json, "{}", "`items` is missing"),
     ] {
-        let error = parse(format, text).unwrap_err();
+        let error = parse(format, text).map_or_else(Some, |content| content.error).unwrap();
         assert!(error.contains(words), "{text}: {error}");
     }
+}
+
+#[test]
+fn an_invalid_item_hides_no_other_and_the_worst_of_one_name_wins() {
+    let failed = json!({"name": "db", "state": "failed"});
+    let lines = list(Lines, "db ok\nmail\ndb failed\ndb ok\n");
+    assert_eq!((&lines["items"], &lines["omitted"]), (&json!([failed]), &json!(3)));
+    let items = json!([{"name": "db", "state": "ok"}, failed, {"name": "mail", "value": "many"}]);
+    let items = &list(Json, &json!({"items": items}).to_string())["items"];
+    assert_eq!((&items[0]["name"], &items[1]), (&json!("db (2)"), &failed));
+    assert_eq!((&items[2]["name"], &items[2]["state"]), (&json!("mail"), &json!("unknown")));
+}
+
+#[test]
+fn json_that_is_nested_a_hundred_times_too_deep_loses_only_its_item() {
+    let nested = format!("{}{}", "[".repeat(12_800), "]".repeat(12_800));
+    let text = format!(r#"{{"items": [{{"name": "a", "values": {nested}}}, {{"name": "b"}}]}}"#);
+    let content = parse(Json, &text).unwrap();
+    assert_eq!((content.list.items.len(), content.error.is_some()), (2, true));
+    let text = format!(r#"{{"items": [], "columns": [{{"name": "a", "other": {nested}}}]}}"#);
+    assert_eq!(parse(Json, &text).unwrap().list.columns.len(), 1);
 }
 
 #[test]
