@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use resources_history::defaults::LIST_DELAY_MS;
-use resources_model::contract::{Column, FailedService, HostName, Item, ItemState, List, LogLines};
+use resources_model::contract::{
+    Column, FailedService, HostName, Item, ItemState, List, LogLines, has_all_running,
+};
 
 use super::cached_list::{CachedList, unknown};
 use crate::defaults::{
@@ -374,7 +376,7 @@ fn has_failures_of(list: &List, derived: &List) -> bool {
 /// If `list` is incomplete, because it has an error or was shortened, adds the items that only the
 /// previous list `before` has, in the state unknown.
 fn keep_unlisted(list: &mut List, before: &List) {
-    if list.is_whole() {
+    if has_all_running(list) {
         return;
     }
     let mut remaining = list.max_items().saturating_sub(list.items.len());

@@ -14,7 +14,9 @@ mod tally;
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::checks::{Reach, Verdict, Vote};
-use resources_model::contract::{Alert, AlertMessage, EndReason, HostName, Labels, List};
+use resources_model::contract::{
+    Alert, AlertMessage, EndReason, HostName, Labels, List, may_omit_problems,
+};
 use resources_rules::alert_slot::{AlertContext, RaisedAlert, Subject};
 use resources_rules::condition::Condition;
 use resources_rules::{HostRules, Rules};
@@ -168,6 +170,7 @@ impl Checks {
                 self.open.insert(item.name.clone());
             }
         }
+        location.may_omit_failures = may_omit_problems(list);
         let lacks_some = location.listed != Some(known);
         (location.listed, location.reach) = (list.is_whole().then_some(listed), Some(reach));
         if lacks_some && (list.is_whole() || list.ended) {
@@ -231,7 +234,7 @@ impl Checks {
                 (LocationStatus::Reporting, Some((_, reading)))
                     if reading.list != location.lists =>
                 {
-                    false
+                    location.may_omit_failures && reading.vote.is_some_and(is_failure)
                 }
                 (LocationStatus::Reporting, Some((name, reading))) => {
                     let old = reading.old_failure.filter(|_| !reading.is_awaited(now_ms));

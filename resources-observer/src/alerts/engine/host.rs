@@ -34,7 +34,7 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_model::contract::{Analysis, EndReason, Labels, List, Process};
+use resources_model::contract::{Analysis, EndReason, Labels, List, Process, Unreadable};
 use resources_model::metric::Sample;
 use resources_rules::alert_slot::{AlertContext, AlertSlot};
 use resources_rules::condition::{Condition, is_default};
@@ -251,16 +251,17 @@ impl Host {
     ) {
         let (analysis, first_alert) = (sample.analysis, context.alerts.len());
         let worst = &*twins::worst(analysis, self.twins.as_deref(), self.run, &self.rules);
-        self.evaluate_resources(worst, context);
+        self.evaluate_resources(worst, sample.gaps, context);
 
         self.cores = cores_of(analysis).unwrap_or(self.cores);
         let (twins, rules) = (self.twins.as_deref(), &*self.rules);
-        let fields = Fields { analysis, twins, run: self.run, cores: self.cores, rules };
+        let fields =
+            Fields { analysis, gaps: sample.gaps, twins, run: self.run, cores: self.cores, rules };
         fields.evaluate(&mut self.problems, context);
 
         let evaluation = Evaluation { sample: Some(worst), at_ms: analysis.timestamp_ms, rules };
         self.lists.evaluate(evaluation, &mut self.problems, context);
-        self.evaluate_trends(worst, sample.lists, hours, context);
+        self.evaluate_trends(worst, sample, hours, context);
 
         cause::remember_processes(self, worst);
         for alert in &mut context.alerts[first_alert..] {
@@ -288,12 +289,18 @@ impl Host {
         if sample.was_evaluated {
             return self.record_lists(analysis, lists, Order::Script, context.now_ms);
         }
-        let fields =
-            Fields { analysis, twins: None, run: self.run, cores: self.cores, rules: &self.rules };
+        let fields = Fields {
+            analysis,
+            gaps: &[],
+            twins: None,
+            run: self.run,
+            cores: self.cores,
+            rules: &self.rules,
+        };
         fields.evaluate(&mut self.problems, context);
         self.record_lists(analysis, lists, Order::Script, context.now_ms);
         self.evaluate_script_lists(context);
-        self.evaluate_trends(analysis, lists, hours, context);
+        self.evaluate_trends(analysis, sample, hours, context);
         self.survey(analysis, context.now_ms);
     }
 
@@ -308,7 +315,12 @@ impl Host {
         resources.chain(self.problems.conditions_mut()).chain(self.unusual.conditions_mut())
     }
 
-    fn evaluate_resources(&mut self, analysis: &Analysis, context: &mut AlertContext<'_>) {
+    fn evaluate_resources(
+        &mut self,
+        analysis: &Analysis,
+        gaps: &[Unreadable],
+        context: &mut AlertContext<'_>,
+    ) {
         let rules = &self.rules;
         for (at, usage) in analysis.resources.iter().enumerate() {
             // Try the same index first, as the order of resources only changes when a disk is
@@ -325,7 +337,12 @@ impl Host {
                 if analysis.resources.iter().any(|usage| *usage.name == *resource.name) {
                     return true;
                 }
-                resource.evaluate(None, analysis, rules, context);
+                if resource.is_in_gap(gaps) {
+                    resource.end_disabled(rules, context);
+                    resource.conditions_mut().for_each(|it| it.mark_unknown(analysis.timestamp_ms));
+                } else {
+                    resource.evaluate(None, analysis, rules, context);
+                }
                 resource.conditions_mut().any(|condition| condition.is_active())
             });
             self.resources = resources.into();
@@ -336,10 +353,11 @@ impl Host {
     fn evaluate_trends(
         &mut self,
         analysis: &Analysis,
-        lists: &[List],
+        sample: &ReceivedSample<'_>,
         hours: &mut Vec<NewHour>,
         context: &mut AlertContext<'_>,
     ) {
+        let ReceivedSample { lists, gaps, .. } = *sample;
         let (rules, sampled_ms) = (&self.rules, analysis.timestamp_ms);
         let sampled_s = u32::try_from(sampled_ms / 1_000).unwrap_or(u32::MAX);
         let is_due = !analysis.has_only_custom_metrics()
@@ -347,7 +365,7 @@ impl Host {
         if is_due {
             self.trends_s = sampled_s;
             for resource in &mut self.resources {
-                resource.evaluate_filling(analysis, rules, context);
+                resource.evaluate_filling(analysis, gaps, rules, context);
             }
         }
         // A sample with custom metrics, processes or lists is evaluated even if trends are not due,

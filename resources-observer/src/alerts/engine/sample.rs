@@ -4,7 +4,7 @@
 //! measures the time between arrivals must also allow for the time that a sample waits for its
 //! batch.
 
-use resources_model::contract::{AnalysedSample, Analysis, List};
+use resources_model::contract::{AnalysedSample, Analysis, List, Unreadable};
 
 use super::unreadable;
 
@@ -12,6 +12,8 @@ use super::unreadable;
 pub(super) struct ReceivedSample<'a> {
     pub(super) analysis: &'a Analysis,
     pub(super) lists: &'a [List],
+    /// What its tracker could not read, or had no room for.
+    pub(super) gaps: &'a [Unreadable],
     /// The longest time for which its sender holds a sample back to fill a batch.
     pub(super) wait_ms: u32,
     /// Whether its message also has a newer sample. If so, this sample was held back for the batch,
@@ -27,7 +29,15 @@ pub(super) struct ReceivedSample<'a> {
 impl<'a> ReceivedSample<'a> {
     /// A sample that is the only one in its message.
     pub(super) const fn alone(analysis: &'a Analysis, lists: &'a [List]) -> Self {
-        Self { analysis, lists, wait_ms: 0, is_earlier: false, age_ms: 0, was_evaluated: false }
+        Self {
+            analysis,
+            lists,
+            gaps: &[],
+            wait_ms: 0,
+            is_earlier: false,
+            age_ms: 0,
+            was_evaluated: false,
+        }
     }
 
     /// Prepares one `sample` of a message whose newest sample was taken at `newest_ms`.
@@ -47,6 +57,7 @@ impl<'a> ReceivedSample<'a> {
         unreadable::add_lists(sample);
         Self {
             wait_ms: u32::try_from(wait_ms).unwrap_or(u32::MAX),
+            gaps: &sample.coverage.unreadable,
             is_earlier,
             age_ms: newest_ms.saturating_sub(sample.analysis.timestamp_ms),
             ..Self::alone(&sample.analysis, &sample.lists)

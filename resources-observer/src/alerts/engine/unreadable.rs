@@ -5,7 +5,10 @@
 //! The list is only added while it has items. So if it is missing from later samples, nothing hangs
 //! any more. A collector's list would count as stale instead.
 
-use resources_model::contract::{AnalysedSample, Item, ItemState, List, UnreadableCode};
+use resources_model::contract::{
+    AnalysedSample, Item, ItemState, List, Unreadable, UnreadableCode,
+};
+use resources_model::metric::MetricName;
 use resources_rules::defaults::UNREADABLE_KINDS;
 
 pub(super) const DISKS: &str = UNREADABLE_KINDS[0];
@@ -17,6 +20,32 @@ const CODES: [&[UnreadableCode]; 2] =
 /// Whether a list of this `kind` comes from this module, rather than from a collector.
 pub(super) fn is_kind(kind: &str) -> bool {
     UNREADABLE_KINDS.contains(&kind)
+}
+
+/// Whether the `gaps` of a sample explain why it lacks the metric `name`, which is then unknown and
+/// not gone. For the metric of the hottest sensor, `sensor` is the label of that sensor.
+pub(super) fn is_in_gap(gaps: &[Unreadable], name: MetricName<'_>, sensor: Option<&str>) -> bool {
+    use UnreadableCode::{DiskDenied, DiskFailed, DiskHangs, Omitted, SensorFailed, SensorHangs};
+
+    let field = match name.kind {
+        "busy" | "device" => "block_devices",
+        "network" => "networks",
+        "temperature" => "temperatures",
+        kind if kind.starts_with("disk") || kind.starts_with("inodes") => "disks",
+        _ => return false,
+    };
+    gaps.iter().any(|gap| match (gap.code, field) {
+        // The hottest sensors are never omitted, so that metric, which has no item, is known.
+        (Omitted, _) => {
+            let is_unnamed = field == "disks" && gap.name.as_deref() == Some("unreadable");
+            name.item.is_some() && (is_unnamed || gap.name.as_deref() == Some(field))
+        }
+        (DiskDenied | DiskFailed | DiskHangs, "disks") | (SensorFailed, "temperatures") => {
+            gap.name == Unreadable::new(gap.code, name.item.or(sensor)).name
+        }
+        (SensorHangs, "temperatures") => true,
+        _ => false,
+    })
 }
 
 pub(super) fn add_lists(sample: &mut AnalysedSample) {

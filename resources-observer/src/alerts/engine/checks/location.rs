@@ -73,6 +73,9 @@ pub(crate) struct Location {
     /// incomplete for another reason.
     #[serde(skip)]
     pub(crate) listed: Option<usize>,
+    /// Whether its newest list was shortened so much that even a failing check may be missing.
+    #[serde(skip)]
+    pub(crate) may_omit_failures: bool,
     /// What its newest list says about its network connection.
     #[serde(skip)]
     pub(crate) reach: Option<Reach>,

@@ -7,7 +7,7 @@
 use std::ops::Range;
 use std::sync::LazyLock;
 
-use resources_model::contract::{AlertDetails, AlertKind, Analysis, EndReason};
+use resources_model::contract::{AlertDetails, AlertKind, Analysis, EndReason, Unreadable};
 use resources_model::metric::{Family, Metric, MetricName, Sample};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
@@ -17,6 +17,7 @@ use super::problems::{
     About, LATE_MS, LastValue, Problem, Problems, details, is_custom_metric, named_unit,
 };
 use super::twins::{Twins, with_twins};
+use crate::alerts::engine::unreadable::is_in_gap;
 
 /// The metric `temperature`, which is the value of the hottest sensor.
 const HOTTEST: MetricName<'static> = MetricName::new("temperature", None, None);
@@ -29,6 +30,8 @@ static SENSORS: LazyLock<&Family> = LazyLock::new(|| {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Fields<'a> {
     pub(super) analysis: &'a Analysis,
+    /// What the tracker could not read, or had no room for.
+    pub(super) gaps: &'a [Unreadable],
     /// The host's *twins*: other hosts that send under the same name. The worst value of all their
     /// newest samples counts.
     pub(super) twins: Option<&'a Twins>,
@@ -197,6 +200,9 @@ impl<'a> Fields<'a> {
         // metrics.
         if is_custom_metric(&problem.name) || analysis.has_only_custom_metrics() {
             return;
+        }
+        if is_in_gap(self.gaps, problem.parts(), problem.sensor.as_deref()) {
+            return problem.condition.mark_unknown(analysis.timestamp_ms);
         }
         // Most samples list no processes, which does not mean that this one is gone.
         let is_unknown = analysis.processes.is_empty() && problem.name.starts_with("process:");

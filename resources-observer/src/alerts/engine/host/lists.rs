@@ -11,7 +11,10 @@
 mod evaluation;
 mod watched;
 
-use resources_model::contract::{AlertItem, AlertMessage, FailedService, Item, ItemState, List};
+use resources_model::contract::{
+    AlertItem, AlertMessage, FailedService, Item, ItemState, List, has_all_running,
+    may_omit_problems,
+};
 use resources_model::metric::MetricName;
 use resources_rules::alert_slot::AlertContext;
 use resources_rules::condition::is_default;
@@ -45,6 +48,9 @@ struct LatestList {
     /// that a late sample does not bring it back.
     #[serde(default, skip_serializing_if = "is_default")]
     ended: bool,
+    /// Whether the list was shortened so much that even an item with a problem may be missing.
+    #[serde(default, skip_serializing_if = "is_default")]
+    may_omit_problems: bool,
     #[serde(default)]
     watched: Watched,
     /// The items that use most CPU and memory. They are not stored, as the next list has them
@@ -206,6 +212,7 @@ impl Lists {
             stale_ms: at_ms.saturating_add(list.stale_after_ms()).saturating_add(slack_ms),
             error: list.error.as_ref().map(|it| it.chars().take(AlertMessage::MAX_NOTE).collect()),
             ended: list.ended,
+            may_omit_problems: may_omit_problems(list),
             watched: Watched::default(),
             shares: shares::largest(list),
         };
@@ -383,7 +390,7 @@ fn observe(name: MetricName<'_>, list: &List) -> Observation {
     match item {
         _ if list.ended => Observation::Gone,
         _ if list.error.is_some() || name.item.is_none() => Observation::Unknown,
-        None if list.is_whole() => Observation::Gone,
+        None if has_all_running(list) => Observation::Gone,
         None => Observation::Omitted,
         Some(item) if name.column.is_none() => state_of(list, item),
         Some(item) => {

@@ -1,13 +1,15 @@
 //! Evaluates the usage of one resource that has a level: CPU, memory, swap or a disk.
 
 use compact_str::CompactString;
-use resources_model::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel};
+use resources_model::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel, Unreadable};
+use resources_model::metric::MetricName;
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{HostRules, severity};
 use serde::{Deserialize, Serialize};
 
 use super::filling::{DiskSample, Filling};
+use crate::alerts::engine::unreadable;
 
 /// The state of one resource.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -69,15 +71,21 @@ impl Resource {
         self.too_high.evaluate(is_too_high, analysis.timestamp_ms, &rule, context);
     }
 
+    /// See [`unreadable::is_in_gap`].
+    pub(super) fn is_in_gap(&self, gaps: &[Unreadable]) -> bool {
+        unreadable::is_in_gap(gaps, MetricName::of_resource(&self.name), None)
+    }
+
     /// Evaluates whether the resource will soon be full, if it is a disk.
     pub(super) fn evaluate_filling(
         &mut self,
         analysis: &Analysis,
+        gaps: &[Unreadable],
         rules: &HostRules,
         context: &mut AlertContext<'_>,
     ) {
         let disk = disk_of(analysis, &self.name);
-        if disk.is_some() || self.filling.is_some() {
+        if disk.is_some() || (self.filling.is_some() && !self.is_in_gap(gaps)) {
             let sample = DiskSample {
                 resource: &self.name,
                 disk,

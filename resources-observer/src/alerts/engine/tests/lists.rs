@@ -145,15 +145,30 @@ fn an_item_that_is_gone_after_an_error_has_its_whole_clear_hold() {
 }
 
 #[test]
-fn an_item_that_a_shortened_list_omits_is_gone_after_a_week() {
-    let mut stage = Stage::new("");
-    stage.send(0..100, &[daily(db(ItemState::Failed))]);
-    let lists = [daily(shortened("machine"))];
-    for hour in 1..=170 {
-        let sample = sample_with(hour * 3_600, &json!({"interval_ms": 3_600_000}));
-        stage.observe_lists(&sample, &lists, hour * 3_600);
-        assert!(hour > 168 || stage.alerts.len() == 1, "{hour}");
+fn an_omitted_item_is_gone_after_a_week_only_if_its_list_has_room_for_problems() {
+    let mut with_room = shortened("machine");
+    with_room.items.push(Item::new("web").with_state(ItemState::Ok));
+    for (list, ends) in
+        [(with_room, episode(FAILED, Gone)), (shortened("machine"), vec![(FAILED, None)])]
+    {
+        let mut stage = Stage::new("");
+        stage.send(0..100, &[daily(db(ItemState::Failed))]);
+        let lists = [daily(list)];
+        for hour in 1..=170 {
+            let sample = sample_with(hour * 3_600, &json!({"interval_ms": 3_600_000}));
+            stage.observe_lists(&sample, &lists, hour * 3_600);
+            assert!(hour > 168 || stage.alerts.len() == 1, "{hour}");
+        }
+        assert_eq!(stage.take_ends(), ends);
     }
+}
+
+#[test]
+fn a_list_that_omits_only_stopped_items_ends_the_alert_of_a_removed_one() {
+    let (mut stage, mut list) = (Stage::new(""), shortened("machine"));
+    list.items.push(Item::new("finished"));
+    stage.send(0..100, &[db(ItemState::Failed)]);
+    stage.send(100..300, &[list]);
     assert_eq!(stage.take_ends(), episode(FAILED, Gone));
 }
 

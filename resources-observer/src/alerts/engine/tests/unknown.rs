@@ -53,6 +53,63 @@ fn with_unknown_ups() -> Stage {
 }
 
 #[test]
+fn an_unknown_item_keeps_its_alert_while_its_list_has_no_room_for_it() {
+    let (mut stage, mut shortened) = (with_unknown_ups(), list("ups", []));
+    shortened.omitted = 1;
+    stage.send(700..900, &[shortened]);
+    stage.send(900..1_000, &ups(ItemState::Unknown));
+    assert_eq!(stage.take_ends(), [(AlertKind::Failed, None)]);
+    stage.send(1_000..1_100, &ups(ItemState::Ok));
+    assert_eq!(stage.take_ends(), [(AlertKind::Failed, Some(EndReason::Recovered))]);
+}
+
+#[test]
+fn the_alert_of_a_disk_or_sensor_stays_while_it_is_omitted_or_unreadable() {
+    let disk = json!({
+        "disks": [{"mount_point": "/db", "total_bytes": 100, "used_bytes": 99}],
+        "resources": [{"name": "disk:/db", "percentage": 99.0, "level": "HIGH"}],
+    });
+    let sensor = json!({"temperatures": [{"label": "cpu", "celsius": 99.0}]});
+    let rules = "default.lists.'*'.enabled = false";
+    for (fields, code, name, stays) in [
+        (&disk, "omitted", "disks", true),
+        (&disk, "disk_hangs", "/db", true),
+        (&disk, "disk_hangs", "/other", false),
+        (&disk, "omitted", "networks", false),
+        (&sensor, "sensor_failed", "cpu", true),
+        (&sensor, "sensor_hangs", "/sys/class/hwmon/hwmon0", true),
+        (&sensor, "sensor_failed", "other", false),
+    ] {
+        let mut stage = Stage::new(rules);
+        let gap = json!({"coverage": {"unreadable": [{"code": code, "name": name}]}});
+        for second in 0..600 {
+            let mut body = json!(sample("web", second, second * SECOND_MS, 1.0));
+            let more = if second < 400 { fields } else { &gap };
+            body.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+            let message = AnalysisMessage::decode("web.analysis", body.to_string().as_bytes());
+            let now_ms = START_MS + second * SECOND_MS;
+            stage.engine.evaluate_message(message.unwrap(), now_ms, &mut stage.alerts);
+        }
+        assert_eq!(stage.take_ends().len(), if stays { 1 } else { 2 }, "{code}, {name}");
+    }
+}
+
+#[test]
+fn a_failing_check_that_its_location_has_no_room_for_keeps_its_alert() {
+    let mut world = World::new("check.shop.places = 1", &["hub: shop", "paris: shop"]);
+    world.fail("paris", "shop", "status 500");
+    assert_eq!(world.run(60), ["+check:shop"]);
+    for _ in 0..120 {
+        let mut sent = world.step();
+        let of_paris = sent.iter_mut().filter(|(analysis, _)| analysis.host.as_str() == "paris");
+        of_paris.flat_map(|(_, lists)| lists).for_each(|list| list.keep_items(0));
+        world.receive(sent);
+        world.stage.tick(world.now_s * SECOND_MS);
+    }
+    assert_eq!(world.take(), [""; 0]);
+}
+
+#[test]
 fn an_unknown_item_does_not_recover_when_the_state_is_lost() {
     let (raised, mut stage) = (with_unknown_ups().alerts.remove(0), Stage::new(""));
     stage.engine.adopt(&raised, START_MS + 700 * SECOND_MS);

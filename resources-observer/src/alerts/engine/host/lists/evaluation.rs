@@ -47,9 +47,14 @@ impl Evaluation<'_> {
                 problem.evaluate_value(value, &unit, at_ms, rules, context);
             }
             Observation::Unknown => problem.condition.mark_unknown(at_ms),
-            // A list that is too long keeps only its worst items, so a recovered one may never
-            // appear again. It counts as gone after a while.
-            Observation::Omitted if age_ms < FORGET_AFTER_MS => {
+            // A list that is too long keeps its worst items, so a recovered one may never appear
+            // again. It counts as gone after a while, but only if the list has room for every item
+            // with a problem. That says nothing about an item's metrics, so their alerts stay.
+            Observation::Omitted
+                if age_ms < FORGET_AFTER_MS
+                    || problem.about == About::Column
+                    || latest.is_some_and(|latest| latest.may_omit_problems) =>
+            {
                 problem.condition.mark_unknown(at_ms);
             }
             // The item has only just disappeared. `evaluate_missing` below ends the alert once the

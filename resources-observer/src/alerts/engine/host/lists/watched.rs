@@ -7,7 +7,7 @@
 
 use resources_model::alert_text::item_name;
 use resources_model::checks::is_disconnected;
-use resources_model::contract::{AlertItem, Analysis, Item, ItemState, List};
+use resources_model::contract::{AlertItem, Analysis, Item, ItemState, List, may_omit_problems};
 use resources_model::fingerprint;
 use resources_rules::HostRules;
 use serde::{Deserialize, Serialize};
@@ -108,7 +108,18 @@ impl Watched {
             .collect();
         let known =
             watched.filter(|item| !is_unknown(item) || rules.watches_item(&list.kind, &item.name));
-        self.items = known.map(key).collect();
+        let mut known: ThinVec<u32> = known.map(key).collect();
+        if may_omit_problems(list) && self.has_unknown_items() {
+            // An unknown item that the list has no room for is still unknown, and still watched.
+            let listed: Vec<u32> = list.items.iter().map(key).collect();
+            let count = known.len();
+            known.extend(self.unknown.iter().filter(|key| !listed.contains(key)).copied());
+            if unknown.is_empty() && known.len() > count {
+                self.items = known;
+                return;
+            }
+        }
+        self.items = known;
         if !unknown.is_empty() && !self.has_unknown_items() {
             self.unknown.clear();
         }
