@@ -5,7 +5,20 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Alerting } from './lib/generated';
-import { all, button, click, go, hash, names, one, open, pass, text } from './testing/dashboard';
+import {
+  all,
+  button,
+  click,
+  field,
+  fill,
+  go,
+  hash,
+  names,
+  one,
+  open,
+  pass,
+  text,
+} from './testing/dashboard';
 import { ALERTING, LOGINS, NOW_MS } from './testing/fixtures';
 
 const LAST_KNOWN = 'The values below are the last known.';
@@ -56,6 +69,15 @@ describe('the notice', () => {
     isExpired = false;
     await pass(10_000);
     expect(text()).not.toContain('reverse proxy');
+  });
+
+  it('lets a form keep its input while the user signs in at a reverse proxy', async () => {
+    const server = await open('#/alerts');
+    server.api.on('POST silences', () => new Response('', { status: 403 }));
+    await click(button('Add silence'));
+    await fill(field('Host or label'), 'web-1');
+    await click(button('Silence'));
+    expect(text(one('dialog a[target=_blank]'))).toContain('Sign in with a new tab');
   });
 
   it('says that the broker accepts no messages of the server', async () => {

@@ -7,7 +7,7 @@
   import { sendEach } from '../../lib/alerts/bulk';
   import { MAX_BY_CHARACTERS, MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
   import { BATCH, NO_NAME } from '../../lib/messages/alert-actions';
-  import { validationError } from '../../lib/settings/form.svelte';
+  import { RequestError } from '../../lib/request';
   import { confirm } from '../../lib/settings/saved';
   import { loadChoice, storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
@@ -62,8 +62,10 @@
     );
     isSending = false;
     if (succeeded > 0) left = outcome.left;
-    if (outcome.error)
-      throw validationError([], BATCH.failure(outcome.left.length, total, outcome.error));
+    if (outcome.error) {
+      const message = BATCH.failure(outcome.left.length, total, outcome.error);
+      throw new RequestError(message, outcome.error.status, message);
+    }
     if (!isClosed) confirm(messages.done);
   }
 </script>

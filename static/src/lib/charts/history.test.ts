@@ -104,7 +104,7 @@ describe('a missing response', () => {
 
   it.each([
     [200, 'failed: the server responded with something unexpected'],
-    [403, 'failed: the server responded with status 403'],
+    [403, 'failed: the reverse proxy asks you to sign in again, and did not pass the request on'],
     [404, 'failed: the server responded with status 404'],
     [500, 'failed: the server responded with status 500'],
     [502, 'unreachable: the server responded with status 502'],

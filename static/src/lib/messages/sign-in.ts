@@ -42,12 +42,12 @@ export function socketRejectedNotice(problem: string): Notice {
   return { health: 'bad', summary, why: asSentence(problem), next: '', action: 'retry' };
 }
 
-/** The texts for a request that a reverse proxy has refused. */
+/** The texts for a request that a reverse proxy has refused. Errors are worded as the server's. */
 export const PROXY = {
-  signIn: 'The reverse proxy asks you to sign in again, and did not pass the request on.',
+  signIn: 'the reverse proxy asks you to sign in again, and did not pass the request on',
   newTab: 'Sign in with a new tab, and then try again here',
   tooLarge:
-    'The request is too large for the reverse proxy. Raise its limit (nginx: client_max_body_size).',
+    'the request is too large for the reverse proxy; raise its limit (nginx: client_max_body_size)',
 } as const;
 
 export const PROXY_NOTICE: Notice = {
