@@ -26,7 +26,10 @@ impl Collector for DiskState {
                    mounted read-only on purpose is healthy.",
             period: Duration::from_secs(30),
             columns: &[],
-            states: &[(ItemState::Failed, "the kernel has stopped writes to it after an error")],
+            states: &[(
+                ItemState::Failed,
+                "the kernel has stopped writes to it after an error, or ext4 reports I/O errors",
+            )],
             examples: &["/"],
         }
     }

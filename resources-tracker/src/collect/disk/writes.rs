@@ -25,6 +25,11 @@ use crate::lists::{Host, ReadError};
 
 const TABLE: &str = "/proc/self/mountinfo";
 
+/// The codes of an I/O error and of a refused write in ext4's superblock. They differ from the
+/// numbers of `EIO` and `EROFS`.
+const EXT4_ERR_EIO: &str = "2";
+const EXT4_ERR_EROFS: &str = "8";
+
 #[derive(Debug, Default)]
 pub(crate) struct Writes {
     pub(crate) filter: NameFilter,
@@ -47,16 +52,15 @@ impl Writes {
         }
         let item = |(disk, mount): &(DiskMount, Mount)| {
             let item = Item::new(&disk.name);
-            if has_stopped(host, disk, mount, table, now_ms) {
-                let text = "the kernel stopped it after an error; check the drive, then unmount \
-                            and repair the file system";
-                item.with_state(ItemState::Failed)
-                    .with_problem("has stopped taking writes", 0)
-                    .with_text(text)
-            } else if mount.is_read_only {
-                item.with_state(ItemState::Ok).with_text("mounted read-only")
-            } else {
-                item.with_state(ItemState::Ok)
+            match problem(host, disk, mount, table, now_ms) {
+                Some(problem) => {
+                    let text = "check the drive, then unmount and repair the file system";
+                    item.with_state(ItemState::Failed).with_problem(problem, 0).with_text(text)
+                }
+                None if mount.is_read_only => {
+                    item.with_state(ItemState::Ok).with_text("mounted read-only")
+                }
+                None => item.with_state(ItemState::Ok),
             }
         };
         self.disks.iter().map(item).collect()
@@ -77,22 +81,29 @@ impl Writes {
     }
 }
 
-fn has_stopped(host: &Host, disk: &DiskMount, mount: &Mount, table: &[u8], now_ms: u64) -> bool {
-    if mount.is_stopped {
-        return true;
-    }
-    if &*mount.fs_type == "xfs" {
+/// What is wrong with the disk, as the words that follow its name in an alert.
+fn problem(
+    host: &Host,
+    disk: &DiskMount,
+    mount: &Mount,
+    table: &[u8],
+    now_ms: u64,
+) -> Option<&'static str> {
+    let ext4 = mount.fs_type.starts_with("ext").then(|| ext4_errors(host, mount, now_ms)).flatten();
+    let has_stopped = if &*mount.fs_type == "xfs" {
         // A path through an automount or a remote mount could hang.
         let mut paths = [&disk.path].into_iter().chain(&disk.fallback_path);
-        return disk.kind == MountKind::Local
-            && paths.any(|path| rustix::fs::stat(path).err() == Some(Errno::IO));
-    }
-    let ext4 = mount.fs_type.starts_with("ext").then(|| ext4_errors(host, mount, now_ms)).flatten();
-    if mount.is_read_only {
+        disk.kind == MountKind::Local
+            && paths.any(|path| rustix::fs::stat(path).err() == Some(Errno::IO))
+    } else if mount.is_read_only {
         ext4 != Some(Errors::None) && !is_on_purpose(host, mount, table)
     } else {
         ext4 == Some(Errors::Fatal)
+    };
+    if has_stopped || mount.is_stopped {
+        return Some("has stopped taking writes");
     }
+    (ext4 == Some(Errors::Io) && !mount.is_read_only).then_some("has I/O errors")
 }
 
 /// The errors of an ext4 filesystem since it was mounted.
@@ -100,6 +111,8 @@ fn has_stopped(host: &Host, disk: &DiskMount, mount: &Mount, table: &[u8], now_m
 enum Errors {
     None,
     Tolerated,
+    /// The last error came from the drive. Its record may have replaced that of a fatal one.
+    Io,
     Fatal,
 }
 
@@ -119,7 +132,12 @@ fn ext4_errors(host: &Host, mount: &Mount, now_ms: u64) -> Option<Errors> {
     let options = host.text(&format!("/proc/fs/ext4/{name}/options")).unwrap_or_default();
     let is_fatal = options.lines().any(|option| option == "errors=remount-ro")
         || text("last_error_func").as_deref() == Some("ext4_journal_check_start");
-    Some(if is_fatal { Errors::Fatal } else { Errors::Tolerated })
+    Some(match text("last_error_errcode").as_deref() {
+        _ if is_fatal => Errors::Fatal,
+        Some(EXT4_ERR_EROFS) => Errors::Fatal,
+        Some(EXT4_ERR_EIO) => Errors::Io,
+        _ => Errors::Tolerated,
+    })
 }
 
 /// Whether somebody has mounted the filesystem of `mount` read-only. A read-only bind mount of one

@@ -77,3 +77,13 @@ fn ext4_fails_only_by_a_fatal_error_since_it_was_mounted() {
         assert_eq!(found, expected, "{own}, {file_system}, {age_s}, {behaviour}, {function}");
     }
 }
+
+#[test]
+fn ext4_that_continues_after_errors_fails_by_an_io_error_or_a_refused_write() {
+    let (_root, host) = host();
+    host.write("/sys/fs/ext4/sdb1/last_error_time", &NOW_S.to_string());
+    for (code, expected) in [("2", true), ("8", true), ("5", false)] {
+        host.write("/sys/fs/ext4/sdb1/last_error_errcode", code);
+        assert_eq!(has_failed(&mut Writes::default(), &host, "rw", "ext4 rw"), expected);
+    }
+}
