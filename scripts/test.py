@@ -35,7 +35,7 @@ DURATION = "On two cores this takes about 18 minutes in a clean clone, and 9 onc
 
 SECOND_TIER = (
     "Left to `make test-slow`: chaos over RabbitMQ, the browser tests beyond the journeys, rustdoc, "
-    "documentation tests and the build of the benchmarks."
+    "documentation tests, the build of the benchmarks, and that of the dashboard as in `cargo install`."
 )
 
 
@@ -107,6 +107,8 @@ class Suite:
         if self.crates:
             jobs.append(self.check_and_test_documentation)
         in_parallel(jobs, 2)
+        if self.wants("dashboard"):
+            self.test_script("dashboard: build as in `cargo install`", "test_fresh_build")
         self.test_in_browser("others")
 
     def reference(self) -> None:
@@ -229,8 +231,11 @@ class Suite:
         if self.wants("dashboard"):
             self.in_dashboard("unit and component tests: dashboard", "npm", "test", *self.test_filter.split())
         if self.wants("scripts"):
-            command = [sys.executable, "-B", "-m", "unittest", "testing.test_changes"]
-            self.report.run("unit tests: scripts", *command, directory=ROOT / "scripts")
+            self.test_script("unit tests: scripts", "test_changes")
+
+    def test_script(self, name: str, module: str) -> None:
+        command = [sys.executable, "-B", "-m", "unittest", f"testing.{module}"]
+        self.report.run(name, *command, directory=ROOT / "scripts")
 
 
 def main() -> int:
