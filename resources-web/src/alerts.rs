@@ -10,11 +10,12 @@ mod board;
 use resources_core::bus::Delivery;
 use resources_model::contract::{
     Acknowledgement, AlertMessage, Heartbeat, HostSettings, Kind, Rejection, Removal, Report,
-    ReportMessage, RoutingKey, SilenceMessage,
+    RoutingKey, SilenceMessage,
 };
 
 pub(crate) use board::{Board, Jobs};
 
+use resources_model::decoded_report::{DecodedReport, ReportContent};
 use resources_model::jobs::JobsMessage;
 use resources_model::zone::Zone;
 
@@ -58,21 +59,15 @@ impl Event {
             }
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(key, body).map(Self::Silence),
             _ if &**key == Report::KEY => {
-                let report = Report::decode(body)?;
-                Ok(match ReportMessage::decode(body) {
-                    Ok(ReportMessage { alert_update: Some(update), .. }) => Self::Alert(*update),
-                    Ok(ReportMessage { removal: Some(removal), .. }) => {
-                        Self::Removal(removal, report.timestamp_ms)
-                    }
-                    Ok(ReportMessage { sign_of_life: Some(heartbeat), .. }) => {
-                        Self::Heartbeat(report, heartbeat)
-                    }
-                    Ok(ReportMessage { host_settings: Some(settings), .. }) => {
-                        Self::Report(report, Some(settings))
-                    }
-                    _ => {
-                        serde_json::from_slice(body).map_or(Self::Report(report, None), Self::Jobs)
-                    }
+                let DecodedReport { report, content } = DecodedReport::decode(body)?;
+                Ok(match content {
+                    ReportContent::Rules(settings) => Self::Report(report, settings),
+                    ReportContent::Heartbeat(heartbeat) => Self::Heartbeat(report, heartbeat),
+                    // `alerts_feed/heartbeats` reads these errors.
+                    ReportContent::AnalyzerErrors(_) => Self::Report(report, None),
+                    ReportContent::AlertUpdate(update) => Self::Alert(*update),
+                    ReportContent::Removal(removal) => Self::Removal(removal, report.timestamp_ms),
+                    ReportContent::Jobs(jobs) => Self::Jobs(JobsMessage { report, jobs }),
                 })
             }
             // Any other kind of message does not belong in this stream, and fails to decode as an

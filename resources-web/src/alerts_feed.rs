@@ -11,7 +11,6 @@ mod publisher;
 pub mod test_support;
 mod writer;
 
-use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,6 +20,7 @@ use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::metrics;
 use resources_history::alerts::AlertStore;
 use resources_history::{History, OpenError, Reader};
+use resources_model::contract::STREAM_PREFETCH;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -31,9 +31,6 @@ use crate::alerts::{Board, Event};
 use crate::live::Live;
 use crate::rejecter::Rejecter;
 use crate::service_metrics::METRICS;
-
-/// How many messages the broker may send before they are acknowledged.
-const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// With this many changes waiting to be written, the stream is not read any further, and the broker
 /// keeps the messages.
@@ -88,7 +85,7 @@ impl AlertsFeed {
         live: Arc<Live>,
         stop: CancellationToken,
     ) -> Result<(), Failure> {
-        let mut alerts = bus.subscribe(Source::Alerts(self.start), PREFETCH);
+        let mut alerts = bus.subscribe(Source::Alerts(self.start), STREAM_PREFETCH);
         let mut catch_up = None;
         if self.start == Start::First {
             if stop.run_until_cancelled(alerts.ready()).await.is_none() {

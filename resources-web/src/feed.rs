@@ -9,7 +9,6 @@
 mod replay;
 pub(crate) mod restore;
 
-use std::num::NonZeroU16;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
@@ -18,7 +17,9 @@ use resources_core::bus::{Bus, Delivery, Position, Receipt, Source, Start, Subsc
 use resources_core::service::{Failure, now_ms, within};
 use resources_core::telemetry::{Span, metrics};
 use resources_history::handover::{Handover, Received};
-use resources_model::contract::{Analysis, AnalysisMessage, Kind, Rejection, Removal};
+use resources_model::contract::{
+    Analysis, AnalysisMessage, Kind, Rejection, Removal, STREAM_PREFETCH,
+};
 use tokio::time::{Instant, MissedTickBehavior};
 use tokio_util::sync::CancellationToken;
 
@@ -41,9 +42,6 @@ const MAX_OUTAGE_MS: u64 = 2_000;
 /// For this long after connecting, a live analysis may be an old one that waited in the stream. The
 /// time at which it was received is then estimated from its timestamp.
 const CATCH_UP_MS: u64 = 10_000;
-
-/// How many analyses the broker sends ahead of their acknowledgement.
-const PREFETCH: NonZeroU16 = NonZeroU16::new(500).expect("not zero");
 
 /// How long acknowledging the last messages may take at shutdown.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(2);
@@ -123,7 +121,7 @@ pub(crate) async fn run(
 
 /// Starts the live subscription, a moment in the past.
 fn subscribe(bus: &Bus) -> Subscription {
-    bus.subscribe(Source::Analyses(Start::Ago(BEGIN_AGO)), PREFETCH)
+    bus.subscribe(Source::Analyses(Start::Ago(BEGIN_AGO)), STREAM_PREFETCH)
 }
 
 /// Applies the messages of the live subscription and of the replay to the fleet.

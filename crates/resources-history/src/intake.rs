@@ -4,19 +4,16 @@
 //! the live view, which feeds the dashboard, has already read. While history is behind, it has a
 //! subscription of its own.
 
-use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Position, Source, Start};
 use resources_core::service::Failure;
+use resources_model::contract::STREAM_PREFETCH;
 use tokio::sync::mpsc::{Permit, Sender};
 use tokio_util::sync::CancellationToken;
 
 use crate::handover::{Handover, Received};
 use crate::service_metrics::METRICS;
-
-/// Messages that the broker sends ahead of their acknowledgement.
-const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// How long messages of the live view are collected, so that they share one wake-up of the writer.
 const LINGER: Duration = Duration::from_millis(50);
@@ -74,7 +71,7 @@ impl<'a> Intake<'a> {
     /// the handover. From there history can continue with the handover.
     async fn catch_up(&mut self, bus: &Bus) -> Result<(), Failure> {
         let start = self.last.map_or(Start::First, Start::After);
-        let mut analyses = bus.subscribe(Source::Analyses(start), PREFETCH);
+        let mut analyses = bus.subscribe(Source::Analyses(start), STREAM_PREFETCH);
         loop {
             let permit = self.reserve().await;
             if self.last.is_some_and(|last| self.handover.join(last)) {

@@ -2,16 +2,13 @@
 //! block.
 
 use std::future::Future;
-use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, Delivery, Source, Subscription};
 use resources_core::service::{Failure, within};
+use resources_model::contract::STREAM_PREFETCH;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
-
-/// Messages that the broker sends ahead of their acknowledgement.
-const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// How many chunks may wait for the worker. When the queue is full the stream is not read, and the
 /// broker keeps the messages.
@@ -42,7 +39,7 @@ pub struct StreamReader {
 impl StreamReader {
     /// Subscribes to `source`.
     pub fn new(bus: &Bus, source: Source) -> Self {
-        Self { subscription: bus.subscribe(source, PREFETCH) }
+        Self { subscription: bus.subscribe(source, STREAM_PREFETCH) }
     }
 
     /// Passes the stream to `work` until `stop`; see [`run_worker`].

@@ -1,23 +1,22 @@
 //! Reads the messages that earlier observers have published to the stream of alerts, and that the
 //! engine's stored state lacks. A new, empty state lacks all of them.
 
-use std::num::NonZeroU16;
 use std::ops::Range;
 use std::time::Duration;
 
 use resources_core::bus::{Bus, CatchUp, Delivery, Link, Source, Start, Subscription};
 use resources_core::service::{Failure, now_ms};
 use resources_model::alerts::{ActiveAlerts, Raised};
-use resources_model::contract::{Alert, AlertMessage, AlertState, Removal, Report, ReportMessage};
-use resources_model::jobs::{JobUpdate, JobsMessage, RunOutcome};
+use resources_model::contract::{
+    Alert, AlertMessage, AlertState, Removal, Report, STREAM_PREFETCH,
+};
+use resources_model::decoded_report::{DecodedReport, ReportContent};
+use resources_model::jobs::{JobUpdate, RunOutcome};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use super::engine::LaterMessages;
-
-/// The most messages on their way from the broker at a time.
-const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// If no message arrives for this long, the whole stream has been read. An empty stream is
 /// recognized without this wait.
@@ -85,10 +84,10 @@ impl PastAlerts {
             self.since_ms = Some(alert.timestamp_ms.min(self.since_ms.unwrap_or(u64::MAX)));
             self.receive_alert(alert);
         } else if &**topic == Report::KEY
-            && let Ok(message) = ReportMessage::decode(body)
+            && let Ok(message) = DecodedReport::decode(body)
             && self.lacks(message.report.timestamp_ms)
         {
-            self.receive_report(message, body);
+            self.receive_report(message);
         }
     }
 
@@ -114,20 +113,21 @@ impl PastAlerts {
         }
     }
 
-    fn receive_report(&mut self, message: ReportMessage, body: &[u8]) {
-        if let Some(update) = message.alert_update {
-            self.receive_alert(*update);
-        } else if let Some(removal) = message.removal {
-            self.receive_removal(removal);
-        } else if message.sign_of_life.is_some() {
-            self.later.last_ms = self.later.last_ms.max(message.report.timestamp_ms);
-        } else if let Ok(JobsMessage { jobs: JobUpdate::Job { status, runs }, .. }) =
-            serde_json::from_slice(body)
-        {
-            let mut outcomes = runs.iter().map(|run| run.outcome);
-            let ended = outcomes.rfind(|it| !matches!(it, RunOutcome::Running | RunOutcome::Log));
-            let earlier = self.later.jobs.get(&status.name).and_then(|(_, outcome)| *outcome);
-            self.later.jobs.insert(status.name.clone(), (*status, ended.or(earlier)));
+    fn receive_report(&mut self, DecodedReport { report, content }: DecodedReport) {
+        match content {
+            ReportContent::AlertUpdate(update) => self.receive_alert(*update),
+            ReportContent::Removal(removal) => self.receive_removal(removal),
+            ReportContent::Heartbeat(_) => {
+                self.later.last_ms = self.later.last_ms.max(report.timestamp_ms);
+            }
+            ReportContent::Jobs(JobUpdate::Job { status, runs }) => {
+                let mut outcomes = runs.iter().map(|run| run.outcome);
+                let ended =
+                    outcomes.rfind(|it| !matches!(it, RunOutcome::Running | RunOutcome::Log));
+                let earlier = self.later.jobs.get(&status.name).and_then(|(_, outcome)| *outcome);
+                self.later.jobs.insert(status.name.clone(), (*status, ended.or(earlier)));
+            }
+            _ => {}
         }
     }
 
@@ -157,7 +157,7 @@ pub(super) async fn read(
 ) -> Result<Option<PastAlerts>, Failure> {
     loop {
         let (begun, start) = (Instant::now(), past.start(now_ms()));
-        let mut alerts = bus.subscribe(Source::Alerts(start), PREFETCH);
+        let mut alerts = bus.subscribe(Source::Alerts(start), STREAM_PREFETCH);
         if stop.run_until_cancelled(alerts.ready()).await.is_none() {
             return Ok(None);
         }
@@ -233,7 +233,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn neither_a_pause_nor_a_broken_link_ends_the_reading() {
         let bus = Bus::open(BusConfig::in_memory("test"));
-        let mut alerts = bus.subscribe(Source::Alerts(Start::First), PREFETCH);
+        let mut alerts = bus.subscribe(Source::Alerts(Start::First), STREAM_PREFETCH);
         let (link, seen) = watch::channel(Link::since_now(LinkState::Connecting));
         let stop = CancellationToken::new();
         raise(&bus, "first").await;

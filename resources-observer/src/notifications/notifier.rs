@@ -33,9 +33,10 @@ use std::time::{Duration, Instant};
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::telemetry::{Span, metrics};
 use resources_model::contract::{
-    Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, ReportMessage,
-    RoutingKey, SilenceMessage, TraceParent,
+    Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, RoutingKey,
+    SilenceMessage, TraceParent,
 };
+use resources_model::decoded_report::{DecodedReport, ReportContent};
 use resources_model::silences::MAX_SILENCES;
 use resources_model::zone::Zone;
 use resources_store::{COMMIT_INTERVAL, Disk, FallbackReason, Location, OpenError, is_new_stream};
@@ -270,19 +271,18 @@ impl Notifier {
         body: &[u8],
         now_ms: u64,
     ) -> Result<Vec<NotifiedAlert>, Rejection> {
-        Ok(match ReportMessage::decode(body) {
-            Ok(ReportMessage { alert_update: Some(update), .. }) => {
-                self.triage.receive_alert(*update, None, now_ms)
-            }
-            Ok(ReportMessage { removal: Some(removal), .. }) => {
+        let DecodedReport { report, content } = DecodedReport::decode(body)?;
+        Ok(match content {
+            ReportContent::AlertUpdate(update) => self.triage.receive_alert(*update, None, now_ms),
+            ReportContent::Removal(removal) => {
                 self.apply_removal(&removal);
                 Vec::new()
             }
-            Ok(ReportMessage { report, sign_of_life, .. }) => {
-                sign_of_life.iter().for_each(|heartbeat| self.adopt_heartbeat(heartbeat));
+            ReportContent::Heartbeat(heartbeat) => {
+                self.adopt_heartbeat(&heartbeat);
                 self.triage.receive_report(&report, now_ms)
             }
-            Err(_) => self.triage.receive_report(&Report::decode(body)?, now_ms),
+            _ => self.triage.receive_report(&report, now_ms),
         })
     }
 

@@ -5,22 +5,19 @@
 //! few seconds ago by the broker's clock. It cannot share the subscription of `alerts_feed`, which
 //! may begin with a backlog of any age.
 
-use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::bus::{Bus, Delivery, LinkState, Receipt, Source, Start};
 use resources_core::service::{Failure, config_errors, now_ms};
-use resources_model::contract::{ConfigError, Heartbeat, Report, ReportMessage};
+use resources_model::contract::{ConfigError, Heartbeat, Report, STREAM_PREFETCH};
+use resources_model::decoded_report::{DecodedReport, ReportContent};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use crate::live::Live;
 use crate::protocol::{Alerting, AlertingState};
-
-/// How many messages the broker may send before they are acknowledged.
-const PREFETCH: NonZeroU16 = NonZeroU16::new(1_000).expect("not zero");
 
 /// How far back a subscription begins, so that it finds a heartbeat at once. If the observer died
 /// just before the subscription began, it counts as alive for up to this much longer. Its failure
@@ -52,7 +49,7 @@ async fn watch(
     look_back: Duration,
     stop: CancellationToken,
 ) -> Result<(), Failure> {
-    let subscribe = || bus.subscribe(Source::Alerts(Start::Ago(look_back)), PREFETCH);
+    let subscribe = || bus.subscribe(Source::Alerts(Start::Ago(look_back)), STREAM_PREFETCH);
     let mut link = bus.link();
     let mut messages = subscribe();
     let mut last: Option<Receipt> = None;
@@ -91,12 +88,15 @@ async fn watch(
                     (messages, last) = (subscribe(), None);
                     continue;
                 }
-                for report in chunk.iter().filter_map(report) {
-                    if let Some(heartbeat) = report.sign_of_life {
-                        heartbeats.receive(heartbeat, Instant::now(), now_ms());
-                    }
-                    if let Some(errors) = report.analyzer_mistakes {
-                        heartbeats.receive_analyzer_errors(errors, Instant::now());
+                for content in chunk.iter().filter_map(report_content) {
+                    match content {
+                        ReportContent::Heartbeat(heartbeat) => {
+                            heartbeats.receive(heartbeat, Instant::now(), now_ms());
+                        }
+                        ReportContent::AnalyzerErrors(errors) => {
+                            heartbeats.receive_analyzer_errors(errors, Instant::now());
+                        }
+                        _ => {}
                     }
                 }
                 messages.acknowledge_through(receipt).await;
@@ -106,9 +106,9 @@ async fn watch(
 }
 
 /// Decodes a report. An unreadable one is ignored here, as `alerts_feed` rejects it.
-fn report(delivery: &Delivery) -> Option<ReportMessage> {
+fn report_content(delivery: &Delivery) -> Option<ReportContent> {
     let body = (&*delivery.topic == Report::KEY).then_some(&delivery.body)?;
-    ReportMessage::decode(body).ok()
+    Some(DecodedReport::decode(body).ok()?.content)
 }
 
 fn log_change(before: AlertingState, now: AlertingState) {

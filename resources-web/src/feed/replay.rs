@@ -11,9 +11,9 @@ use std::time::Duration;
 
 use resources_core::bus::{Bus, Delivery, Position, Source, Start, Subscription};
 use resources_core::service::now_ms;
+use resources_model::contract::STREAM_PREFETCH;
 use tokio::time::Instant;
 
-use super::PREFETCH;
 use crate::fleet::RECENT_MS;
 
 /// The maximum time that the replay waits for the live subscription to catch up.
@@ -91,7 +91,7 @@ impl Replay {
     }
 
     fn begin(&mut self) {
-        let analyses = self.bus.subscribe(Source::Analyses(self.start), PREFETCH);
+        let analyses = self.bus.subscribe(Source::Analyses(self.start), STREAM_PREFETCH);
         self.stage = Stage::Reading(Box::new(analyses));
     }
 

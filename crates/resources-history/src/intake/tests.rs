@@ -1,3 +1,5 @@
+use std::num::NonZeroU16;
+
 use std::ops::Range;
 use std::sync::Arc;
 

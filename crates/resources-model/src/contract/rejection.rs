@@ -8,9 +8,9 @@ use super::{HostName, Kind, MAX_BODY_BYTES};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Rejection {
     /// The body is larger than [`MAX_BODY_BYTES`].
-    #[error("the body has {bytes} bytes, more than the {MAX_BODY_BYTES} allowed")]
+    #[error("the body has at least {bytes} bytes, more than the {MAX_BODY_BYTES} allowed")]
     TooLarge {
-        /// Size of the body.
+        /// The size of the body as it was received. The bus cuts a very large one.
         bytes: usize,
     },
     /// The routing key is not `<host>.<kind>`.

@@ -3,6 +3,7 @@
 //! configuration errors.
 
 use serde::{Deserialize, Serialize};
+use serde_json::value::RawValue;
 
 use super::decode::is_false;
 use super::{
@@ -89,21 +90,32 @@ impl ReportMessage {
     /// # Errors
     /// Says why the message does not follow the contract.
     pub fn decode(body: &[u8]) -> Result<Self, Rejection> {
-        #[derive(Deserialize)]
-        struct OtherFields {
-            host_settings: Option<HostSettings>,
-            sign_of_life: Option<Heartbeat>,
-            analyzer_mistakes: Option<Vec<ConfigError>>,
-            alert_update: Option<serde_json::Value>,
-            removal: Option<Removal>,
-        }
         let report = Report::decode(body)?;
-        let OtherFields { host_settings, sign_of_life, analyzer_mistakes, alert_update, removal } =
-            parse_object(body)?;
-        removal.as_ref().map_or(Ok(()), Removal::validate)?;
-        sign_of_life.as_ref().map_or(Ok(()), Heartbeat::validate)?;
-        let alert_update = alert_update.as_ref().map(decode_update).transpose()?.map(Box::new);
+        let (fields, alert_update) = OtherFields::decode(body)?;
+        let OtherFields { host_settings, sign_of_life, analyzer_mistakes, removal, .. } = fields;
         Ok(Self { report, host_settings, sign_of_life, analyzer_mistakes, alert_update, removal })
+    }
+}
+
+/// The fields of a report's body that [`Report`] lacks.
+#[derive(Default, Deserialize)]
+pub(crate) struct OtherFields {
+    pub(crate) host_settings: Option<HostSettings>,
+    pub(crate) sign_of_life: Option<Heartbeat>,
+    pub(crate) analyzer_mistakes: Option<Vec<ConfigError>>,
+    alert_update: Option<serde_json::Value>,
+    pub(crate) removal: Option<Removal>,
+    pub(crate) jobs: Option<Box<RawValue>>,
+}
+
+impl OtherFields {
+    /// Reads and checks the fields. The alert update is returned beside them.
+    pub(crate) fn decode(body: &[u8]) -> Result<(Self, Option<Box<AlertMessage>>), Rejection> {
+        let fields: Self = parse_object(body)?;
+        fields.removal.as_ref().map_or(Ok(()), Removal::validate)?;
+        fields.sign_of_life.as_ref().map_or(Ok(()), Heartbeat::validate)?;
+        let update = fields.alert_update.as_ref().map(decode_update).transpose()?;
+        Ok((fields, update.map(Box::new)))
     }
 }
 

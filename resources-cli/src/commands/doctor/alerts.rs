@@ -11,8 +11,9 @@ use resources_core::service::now_ms;
 use resources_model::alert_text::one_line;
 use resources_model::contract::{
     AlertKind, AlertMessage, AlertState, ChannelStatus, ConfigError, Heartbeat, Kind, Report,
-    ReportMessage, RoutingKey,
+    RoutingKey,
 };
+use resources_model::decoded_report::{DecodedReport, ReportContent};
 use resources_model::time_text::in_table;
 use resources_web::protocol::{Alerting, AlertingState};
 use tokio::time::timeout;
@@ -113,7 +114,10 @@ fn describe(alert: &AlertMessage) -> String {
 /// The observer's newest heartbeat among `messages`.
 fn last_heartbeat(messages: &[Delivery]) -> Option<Heartbeat> {
     let mut reports = messages.iter().rev().filter(|delivery| &*delivery.topic == Report::KEY);
-    reports.find_map(|delivery| ReportMessage::decode(&delivery.body).ok()?.sign_of_life)
+    reports.find_map(|delivery| match DecodedReport::decode(&delivery.body).ok()?.content {
+        ReportContent::Heartbeat(heartbeat) => Some(heartbeat),
+        _ => None,
+    })
 }
 
 /// Finds a heartbeat that is still valid. Returns `Err` if the stream could not be read in time.
