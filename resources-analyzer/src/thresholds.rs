@@ -12,7 +12,9 @@ use resources_model::contract::Thresholds;
 use resources_model::text::parse_percentage;
 use resources_rules::join;
 use resources_rules::levels::{LevelRules, Resource};
-use resources_service::editing::{EditError, Editable, ParseError, Part, overlay};
+use resources_service::editing::{
+    EditError, Editable, ParseError, Part, overlay, text_within_limits,
+};
 use serde_json::json;
 use toml::Table;
 
@@ -125,6 +127,10 @@ impl Format for ThresholdArgs {
 
     fn parse(&self, path: &str, text: &str) -> Result<LevelRules, Failure> {
         self.parse_located(path, text).map_err(Failure::settings)
+    }
+
+    fn parse_within_limits(&self, path: &str, text: &str) -> Option<LevelRules> {
+        self.parse(path, &text_within_limits(self, path, text)?).ok()
     }
 }
 

@@ -12,8 +12,9 @@ use resources_core::service::Failure;
 use resources_core::service::reload::{Format, Source};
 use resources_core::service::settings_file::SettingsFileError;
 use resources_rules::Rules;
-use resources_service::editing::Part;
-use toml::de::{DeTable, DeValue};
+use resources_service::editing::{Part, text_within_limits};
+use resources_service::nesting;
+use toml::de::DeValue;
 
 use crate::notifications::{ActiveConfig, Channels};
 
@@ -48,6 +49,10 @@ impl Format for RulesFile {
         let part = ActiveConfig { rules: Rules::parse(path, text).ok()?, channels: None };
         Some((part, "Alerts are raised by the previous rules, but nobody is notified"))
     }
+
+    fn parse_within_limits(&self, path: &str, text: &str) -> Option<ActiveConfig> {
+        self.parse(path, &text_within_limits(self, path, text)?).ok()
+    }
 }
 
 /// Reads a rules file: the alert rules, and the notification channels with their routes.
@@ -63,7 +68,7 @@ pub fn read_rules(path: &Path) -> Result<(Rules, Channels), Failure> {
 /// The files of secrets that the `text` of a rules file names, as `{ file = "PATH" }`.
 #[must_use]
 pub fn named_files(text: &str) -> Vec<PathBuf> {
-    let Ok(whole) = DeTable::parse(text) else { return Vec::new() };
+    let Some(whole) = nesting::parse(text) else { return Vec::new() };
     let (mut files, mut tables) = (Vec::new(), vec![whole.get_ref()]);
     while let Some(table) = tables.pop() {
         match table.get("file").map(toml::Spanned::get_ref) {

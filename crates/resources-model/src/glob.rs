@@ -5,6 +5,15 @@ use std::fmt;
 use globset::GlobBuilder;
 use regex_lite::{Regex, RegexBuilder};
 
+use crate::limit;
+
+/// The maximum length of a pattern. The time of a match grows with it.
+pub const MAX_BYTES: usize = 4096;
+
+/// The maximum number of `{` in a pattern, and so also its maximum depth. Nested braces are parsed
+/// and compiled recursively.
+pub const MAX_BRACES: usize = 32;
+
 /// A glob pattern for names.
 ///
 /// globset parses the pattern, but `regex-lite` matches it: globset's regex engine would add 1 MiB
@@ -26,8 +35,8 @@ enum Matcher {
 
 /// Why a text is not a valid pattern.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error(transparent)]
-pub struct GlobError(globset::Error);
+#[error("{0}")]
+pub struct GlobError(String);
 
 impl Glob {
     /// Reads a pattern whose `*` matches any text.
@@ -35,12 +44,12 @@ impl Glob {
     /// # Errors
     /// Names the pattern and its error.
     pub fn new(text: &str) -> Result<Self, GlobError> {
-        let glob = globset::Glob::new(text).map_err(GlobError)?;
+        check_limits(text)?;
         let mut special = text.match_indices(is_special);
         let matcher = match (special.next(), special.next()) {
             (None, _) => Matcher::Literal,
             (Some((at, "*")), None) => Matcher::Star(at),
-            _ => Matcher::of(&glob),
+            _ => Matcher::of(&GlobBuilder::new(text))?,
         };
         Ok(Self { text: text.into(), matcher })
     }
@@ -51,8 +60,12 @@ impl Glob {
     /// # Errors
     /// Names the pattern and its error.
     pub fn of_paths(text: &str) -> Result<Self, GlobError> {
-        let glob = GlobBuilder::new(text).literal_separator(true).build().map_err(GlobError)?;
-        let matcher = if text.contains(is_special) { Matcher::of(&glob) } else { Matcher::Literal };
+        check_limits(text)?;
+        let matcher = if text.contains(is_special) {
+            Matcher::of(GlobBuilder::new(text).literal_separator(true))?
+        } else {
+            Matcher::Literal
+        };
         Ok(Self { text: text.into(), matcher })
     }
 
@@ -88,11 +101,35 @@ impl Glob {
 }
 
 impl Matcher {
-    fn of(glob: &globset::Glob) -> Self {
+    fn of(glob: &GlobBuilder<'_>) -> Result<Self, GlobError> {
+        let glob = glob.build().map_err(|error| GlobError(error.to_string()))?;
         let mut builder = RegexBuilder::new(glob.regex().trim_start_matches("(?-u)"));
+        // `check_limits` has bounded both the size and the depth.
         builder.dot_matches_new_line(true).size_limit(usize::MAX).nest_limit(u32::MAX);
-        Self::Expression(builder.build().expect("a glob that parses has a valid expression"))
+        builder.build().map(Self::Expression).map_err(|error| GlobError(error.to_string()))
     }
+}
+
+/// Checks that `text` is small enough to be parsed as a pattern.
+///
+/// # Errors
+/// Names the limit. It does not quote the pattern, which may be very long.
+pub fn check_limits(text: &str) -> Result<(), GlobError> {
+    let over = |max, unit| {
+        Err(GlobError(limit::exceeded("the pattern", max, unit, "write several shorter ones")))
+    };
+    if text.len() > MAX_BYTES {
+        over(MAX_BYTES, "bytes")
+    } else if text.matches('{').count() > MAX_BRACES {
+        over(MAX_BRACES, "pairs of braces")
+    } else {
+        Ok(())
+    }
+}
+
+/// The text before the first wildcard of `pattern`. Every name that matches begins with it.
+pub fn literal_prefix(pattern: &str) -> &str {
+    pattern.split(is_special).next().unwrap_or_default()
 }
 
 const fn is_special(c: char) -> bool {
@@ -127,6 +164,7 @@ mod tests {
                 let theirs = theirs.compile_matcher();
                 for name in &names {
                     prop_assert_eq!(ours.matches(name), theirs.is_match(name), "{:?}", name);
+                    prop_assert!(!ours.matches(name) || name.starts_with(literal_prefix(&text)));
                 }
             }
         }
@@ -141,5 +179,23 @@ mod tests {
     #[test]
     fn the_error_names_the_pattern() {
         assert!(Glob::new("[a").unwrap_err().to_string().contains("[a"));
+    }
+
+    #[test]
+    fn a_pattern_works_up_to_its_limits_and_is_refused_beyond_them() {
+        let nested = |depth| format!("{}b{}", "{a,".repeat(depth), "}".repeat(depth));
+        for read in [Glob::new, Glob::of_paths] {
+            assert!(read(&nested(MAX_BRACES)).unwrap().matches("b"));
+            assert!(read(&"?".repeat(MAX_BYTES)).unwrap().matches(&"a".repeat(MAX_BYTES)));
+            for (text, expected) in [
+                (nested(MAX_BRACES + 1), "32 pairs of braces"),
+                ("{".repeat(100 * MAX_BRACES), "32 pairs of braces"),
+                (nested(100 * MAX_BRACES), "4096 bytes"),
+                ("?".repeat(100 * MAX_BYTES), "4096 bytes"),
+            ] {
+                let error = read(&text).unwrap_err().to_string();
+                assert!(error.contains(expected) && limit::is_exceeded(&error), "{error}");
+            }
+        }
     }
 }

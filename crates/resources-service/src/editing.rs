@@ -36,6 +36,7 @@ use crate::{Failure, file_parser};
 pub use draft::text_of;
 pub use editable::{Editable, Hint, ParseError, Trial, overlay};
 pub use files::{read_shared, write_shared};
+pub use joined::text_within_limits;
 pub use log::LOG_FILE;
 pub use messages::{
     Change, Changed, Edit, EditError, EditErrorKind, EditResponse, Part, Request,

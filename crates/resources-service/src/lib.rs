@@ -15,6 +15,7 @@ pub mod hub_layout;
 mod journal;
 mod logs;
 pub mod lookup;
+pub mod nesting;
 #[cfg(feature = "net")]
 pub mod origin;
 mod part_health;

@@ -60,6 +60,13 @@ pub trait Format: Send + 'static {
     fn parse_part(&self, _path: &str, _text: &str) -> Option<(Self::Settings, &'static str)> {
         None
     }
+
+    /// Parses `text` without the settings that are too long or too deep, if it has any. An earlier
+    /// version may have accepted them, so they must not stop a start.
+    #[doc(hidden)]
+    fn parse_within_limits(&self, _path: &str, _text: &str) -> Option<Self::Settings> {
+        None
+    }
 }
 
 /// A settings file, and how to treat it when it is missing or invalid.
@@ -219,8 +226,12 @@ impl<F: Format> Reloader<F> {
                 self.format.parse_part(&name, &text).map(|(part, effect)| (part, effect.to_owned()))
             })
         });
+        let within_limits = || {
+            let rest = self.format.parse_within_limits(&name, &self.source.text::<F>().ok()?)?;
+            Some((rest, format!("The other {} are active", F::NAME)))
+        };
         let settings;
-        (settings, self.effect) = match from_copy {
+        (settings, self.effect) = match from_copy.or_else(within_limits) {
             Some(found) => found,
             None if self.source.is_optional => {
                 (self.format.parse(&name, "")?, format!("The default {} are active", F::NAME))

@@ -11,6 +11,7 @@ use resources_model::text;
 use serde::{Deserialize, Deserializer};
 use toml::Spanned;
 
+use crate::nesting;
 use crate::secrets::Secrets;
 
 /// Reads a text file, and removes its byte-order mark.
@@ -127,7 +128,10 @@ pub fn parse<T>(
     text: &str,
     read: impl FnOnce(&str) -> Result<T, SpannedError>,
 ) -> Result<T, SettingsFileError> {
-    read(text).map_err(|error| SettingsFileError::new(path, text, None, &error))
+    let depth = nesting::check(text).map_err(|(at, reason)| SpannedError::at(at, reason));
+    depth
+        .and_then(|()| read(text))
+        .map_err(|error| SettingsFileError::new(path, text, None, &error))
 }
 
 /// Finds a typographic quote or a no-break space in `line`, as word processors and web pages insert
@@ -179,8 +183,7 @@ impl HostPatterns {
     /// The patterns, ready to match names.
     #[must_use]
     pub fn globs(&self) -> Vec<resources_model::glob::Glob> {
-        let compiled = |glob: &Glob| resources_model::glob::Glob::new(glob.glob());
-        self.0.iter().map(|glob| compiled(glob).expect("the pattern was read before")).collect()
+        self.0.iter().flat_map(|glob| resources_model::glob::Glob::new(glob.glob())).collect()
     }
 }
 
@@ -209,6 +212,7 @@ impl TryFrom<OneOrMany> for HostPatterns {
 /// Parses a pattern of host names. A pattern that can match no host name is an error, because it is
 /// usually a list of names or a regular expression.
 fn glob(pattern: &str) -> Result<Glob, String> {
+    resources_model::glob::check_limits(pattern).map_err(|error| error.to_string())?;
     let mut depth = 0_usize;
     let foreign = pattern.chars().find(|c| match c {
         '{' | '[' => {

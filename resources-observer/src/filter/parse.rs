@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use resources_model::filter_syntax::{self, Split};
+use resources_model::limit;
 
 use super::value::{Operand, Order, Text, Token};
 use super::{Condition, Filter, Term};
@@ -10,8 +11,17 @@ use super::{Condition, Filter, Term};
 /// The longest text of a filter.
 const MAX_BYTES: usize = 4096;
 
-/// The most values that one field is compared with.
-const MAX_VALUES: usize = MAX_BYTES;
+/// The most values, and bytes of values, that all braces of a filter may stand for. Braces multiply,
+/// so a few short filters could otherwise take all memory.
+const MAX_EXPANDED_VALUES: usize = 1_024;
+const MAX_EXPANDED_BYTES: usize = 16_384;
+
+/// What the braces of a filter have stood for so far.
+#[derive(Default)]
+struct Expansion {
+    values: usize,
+    bytes: usize,
+}
 
 /// Why a text is not a filter.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -24,10 +34,11 @@ impl FromStr for Filter {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         check_length(text)?;
         let terms = checked_pieces(filter_syntax::terms(text))?;
+        let mut expansion = Expansion::default();
         let terms: Vec<Term> = terms
             .into_iter()
             .filter(|term| !term.is_empty())
-            .map(term)
+            .map(|text| term(text, &mut expansion))
             .collect::<Result<_, _>>()?;
         if terms.is_empty() {
             let hint = "it is empty; write terms such as `level=HIGH`, or leave it out";
@@ -56,7 +67,7 @@ pub(super) fn checked_pieces(split: Split<'_>) -> Result<Vec<&str>, FilterError>
     }
 }
 
-fn term(text: &str) -> Result<Term, FilterError> {
+fn term(text: &str, expansion: &mut Expansion) -> Result<Term, FilterError> {
     let because = |reason: &str| FilterError(format!("`{text}`: {reason}"));
     let invalid = |reason: &str| Err(because(reason));
     let Some(at) = text.find(['=', '!', '<', '>']) else {
@@ -91,10 +102,7 @@ fn term(text: &str) -> Result<Term, FilterError> {
     } else {
         let mut texts = Vec::new();
         for value in checked_pieces(filter_syntax::values(values))? {
-            texts.extend(read_texts(value).map_err(because)?);
-        }
-        if texts.len() > MAX_VALUES {
-            return invalid("too many values");
+            texts.extend(read_texts(value, expansion).map_err(|reason| because(&reason))?);
         }
         if operator == "=" { Condition::Is(texts) } else { Condition::IsNot(texts) }
     };
@@ -102,15 +110,15 @@ fn term(text: &str) -> Result<Term, FilterError> {
 }
 
 /// Parses one value. With braces it stands for several, as in `{db,web}-*`.
-fn read_texts(value: &str) -> Result<Vec<Text>, &'static str> {
+fn read_texts(value: &str, expansion: &mut Expansion) -> Result<Vec<Text>, String> {
     if value.is_empty() {
-        return Err("a value is empty; an empty one is written \"\"");
+        return Err("a value is empty; an empty one is written \"\"".into());
     }
     let Some(inner) = value.strip_prefix('"') else {
         if value.contains('"') {
-            return Err("quotes stand around the whole value: \"disk full*\"");
+            return Err("quotes stand around the whole value: \"disk full*\"".into());
         }
-        let texts = expanded(value)?;
+        let texts = expanded(value, expansion)?;
         return Ok(texts.iter().map(|text| Text::new(text.chars().map(token).collect())).collect());
     };
     let mut tokens = Vec::new();
@@ -123,7 +131,7 @@ fn read_texts(value: &str) -> Result<Vec<Text>, &'static str> {
         }
     }
     if characters.next().is_some() {
-        return Err("quotes stand around the whole value: \"disk full*\"");
+        return Err("quotes stand around the whole value: \"disk full*\"".into());
     }
     Ok(vec![Text::new(tokens)])
 }
@@ -138,7 +146,8 @@ const fn token(character: char) -> Token {
 
 /// Expands braces: `db-{1,2}` gives `db-1` and `db-2`. Braces without a comma are ordinary
 /// characters.
-fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
+fn expanded(text: &str, expansion: &mut Expansion) -> Result<Vec<String>, String> {
+    let over = |max, unit| Err(limit::exceeded("what its braces stand for", max, unit, "use *"));
     let mut texts = vec![String::new()];
     let mut rest = text;
     while let Some(c) = rest.chars().next() {
@@ -146,8 +155,8 @@ fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
         match group.filter(|(inner, _)| inner.contains(',') && !inner.contains('{')) {
             Some((inner, remaining)) => {
                 let choices: Vec<&str> = inner.split(',').collect();
-                if texts.len() * choices.len() > MAX_VALUES {
-                    return Err("its braces stand for too many values");
+                if expansion.values + texts.len() * choices.len() > MAX_EXPANDED_VALUES {
+                    return over(MAX_EXPANDED_VALUES, "values");
                 }
                 let with_each = |text: &String| {
                     choices.iter().map(|choice| format!("{text}{choice}")).collect::<Vec<_>>()
@@ -161,7 +170,11 @@ fn expanded(text: &str) -> Result<Vec<String>, &'static str> {
             }
         }
     }
-    Ok(texts)
+    if texts.len() > 1 {
+        expansion.values += texts.len();
+        expansion.bytes += texts.iter().map(String::len).sum::<usize>();
+    }
+    if expansion.bytes > MAX_EXPANDED_BYTES { over(MAX_EXPANDED_BYTES, "bytes") } else { Ok(texts) }
 }
 
 #[cfg(test)]
@@ -181,8 +194,18 @@ mod tests {
         ] {
             assert_eq!(shown(text).as_deref(), Ok(expected), "{text}");
         }
-        let many = format!("host={}", "{a,b}".repeat(20));
-        assert!(shown(&many).unwrap_err().to_string().contains("too many"));
+        assert!(shown("host={web,db,app}-{1,2,3,4,5,6,7,8,9}.{eu,us}.example.com").is_ok());
+        for (many, expected) in [
+            ("{a,b}".repeat(20), "limit of 1024 values"),
+            (
+                ["{,}".repeat(9), "{,}".repeat(9), "{a,b}".into()].join(" host="),
+                "limit of 1024 values",
+            ),
+            ("{a,b}".repeat(9) + &"x".repeat(4_000), "limit of 16384 bytes"),
+        ] {
+            let error = shown(&format!("host={many}")).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}");
+        }
     }
 
     #[test]

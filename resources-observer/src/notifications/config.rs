@@ -336,6 +336,8 @@ fn is_name(name: &str) -> bool {
 
 /// Parses `text`, the content of the rules file `path`.
 pub(super) fn parse(path: &str, text: &str) -> Result<Config, SettingsFileError> {
+    // This call only checks the depth. It could not add the subject to the errors below.
+    resources_service::settings_file::parse(path, text, |_| Ok(()))?;
     parse_text(text).map_err(|InvalidConfig { channel, error }| {
         let subject = channel.map(|name| format!("notification channel {name}"));
         SettingsFileError::new(path, text, subject.as_deref(), &error)

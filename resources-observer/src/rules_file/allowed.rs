@@ -11,6 +11,7 @@
 //! This module checks only these restrictions, and the shapes that merging relies on. Other errors
 //! are found when the merged rules are parsed.
 
+use resources_model::limit;
 use resources_service::editing::EditError;
 use toml::{Table, Value};
 
@@ -19,6 +20,11 @@ use crate::notifications::reads_environment;
 /// The top-level keys that the dashboard may set.
 const KEYS: [&str; 9] =
     ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
+
+/// How many channels and routes the dashboard may have. A channel holds the system's CA
+/// certificates, and a route its expanded filter, so more would not fit into the observer's memory.
+const MAX_CHANNELS: usize = 200;
+const MAX_ROUTES: usize = 1_000;
 
 /// Checks that the `dashboard`'s rules keep to the restrictions. `operator` is the operator's file,
 /// whose names of jobs and channels the dashboard may not use.
@@ -38,8 +44,15 @@ pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), EditError
             return Err(EditError::at(&[key], "write a list of tables"));
         }
     }
-    for (name, channel) in dashboard.get("reaction").and_then(Value::as_table).into_iter().flatten()
-    {
+    let too_many = |key, name: &str, max, unit| {
+        let reason = limit::exceeded("the dashboard's file", max, unit, "remove some");
+        Err(EditError::at(&[key, name], reason))
+    };
+    let channels = dashboard.get("reaction").and_then(Value::as_table).into_iter().flatten();
+    for (number, (name, channel)) in channels.enumerate() {
+        if number == MAX_CHANNELS {
+            return too_many("reaction", name, MAX_CHANNELS, "notification channels");
+        }
         check_channel(operator, name, channel)?;
     }
     let mut jobs = dashboard.get("job").and_then(Value::as_table).into_iter().flatten();
@@ -48,9 +61,10 @@ pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), EditError
         return Err(EditError::at(&["job", name], reason));
     }
     let routes = dashboard.get("route").and_then(Value::as_array).into_iter().flatten();
-    routes
-        .enumerate()
-        .try_for_each(|(index, route)| check_route(dashboard, &index.to_string(), route))
+    routes.enumerate().try_for_each(|(index, route)| match index {
+        MAX_ROUTES => too_many("route", &index.to_string(), MAX_ROUTES, "routes"),
+        _ => check_route(dashboard, &index.to_string(), route),
+    })
 }
 
 pub(super) fn has_channel(file: &Table, name: &str) -> bool {

@@ -1,8 +1,9 @@
 //! Tests how the dashboard's rules are joined with the operator's.
 
-use resources_core::service::reload::Format as _;
+use resources_core::service::reload::{Format as _, Source};
 use resources_model::contract::Labels;
-use resources_service::editing::{EditError, Editable as _};
+use resources_rules::Rules;
+use resources_service::editing::{EditError, Editable as _, SettingsDir, watch_settings};
 use serde_json::Value;
 
 use super::RulesFile;
@@ -199,5 +200,52 @@ fn the_forms_of_the_dashboard_have_every_service_with_its_keys() {
                 "{kind}: {name}"
             );
         }
+    }
+}
+
+#[tokio::test]
+async fn a_stored_setting_over_a_limit_is_left_out_and_stops_no_start() {
+    let deep = format!("{}b{}", "{a,".repeat(3_200), "}".repeat(3_200));
+    let text = format!(
+        "default.cpu.raise = 12\ndefault.metrics.'container:{deep}:cpu'.raise = 1\n\
+         group = [{{ hosts = 'a', rules.repeat = '2h' }}, {{ hosts = '{deep}', rules.repeat = '3h' }}]\n\
+         reaction.chat = {{ type = 'webhook', url = 'http://chat.test', template = '{{{{ {}1 }}}}' }}",
+        "1 + ".repeat(20_000)
+    );
+    let root = tempfile::tempdir().unwrap();
+    let file = root.path().join("rules.toml");
+    for settings_dir in [None, Some(root.path().join("settings"))] {
+        let dir = SettingsDir { settings_dir };
+        let start = |text: &str| {
+            std::fs::write(&file, text).unwrap();
+            watch_settings(RulesFile, Some(Source::new(&file)), &dir)
+        };
+        assert!(start("default.cpu.rise = 12").is_err(), "other errors still stop it");
+        let settings = start(&text).unwrap();
+        let active = settings.borrow().rules.explain();
+        assert!(active.contains("12%") && active.contains("Hosts a,"), "{active}");
+        assert!(!active.contains("{a,") && settings.borrow().channels.is_some(), "{active}");
+        let errors = resources_service::config_errors().borrow().clone();
+        let causes: Vec<_> = errors.iter().filter_map(|error| error.cause.as_deref()).collect();
+        assert!(causes.iter().any(|cause| cause.contains("limit of 4096 bytes")), "{causes:?}");
+    }
+}
+
+#[test]
+fn a_text_as_deep_as_toml_allows_is_refused_wherever_it_is_read() {
+    let key = ["a"; 79].join(".");
+    let text = format!("{}b = 1{}", format!("{key} = {{ ").repeat(79), "}".repeat(79));
+    assert!(super::named_files(&text).is_empty());
+    let error = Rules::parse("rules.toml", &text).unwrap_err().to_string();
+    assert!(error.contains("limit of 100 levels"), "{error}");
+}
+
+#[test]
+fn the_dashboard_has_a_limited_number_of_channels_and_routes() {
+    let channels: String = (0..201).map(|n| PHONE.replace("phone", &format!("c{n}"))).collect();
+    let routes = PHONE.to_owned() + &"[[route]]\nto = ['phone']\n".repeat(1_001);
+    for (dashboard, expected) in [(channels, "200 notification"), (routes, "1000 routes")] {
+        let error = try_join("", &dashboard).err().unwrap();
+        assert!(error.reason.contains(expected), "{error:?}");
     }
 }

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use resources_model::limit;
 use serde_json::Value;
 
 use super::editable::Editable;
@@ -17,6 +18,12 @@ const MAX_DEPTH: usize = 16;
 
 /// The maximum size of the file after an edit.
 const MAX_BYTES: usize = 1 << 20;
+
+/// The maximum number of entries after an edit, such as hosts, groups and checks, and of values at
+/// any depth. A service needs a thousand times the memory of an entry's shortest text, so the size
+/// of the file alone does not keep it within its limit.
+const MAX_ENTRIES: usize = 10_000;
+const MAX_VALUES: usize = 100_000;
 
 /// Reads the dashboard's file. A missing file is an empty table. The error names the file.
 pub(super) fn read(file: &Path) -> Result<Value, String> {
@@ -99,6 +106,43 @@ pub(super) fn edited<F: Editable>(dashboard: &Value, edits: &[Edit]) -> Result<V
         }
         edit.apply(&mut draft)?;
     }
+    check_growth(dashboard, &draft)?;
     secrets::reveal::<F>(&mut draft, dashboard)?;
     Ok(draft)
+}
+
+/// Refuses a table that grows beyond a limit. One that is beyond it already may still be edited.
+fn check_growth(before: &Value, after: &Value) -> Result<(), EditError> {
+    let entries: fn(&Value) -> usize =
+        |table| tree::children(table).flat_map(tree::children).count();
+    for (count, max, unit) in
+        [(entries, MAX_ENTRIES, "entries"), (tree::size, MAX_VALUES, "values")]
+    {
+        if count(after) > max.max(count(before)) {
+            let reason = limit::exceeded("the dashboard's file", max, unit, "remove some");
+            return Err(EditError::of(EditErrorKind::Invalid, reason));
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_table_may_not_grow_beyond_its_limits_but_may_shrink_towards_them() {
+        let entries = |count| json!({"group": vec![json!({}); count]});
+        let values = |count| json!({"a": {"b": vec![0; count]}});
+        assert_eq!(check_growth(&json!({}), &entries(MAX_ENTRIES)), Ok(()));
+        assert_eq!(check_growth(&entries(MAX_ENTRIES + 2), &entries(MAX_ENTRIES + 1)), Ok(()));
+        for (after, expected) in
+            [(entries(MAX_ENTRIES + 1), "10000 entries"), (values(MAX_VALUES), "100000 values")]
+        {
+            let error = check_growth(&json!({}), &after).unwrap_err();
+            assert!(error.reason.contains(expected), "{error:?}");
+        }
+    }
 }

@@ -2,6 +2,7 @@
 //! requests to change it. The active settings are joined from two files: the operator's file, which
 //! is written by hand, and the dashboard's file, which this task writes.
 
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::fs::File;
 use std::future::pending;
@@ -325,8 +326,8 @@ impl<F: Editable> Editor<F> {
         if let Some(id) = undoes {
             secrets::check_restored::<F>(&after, &edits, &log.table_before(id))?;
         }
-        let settings = self.join_edited(&before, &after)?;
         let text = draft::file_text(F::PART, &after)?;
+        let settings = self.join_edited(&before, &after)?;
         let former = log.clone();
         let change =
             log.add(by, undoes, part_of, edits.into_iter().map(|edit| edit.path).collect(), &after);
@@ -339,9 +340,9 @@ impl<F: Editable> Editor<F> {
         }
         let keys: Vec<String> = change.edits.iter().map(|edit| edit.path.join(".")).collect();
         tracing::info!(by = ?change.by, ?keys, "changed the {} in the dashboard", F::NAME);
-        let known = self.warnings.clone();
+        let known: BTreeSet<String> = self.warnings.iter().cloned().collect();
         let settings = self.load().unwrap_or(settings);
-        let warnings = self.warnings.iter().filter(|it| !known.contains(it)).cloned().collect();
+        let warnings = self.warnings.iter().filter(|it| !known.contains(*it)).cloned().collect();
         Ok((Change { warnings, ..change }, settings))
     }
 

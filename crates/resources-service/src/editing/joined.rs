@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use resources_model::text::line_at;
+use resources_model::limit;
 use serde_json::Value;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -14,8 +14,8 @@ use super::editable::{Editable, ParseError};
 use super::messages::{Changed, EditError, EditErrorKind};
 use super::secrets;
 use super::tree::{self, Depth};
-use crate::Failure;
 use crate::reload::{Format, Source};
+use crate::{Failure, nesting};
 
 /// The operator's file: the settings file that is written by hand. Its text is valid even without
 /// the dashboard's table.
@@ -118,6 +118,38 @@ pub(super) fn without<F: Editable>(
     remove_conflicts::<F>(&tree::to_toml(&removed)?, &rest)
 }
 
+/// `text` without the settings that are over a limit of length or depth, and without those that are
+/// invalid once these are gone. `None` if its first error is of another kind.
+pub fn text_within_limits<F: Editable>(format: &F, path: &str, text: &str) -> Option<String> {
+    nesting::check(text).ok()?;
+    let (mut table, mut has_excess) = (text.parse::<toml::Table>().ok()?, false);
+    loop {
+        // This text has one key on each line, so the line of an error identifies the key.
+        let text = toml::to_string(&table).ok()?;
+        let Err(error) = format.parse_located(path, &text) else {
+            return has_excess.then_some(text);
+        };
+        let EditError { field, reason, .. } = locate_error(&error, &text);
+        has_excess |= limit::is_exceeded(&reason);
+        has_excess.then(|| remove_setting(&mut table, &field))??;
+    }
+}
+
+/// Removes the key at `path`. The entry of a list is removed whole, as a group or a route would
+/// apply to more without the key that selects.
+fn remove_setting(table: &mut toml::Table, path: &[String]) -> Option<()> {
+    let (key, rest) = path.split_first()?;
+    match (table.get_mut(key)?, rest) {
+        (toml::Value::Table(below), [_, ..]) => remove_setting(below, rest),
+        (toml::Value::Array(list), [index, ..]) => {
+            let index = index.parse().ok().filter(|index| *index < list.len())?;
+            list.remove(index);
+            Some(())
+        }
+        _ => table.remove(key).map(drop),
+    }
+}
+
 /// Calls [`Editable::remove_conflicts`] on a copy of `dashboard`.
 fn remove_conflicts<F: Editable>(
     operator: &toml::Table,
@@ -134,7 +166,10 @@ fn locate_error(error: &ParseError, text: &str) -> EditError {
     let (ParseError::InText(error), Ok(table)) = (error, DeTable::parse(text)) else {
         return EditError::of(EditErrorKind::Invalid, error);
     };
-    let is_on_line = |byte| line_at(text.as_bytes(), byte) == error.line();
+    let mut lengths = text.split_inclusive('\n').map(str::len);
+    let start: usize = lengths.by_ref().take(error.line() - 1).sum();
+    let line = start..start + lengths.next().unwrap_or(0);
+    let is_on_line = |byte| line.contains(&byte);
     let field = path_in(table.get_ref(), &is_on_line).unwrap_or_default();
     EditError { detail: error.detail().map(str::to_owned), ..EditError::at(&field, error.reason()) }
 }
@@ -188,6 +223,10 @@ impl<F: Editable> Format for OperatorFormat<F> {
             OperatorFile { path: path.to_owned(), text: text.to_owned(), is_whole: false },
             effect,
         ))
+    }
+
+    fn parse_within_limits(&self, path: &str, text: &str) -> Option<OperatorFile> {
+        OperatorFile::checked(&*self.0, path, &text_within_limits(&*self.0, path, text)?).ok()
     }
 }
 

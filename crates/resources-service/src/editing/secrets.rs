@@ -3,6 +3,7 @@
 //! a server's URL. If the address changes, the secret must be entered again. Otherwise a user could
 //! obtain a stored secret by having it sent to their own server.
 
+use std::collections::BTreeSet;
 use std::convert::Infallible;
 
 use serde_json::{Value, json};
@@ -130,12 +131,15 @@ pub(super) fn reveal<F: Editable>(draft: &mut Value, stored: &Value) -> Result<(
         kept.push(path.to_vec());
         Ok(false)
     })?;
-    for secret in kept {
-        let mut tables = (0..secret.len()).map(|length| &secret[..length]);
+    // Compare each table once, although it may contain thousands of secrets.
+    let mut compared = BTreeSet::new();
+    for secret in &kept {
+        let tables = (0..secret.len()).map(|length| &secret[..length]);
+        let mut tables = tables.filter(|table| compared.insert(*table));
         if let Some(key) = tables.find_map(|table| changed_address::<F>(table, stored, draft)) {
             let reason =
                 format!("enter this again: a stored secret is not used after {key} changed");
-            return Err(EditError::at(&secret, reason));
+            return Err(EditError::at(secret, reason));
         }
     }
     Ok(())

@@ -26,6 +26,17 @@ pub(super) fn get<'a>(tree: &'a Value, path: &[String]) -> &'a Value {
     })
 }
 
+/// The values of a table, or the entries of a list.
+pub(super) fn children(value: &Value) -> impl Iterator<Item = &Value> {
+    let values = value.as_object().into_iter().flat_map(Map::values);
+    values.chain(value.as_array().into_iter().flatten())
+}
+
+/// The number of values in `value` at any depth, including itself.
+pub(super) fn size(value: &Value) -> usize {
+    1 + children(value).map(size).sum::<usize>()
+}
+
 /// Sets the key at `path`. A `null` value removes the key, and any tables that become empty.
 /// Returns `None` if the path leads through a value that is not a table.
 pub(super) fn set(tree: &mut Value, path: &[String], value: Value) -> Option<()> {

@@ -11,6 +11,7 @@ use crate::defaults::MAX_LOGO_BYTES;
 
 /// Returns the logo file that the settings in `text` name, relative to the settings file.
 pub fn logo_file(text: &str) -> Option<PathBuf> {
+    resources_service::nesting::check(text).ok()?;
     file_of(text.parse::<Table>().ok()?.get("logo")?).map(PathBuf::from)
 }
 

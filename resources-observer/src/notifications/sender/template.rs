@@ -261,9 +261,7 @@ impl Template {
 }
 
 fn variables_of(source: &str, with_fields: bool) -> Result<HashSet<String>, String> {
-    let environment = Environment::empty();
-    let template = environment.template_from_named_str(NAME, source);
-    Ok(template.map_err(|error| one_line(&error))?.undeclared_variables(with_fields))
+    limits::variables(source, with_fields).map_err(|error| one_line(&error))
 }
 
 /// Whether a webhook with this template would read an environment variable.

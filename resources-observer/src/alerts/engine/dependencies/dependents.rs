@@ -10,7 +10,7 @@ use resources_model::alert_subject::AlertSubject;
 use resources_model::contract::{Alert, AlertKind, AlertMessage, AlertState};
 use resources_model::quantity::counted;
 
-use super::graph::{Graph, Node, Walk};
+use super::graph::{Graph, MAX_DEPTH, Node, Walk};
 use crate::alerts::engine::name_list::join_names;
 
 /// The hosts and checks that depend directly on each parent, by the parent's key.
@@ -70,7 +70,8 @@ fn direct_dependents(graph: Graph<'_>) -> Dependents<'_> {
 
 /// The direct and indirect dependents of the parents whose keys are in `next`. Another parent
 /// counts as down too if each of its members is a dependent that was already found, or one of the
-/// `subjects` of the alert. The search then continues with that parent's dependents.
+/// `subjects` of the alert. The search then continues with that parent's dependents, for as
+/// many levels as a parent suppresses.
 fn descendants<'a: 'b, 'b>(
     graph: Graph<'a>,
     mut next: Vec<&'a str>,
@@ -78,7 +79,10 @@ fn descendants<'a: 'b, 'b>(
     subjects: &[Node<'b>],
 ) -> BTreeSet<Node<'b>> {
     let (mut found, mut visited) = (BTreeSet::new(), BTreeSet::new());
-    while !next.is_empty() {
+    for _ in 0..MAX_DEPTH {
+        if next.is_empty() {
+            break;
+        }
         found.extend(next.iter().filter_map(|key| dependents.get(key)).flatten().copied());
         visited.append(&mut next.drain(..).collect());
         for parent in graph.dependencies.parents.iter().filter(|it| !visited.contains(&*it.key)) {

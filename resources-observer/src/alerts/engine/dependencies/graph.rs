@@ -179,6 +179,9 @@ impl<'a> Graph<'a> {
     }
 }
 
+/// The most levels of parents that a [`Walk`] follows. A parent further up suppresses nothing.
+pub(super) const MAX_DEPTH: usize = 32;
+
 /// A recursive search through parents and their parents. It visits each parent once, so that it
 /// terminates even if the dependencies have a cycle.
 pub(super) struct Walk<'a> {
@@ -187,11 +190,22 @@ pub(super) struct Walk<'a> {
     down: BTreeMap<&'a str, bool>,
     /// The parents that [`is_awaited`](Self::is_awaited) has visited.
     awaited: BTreeSet<&'a str>,
+    /// How many levels above the first parent the search is.
+    depth: usize,
 }
 
 impl<'a> Walk<'a> {
     pub(super) const fn new(graph: Graph<'a>) -> Self {
-        Self { graph, down: BTreeMap::new(), awaited: BTreeSet::new() }
+        Self { graph, down: BTreeMap::new(), awaited: BTreeSet::new(), depth: 0 }
+    }
+
+    /// Whether `test` is true for any parent of `node`.
+    fn any_parent(&mut self, node: Node<'_>, test: impl Fn(&mut Self, &'a Parent) -> bool) -> bool {
+        self.depth += 1;
+        let is_found = self.depth < MAX_DEPTH
+            && self.graph.parents_of(node).into_iter().any(|parent| test(self, parent));
+        self.depth -= 1;
+        is_found
     }
 
     /// Whether every member of `parent` has a raised alert, or is failing while one of its own
@@ -205,8 +219,7 @@ impl<'a> Walk<'a> {
         let is_down = !members.is_empty()
             && members.into_iter().all(|node| {
                 self.graph.has_alert(node)
-                    || self.graph.fails(node)
-                        && self.graph.parents_of(node).into_iter().any(|it| self.is_down(it))
+                    || self.graph.fails(node) && self.any_parent(node, Self::is_down)
             });
         self.down.insert(&parent.key, is_down);
         is_down
@@ -227,8 +240,7 @@ impl<'a> Walk<'a> {
         let waiting_since_ms = failed_ms.max(graph.fleet.listening_since_ms);
         let is_in_time = graph.now_ms < waiting_since_ms.saturating_add(longest_ms);
         members.into_iter().any(|node| {
-            is_in_time
-                || graph.parents_of(node).into_iter().any(|it| self.is_awaited(it, failed_ms))
+            is_in_time || self.any_parent(node, |walk, it| walk.is_awaited(it, failed_ms))
         })
     }
 }

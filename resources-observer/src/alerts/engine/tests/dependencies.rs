@@ -219,3 +219,29 @@ fn a_dependent_waits_for_the_failures_of_its_parent() {
     world.at("hub").facts.clear();
     assert_eq!(world.run(600), ["+check:uplink"]);
 }
+
+/// The names of `count` hosts, and rules by which each depends on the one before.
+fn chain(count: usize) -> (Vec<&'static str>, String) {
+    let names: Vec<&'static str> = (0..count).map(|n| &*format!("h{n}").leak()).collect();
+    let link = |pair: &[&str]| format!("host.{}.depends_on.host = '{}'\n", pair[1], pair[0]);
+    let rules = names.windows(2).map(link).collect();
+    (names, rules)
+}
+
+#[test]
+fn a_parent_suppresses_the_alerts_of_32_levels_below_it() {
+    let (names, rules) = chain(80);
+    let mut world = World::new(&rules, &names);
+    world.set_away(&names[..40].join(" "), true);
+    assert_eq!(world.run(120), ["+h0 silent", "+h33 silent"]);
+}
+
+#[test]
+fn a_chain_of_thousands_of_hosts_does_not_overflow_the_stack() {
+    let (names, rules) = chain(3_300);
+    // Without alerts of their own, all hosts of the chain are searched for one that is down.
+    let mut world = World::at_start(&(rules + "default.silent.enabled = false"), &names);
+    world.run(2);
+    world.set_away(&names[..3_200].join(" "), true);
+    assert_eq!(world.run(20), NONE);
+}

@@ -5,6 +5,7 @@
 //! values gets a check from [`meter`] before and after it.
 
 use std::borrow::Cow;
+use std::collections::HashSet;
 use std::thread;
 
 use minijinja::machinery::{
@@ -12,6 +13,7 @@ use minijinja::machinery::{
 };
 use minijinja::syntax::SyntaxConfig;
 use minijinja::{AutoEscape, Environment, Error, ErrorKind, Value};
+use resources_model::limit;
 
 use super::NAME;
 use super::meter::{self, MAX_TEXT_BYTES, too_long, too_much};
@@ -19,8 +21,12 @@ use super::meter::{self, MAX_TEXT_BYTES, too_long, too_much};
 /// Allows a million steps, which is enough for a thousand alerts, plus the steps that measure them.
 const FUEL: u64 = 5_000_000;
 
-/// MiniJinja frees nested values recursively, so it needs a large stack. Only the part in use takes
-/// memory.
+/// The maximum number of tokens in a template: names, operators and pieces of text. It also limits
+/// the depth, as MiniJinja limits that of brackets and blocks, but not that of `a ~ b ~ c ~ …`.
+pub(super) const MAX_TOKENS: usize = 4_000;
+
+/// MiniJinja compiles templates and frees nested values recursively, so it needs a large stack.
+/// Only the part in use takes memory.
 const STACK_BYTES: usize = 128 << 20;
 
 /// The cache slot that makes MiniJinja look a filter up by its name each time.
@@ -61,19 +67,42 @@ pub(super) fn without_constant_products(source: &str) -> String {
     text + &source[copied..]
 }
 
-/// Renders `source`, which [`without_constant_products`] must have prepared. That happens on a
-/// separate thread, so that a panic in MiniJinja becomes an error.
+/// The variables that `source` reads. `with_fields` gives paths such as `secrets.key`.
+pub(super) fn variables(source: &str, with_fields: bool) -> Result<HashSet<String>, Error> {
+    on_large_stack(source, || {
+        let environment = Environment::empty();
+        Ok(environment.template_from_named_str(NAME, source)?.undeclared_variables(with_fields))
+    })
+}
+
+/// Renders `source`, which [`without_constant_products`] must have prepared.
 pub(super) fn render(
     environment: &Environment<'_>,
     source: &str,
     escape: AutoEscape,
     context: Value,
 ) -> Result<String, Error> {
+    on_large_stack(source, || run(environment, source, escape, context))
+}
+
+/// Runs `work`, which compiles `source`, unless that is too long. It runs on a separate thread, so
+/// that a panic in MiniJinja becomes an error.
+fn on_large_stack<T: Send>(
+    source: &str,
+    work: impl FnOnce() -> Result<T, Error> + Send,
+) -> Result<T, Error> {
     let failed = |cause: Cow<'static, str>| Error::new(ErrorKind::InvalidOperation, cause);
+    if tokenize(source, false, SyntaxConfig::default())
+        .map_while(Result::ok)
+        .nth(MAX_TOKENS)
+        .is_some()
+    {
+        return Err(failed(limit::exceeded("it", MAX_TOKENS, "tokens", "make it shorter").into()));
+    }
     thread::scope(|scope| {
         let thread = thread::Builder::new().name(NAME.to_owned()).stack_size(STACK_BYTES);
         thread
-            .spawn_scoped(scope, || run(environment, source, escape, context))
+            .spawn_scoped(scope, work)
             .map_err(|error| failed(format!("no thread can be started for it: {error}").into()))?
             .join()
             .map_err(|_| {

@@ -234,3 +234,24 @@ fn a_template_that_cannot_work_is_refused() {
         assert!(error.contains(expected), "{source}: {error}");
     }
 }
+
+#[test]
+fn a_template_as_deep_as_its_limit_is_compiled_and_a_longer_one_is_refused() {
+    // Each case is a beginning, a part that nests one level deeper with its tokens, and an end.
+    for (begin, part, tokens, end) in [
+        ("{{ ", "not ", 1, "test }}"),
+        ("{{ test", " or test", 2, " }}"),
+        ("{{ title", "|trim", 2, " }}"),
+        ("{{ group", ".a", 2, " }}"),
+        ("{% if test %}", "{% elif test %}", 4, "{% endif %}"),
+    ] {
+        let nested = |all: usize| format!("{begin}{}{end}", part.repeat(all / tokens));
+        let loaded = Template::new(nested(limits::MAX_TOKENS - 20), Escaping::Plain, None);
+        assert!(loaded.is_ok(), "{part}");
+        let long = nested(100 * limits::MAX_TOKENS);
+        let error = render(&long, Escaping::Plain).unwrap_err().to_string();
+        assert!(error.contains("limit of 4000 tokens"), "{error}");
+    }
+    let brackets = format!("{{{{ {}1{} }}}}", "(".repeat(1_900), ")".repeat(1_900));
+    assert!(render(&brackets, Escaping::Plain).unwrap_err().to_string().contains("recursion"));
+}
