@@ -15,7 +15,7 @@
 //! queue holds, and for how long.
 
 mod access;
-mod amqp;
+pub(crate) mod amqp;
 mod backoff;
 mod broker_url;
 mod catch_up;

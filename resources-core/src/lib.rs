@@ -32,6 +32,11 @@ pub mod fuzz {
         resources_service::secrets::Secrets::likely([value]).hide(text)
     }
 
+    /// Filters `bytes` as the frames that RabbitMQ sends.
+    pub fn amqp_frames(bytes: &[u8]) {
+        crate::bus::amqp::frames::filter_any(bytes);
+    }
+
     /// Parses `bytes` as the output of a relay or a proxy, and as their settings.
     pub fn relay_input(bytes: &[u8]) {
         crate::bus::relay::read_any(bytes);

@@ -110,6 +110,10 @@ pub(crate) async fn package() -> Result<(), Failure> {
             }
             let contents = RabbitMqInventory::read().await?;
             contents.create_user(&password).await?;
+            // Only warn, as on a full disk. The services do not depend on this limit.
+            if let Err(failure) = rabbitmq::limit_messages(&contents) {
+                tracing::warn!("RabbitMQ's limit on the size of messages is not set: {failure}");
+            }
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
             prepare_queues(VIRTUAL_HOST, max_bytes).await?;
             synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
@@ -121,6 +125,7 @@ pub(crate) async fn package() -> Result<(), Failure> {
             // Apply this host's flash storage setting again, as the NATS configuration may have
             // been restored from another host's backup.
             flash::configure_nats(flash::is_on())?;
+            nats::make_server(Path::new(SETTINGS_DIR), NATS_PORT)?;
             synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
         }
         PackageBroker::External => return synchronize_operator_broker().await,

@@ -9,8 +9,10 @@ mod connect;
 mod consume;
 mod declare;
 mod delivery;
+pub(crate) mod frames;
 mod inspect;
 mod publisher;
+mod socket;
 mod subscription;
 
 use std::future::ready;
@@ -29,9 +31,6 @@ use super::broker_url::ServerUrl;
 use super::remote::Client;
 use super::session::{Connector, Event, Links, SessionError};
 use super::{BusConfig, Source};
-
-/// The header that says why a message was rejected.
-const REASON_HEADER: &str = "x-rejection-reason";
 
 /// Connects to the broker of a bus.
 #[derive(Debug, Clone)]

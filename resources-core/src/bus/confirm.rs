@@ -24,9 +24,8 @@ pub enum PublishError {
     NotAccepted,
     /// The broker refused the message, with this reason. Usually the user has no permission for the
     /// routing key. Only an [isolated publisher](super::Bus::isolated_publisher) gets this error
-    /// for a missing permission; for other publishers the link breaks instead. Over NATS, every
-    /// publisher also gets this error for a reserved key, and for a message above the server's size
-    /// limit.
+    /// for a missing permission; for other publishers the link breaks instead. Every publisher
+    /// gets this error for a message that is too large, and over NATS also for a reserved key.
     #[error("refused: {0}")]
     Refused(String),
     /// The bus was closed; it will not come back.

@@ -51,7 +51,7 @@ impl Publisher {
         retry(|| self.publish(message)).await
     }
 
-    /// Rejects `delivery`: publishes it unchanged to the rejected queue, with `reason` in a header,
+    /// Rejects `delivery`: publishes it to the rejected queue, with `reason` in a header,
     /// and waits for the confirm. The caller then acknowledges the delivery.
     ///
     /// # Errors

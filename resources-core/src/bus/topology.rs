@@ -135,6 +135,9 @@ pub(crate) const MEASURES_MAX_BYTES: i64 = 1 << 30;
 /// must not do so forever.
 pub(crate) const MEASURES_DELIVERY_LIMIT: i64 = 20;
 
+/// The maximum length of the reason that a rejected message carries in a header.
+pub(super) const MAX_REASON_CHARS: usize = 2_000;
+
 /// Why a message is rejected at its limit of deliveries.
 pub(crate) const DELIVERED_TOO_OFTEN: &str =
     "it was delivered too often without being acknowledged";

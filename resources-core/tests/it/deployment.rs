@@ -19,3 +19,10 @@ fn the_documented_limit_on_free_disk_space_is_the_one_of_the_packages() {
     let limit = settings.lines().find(|line| line.starts_with("disk_free_limit.")).unwrap();
     assert!(DOCUMENT.contains(limit), "docs/internals/brokers.md lacks: {limit}");
 }
+
+#[test]
+fn rabbitmq_is_set_up_with_the_documented_limit_on_messages() {
+    let limit = format!("max_message_size = {}", resources_model::contract::MAX_MESSAGE_BYTES);
+    assert!(include_str!("../../../deploy/broker/15-resources-size.conf").contains(&limit));
+    assert!(DOCUMENT.contains(&limit), "docs/internals/brokers.md lacks: {limit}");
+}

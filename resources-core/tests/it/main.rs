@@ -8,6 +8,7 @@ mod copies;
 mod deployment;
 mod frame_proxy;
 mod inspect;
+mod large_messages;
 mod link;
 mod logins;
 mod manual;

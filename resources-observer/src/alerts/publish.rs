@@ -121,6 +121,12 @@ impl AlertPublisher {
                     }
                     sleep(backoff.next_wait()).await;
                 }
+                // This publisher gets a refusal only for a message that is too large. Skip the
+                // alert, which would hold up all later ones.
+                Err(PublishError::Refused(reason)) => {
+                    tracing::error!(topic = %message.topic, "an alert is not published: {reason}");
+                    return Some(());
+                }
                 // The bus was closed. `Broker::publish` retries the other errors itself.
                 Err(_) => return None,
             }

@@ -141,6 +141,7 @@ async fn prepare_nats() -> Result<(), Failure> {
 fn prepare_rabbitmq() -> Result<(), Failure> {
     rabbitmq::unconfigure()?;
     rabbitmq::configure(rabbitmq::DISK)?;
+    rabbitmq::configure(rabbitmq::SIZE)?;
     if let Err(failure) = rabbitmq::make_certificate() {
         tracing::warn!("the certificate of the broker was not renewed: {failure}");
     }

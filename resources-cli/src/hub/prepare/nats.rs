@@ -5,6 +5,7 @@ use std::path::Path;
 
 use resources_accounts::Secret;
 use resources_core::service::Failure;
+use resources_model::contract::MAX_MESSAGE_BYTES;
 
 use super::rabbitmq;
 use crate::hub::certificate_authority::BROKER_CERTIFICATE;
@@ -75,13 +76,21 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     )
 }
 
-/// Creates `server.conf` for a server that only Resources uses.
+/// Creates `server.conf` for a server that only Resources uses. An existing file only gains the
+/// limit on the size of messages, if it sets none.
 pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
     let file = settings.join("nats/server.conf");
-    if file.exists() {
-        return Ok(());
+    let Some(text) = read(&file)? else {
+        return write(&file, &SERVER.replace("port: 4222\n", &format!("port: {port}\n")), 0o640);
+    };
+    // Only warn, as a hub that is already set up must start even on a full disk.
+    if !text.contains("max_payload")
+        && let Err(failure) =
+            write(&file, &format!("{text}\nmax_payload: {MAX_MESSAGE_BYTES}\n"), 0o640)
+    {
+        tracing::warn!("the broker's limit on the size of messages is not set: {failure}");
     }
-    write(&file, &SERVER.replace("port: 4222\n", &format!("port: {port}\n")), 0o640)
+    Ok(())
 }
 
 /// The text of `accounts.conf`, with the password hashes of the two users.
@@ -101,4 +110,27 @@ accounts {{
 }}
 "#
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn a_new_and_an_older_configuration_limit_messages_unless_the_operator_does() {
+        let settings = tempfile::tempdir().unwrap();
+        let file = settings.path().join("nats/server.conf");
+        fs::create_dir(settings.path().join("nats")).unwrap();
+        let prepared = |before: Option<&str>| {
+            before.inspect(|text| fs::write(&file, text).unwrap());
+            make_server(settings.path(), 4223).unwrap();
+            fs::read_to_string(&file).unwrap()
+        };
+        let limit = format!("\nmax_payload: {MAX_MESSAGE_BYTES}\n");
+        assert_eq!(prepared(None).matches(&limit).count(), 1);
+        assert_eq!(prepared(Some("port: 1")), format!("port: 1{limit}"));
+        assert_eq!(prepared(Some("max_payload: 1MB")), "max_payload: 1MB");
+    }
 }

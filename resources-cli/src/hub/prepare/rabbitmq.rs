@@ -28,6 +28,9 @@ const CONFIGURATION_DIR: &str = "/etc/rabbitmq/conf.d";
 /// The prefix of the hub's files in `conf.d`.
 const PREFIX: &str = "15-resources-";
 
+/// The key that the part [`SIZE`] sets.
+const SIZE_KEY: &str = "max_message_size";
+
 /// A file for `conf.d`: its name without the prefix, and its text.
 pub(super) type Part<'a> = (&'a str, &'a str);
 
@@ -37,6 +40,9 @@ pub(super) const TLS: Part<'_> =
 /// Raises the amount of free disk space below which RabbitMQ blocks publishers.
 pub(super) const DISK: Part<'_> =
     ("disk.conf", include_str!("../../../../deploy/broker/15-resources-disk.conf"));
+/// Makes RabbitMQ refuse messages that no reader would accept.
+pub(super) const SIZE: Part<'_> =
+    ("size.conf", include_str!("../../../../deploy/broker/15-resources-size.conf"));
 /// Shrinks the write-ahead log, so that it fits into the tmpfs of the flash storage setting.
 pub(super) const FLASH: Part<'_> =
     ("flash.conf", include_str!("../../../../deploy/broker/15-resources-flash.conf"));
@@ -88,6 +94,7 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
                 return Ok(());
             }
             parts.push(LOOPBACK);
+            parts.extend((!has(&[SIZE_KEY])).then_some(SIZE));
         }
     }
     // Keep a disk limit that the operator has configured.
@@ -101,6 +108,13 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
         tracing::warn!("RabbitMQ did not start with TLS, so it runs without; its log says why");
     }
     Ok(())
+}
+
+/// Limits the size of messages from RabbitMQ's next start. Takes the limit back if other programs
+/// have begun to use this RabbitMQ, or if the operator has set one.
+pub(super) fn limit_messages(contents: &RabbitMqInventory) -> Result<(), Failure> {
+    let is_ours = !contents.is_shared() && !is_configured(Path::new(RABBITMQ_DIR), &[SIZE_KEY]);
+    if is_ours { configure(SIZE) } else { remove(SIZE) }
 }
 
 /// Issues the broker's certificate, and lets RabbitMQ read it. Call this before adding the part

@@ -6,7 +6,7 @@ use std::net::{Shutdown, SocketAddr};
 use std::sync::Mutex;
 use std::time::Duration;
 
-use async_compat::{Compat, CompatExt as _};
+use async_compat::CompatExt as _;
 use lapin::protocol::connection::parse_start;
 use lapin::protocol::{AMQPErrorKind, AMQPHardError, AMQPSoftError};
 use lapin::tcp::AsyncTcpStream;
@@ -22,6 +22,8 @@ use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
+use super::frames::{FRAME_HEAD_BYTES, METHOD_FRAME};
+use super::socket::{self, BrokerStream};
 use crate::bus::access::Access;
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::findings::{Greeting, Product};
@@ -34,12 +36,6 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The first bytes that an AMQP 0-9-1 client sends. The broker responds with its greeting.
 const PROTOCOL_HEADER: &[u8] = b"AMQP\x00\x00\x09\x01";
-
-/// Bytes in a frame before its payload: type, channel and the size of the payload.
-const FRAME_HEAD_BYTES: usize = 7;
-
-/// The frame type of the greeting.
-const METHOD_FRAME: u8 = 1;
 
 /// The maximum size of a greeting. RabbitMQ's has about 500 bytes.
 const MAX_GREETING_BYTES: u32 = 65_536;
@@ -149,9 +145,7 @@ pub(in crate::bus) async fn greet(access: &Access) -> Result<Greeting, SessionEr
     Ok(Greeting { product: read_product(stream).await, certificate })
 }
 
-async fn read_product(
-    stream: AsyncTcpStream<Compat<TcpStream>>,
-) -> Result<Option<Product>, SessionError> {
+async fn read_product(stream: BrokerStream) -> Result<Option<Product>, SessionError> {
     let greeting = timeout(HANDSHAKE_TIMEOUT, read_greeting(stream.compat()))
         .await
         .map_err(|_| unreachable("no greeting", &format!("{HANDSHAKE_TIMEOUT:?} are over")))?
@@ -186,7 +180,7 @@ async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::R
 async fn open(
     access: &Access,
     node: &mut Option<SocketAddr>,
-) -> Result<(AsyncTcpStream<Compat<TcpStream>>, Socket), SessionError> {
+) -> Result<(BrokerStream, Socket), SessionError> {
     let url = &access.url;
     let (tcp, host) = access.connect_tcp(node).await?;
     let hangup = prepare(&tcp, url).map_err(|error| unreachable("cannot set up", &error))?;
@@ -218,11 +212,10 @@ pub(super) async fn connect(
     let access = config.files.access(url, &config.tls).await;
     let (stream, hangup) = open(&access, node).await?;
     // Hand out the stream only once, so that lapin cannot reconnect by itself.
-    let stream = Mutex::new(Some(stream));
-    let runtime = lapin::runtime::default_runtime()?;
+    let stream = Mutex::new(Some(AsyncTcpStream::Plain(socket::Socket::new(stream))));
     let handshake = Connection::connector(
         uri(&access.url),
-        runtime,
+        socket::runtime(),
         async move |_, _| {
             let taken = lock(&stream).take();
             taken.ok_or_else(|| io::Error::from(io::ErrorKind::ConnectionAborted).into())

@@ -3,7 +3,7 @@
 use lapin::message::Delivery as AmqpDelivery;
 use lapin::types::AMQPValue;
 
-use super::REASON_HEADER;
+use super::frames::{MOVED_BECAUSE_HEADER, MOVED_FROM_HEADER, OFFSET_HEADER, REASON_HEADER};
 use crate::bus::topology::DELIVERED_TOO_OFTEN;
 use crate::bus::{Delivery, Receipt};
 use resources_model::contract::{TRACE_HEADER, TraceParent};
@@ -16,8 +16,8 @@ pub(super) fn received(session: u64, delivery: AmqpDelivery) -> Delivery {
     };
     let trace = text(TRACE_HEADER).and_then(|text| text.parse::<TraceParent>().ok());
     let rejection = text(REASON_HEADER).map(Into::into).or_else(|| {
-        let queue = text("x-first-death-queue").unwrap_or_default();
-        text("x-first-death-reason").map(|word| broker_reason(word, queue).into())
+        let queue = text(MOVED_FROM_HEADER).unwrap_or_default();
+        text(MOVED_BECAUSE_HEADER).map(|word| broker_reason(word, queue).into())
     });
     Delivery {
         topic: delivery.routing_key.as_str().into(),
@@ -33,12 +33,13 @@ pub(super) fn received(session: u64, delivery: AmqpDelivery) -> Delivery {
 
 /// The offset of a delivery in its stream, if it comes from one.
 pub(super) fn offset(delivery: &AmqpDelivery) -> Option<u64> {
-    match header(delivery, "x-stream-offset")? {
+    match header(delivery, OFFSET_HEADER)? {
         AMQPValue::LongLongInt(offset) => u64::try_from(*offset).ok(),
         _ => None,
     }
 }
 
+/// Only the headers that `frames` keeps can be found.
 fn header<'a>(delivery: &'a AmqpDelivery, name: &str) -> Option<&'a AMQPValue> {
     delivery.properties.headers().as_ref()?.inner().get(name)
 }

@@ -19,12 +19,14 @@ use tokio::task::unconstrained;
 use tokio::time::{Instant, sleep};
 use tokio_util::sync::CancellationToken;
 
+use super::RabbitMq;
 use super::confirms::{ConfirmChannel, Outcome, Outgoing};
-use super::{REASON_HEADER, RabbitMq};
+use super::frames::REASON_HEADER;
 use crate::bus::confirm::WINDOW;
 use crate::bus::session::{LinkStatus, Links, SessionError, Worker};
+use crate::bus::topology::MAX_REASON_CHARS;
 use crate::bus::{Delivery, Link, Message, PublishError};
-use resources_model::contract::{TRACE_HEADER, Topic, TraceParent, last_word};
+use resources_model::contract::{MAX_MESSAGE_BYTES, TRACE_HEADER, Topic, TraceParent, last_word};
 
 /// The shortest delay between a channel's first nack and its replacement. It gives a quorum queue
 /// whose node was lost the time to elect a new leader, which takes about 0.3 s. A channel that
@@ -88,6 +90,11 @@ impl Publisher {
 
     pub(in crate::bus) async fn publish(&self, message: &Message) -> Result<(), PublishError> {
         let topic = message.topic.as_str();
+        // RabbitMQ would refuse it by closing the channel, at every further attempt too.
+        if message.body.len() > MAX_MESSAGE_BYTES {
+            let reason = format!("a message on `{topic}` has more than {MAX_MESSAGE_BYTES} bytes");
+            return Err(PublishError::Refused(reason));
+        }
         let properties =
             self.properties(topic, Some(message.timestamp_ms), trace_headers(Some(message.trace)));
         let exchange = self.inner.exchange.clone();
@@ -100,11 +107,13 @@ impl Publisher {
         reason: &str,
     ) -> Result<(), PublishError> {
         let mut headers = trace_headers(delivery.trace);
+        let reason: String = reason.chars().take(MAX_REASON_CHARS).collect();
         headers.insert(REASON_HEADER.into(), AMQPValue::LongString(reason.into()));
         let topic = &*delivery.topic;
         let properties = self.properties(topic, delivery.timestamp_ms, headers);
         let exchange = self.inner.rejected.clone();
-        self.send(Outgoing { exchange, topic, body: &delivery.body, properties }).await
+        let body = &delivery.body[..delivery.body.len().min(MAX_MESSAGE_BYTES)];
+        self.send(Outgoing { exchange, topic, body, properties }).await
     }
 
     fn properties(

@@ -38,7 +38,7 @@ impl Batching {
         if source.start().is_some() {
             // On a stream an acknowledgement only frees prefetch, so it is needed only when that
             // runs low, and before the broker's timeout for acknowledgements.
-            Self { deliveries: (prefetch / 4).max(1), linger: Duration::from_secs(5) }
+            Self { deliveries: (prefetch / 2).max(1), linger: Duration::from_secs(5) }
         } else {
             // A queue redelivers what was not acknowledged when its reader dies.
             Self { deliveries: (prefetch / 8).clamp(1, 64), linger: Duration::from_millis(20) }

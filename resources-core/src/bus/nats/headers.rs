@@ -5,8 +5,9 @@ use bytes::Bytes;
 use serde::de::IgnoredAny;
 
 use super::subjects::is_plain;
+use crate::bus::topology::MAX_REASON_CHARS;
 use crate::bus::{Delivery, Receipt};
-use resources_model::contract::{TRACE_HEADER, TraceParent};
+use resources_model::contract::{MAX_MESSAGE_BYTES, TRACE_HEADER, TraceParent};
 
 const TRACE: HeaderName = HeaderName::from_static(TRACE_HEADER);
 
@@ -15,9 +16,6 @@ const TIME: HeaderName = HeaderName::from_static("Resources-Time");
 
 /// Why a message was rejected.
 pub(super) const REJECTION: HeaderName = HeaderName::from_static("Resources-Rejection");
-
-/// The maximum length of a rejection's reason.
-pub(super) const MAX_REASON_CHARS: usize = 2_000;
 
 /// The space to reserve for the headers of a rejected message.
 pub(super) const HEADER_BYTES: usize = 4 * MAX_REASON_CHARS + 512;
@@ -50,8 +48,11 @@ pub(super) fn delivery(topic: Box<str>, message: Message) -> Delivery {
     let timestamp_ms = get(&message, TIME).and_then(|text| text.parse().ok());
     let trace = get(&message, TRACE).and_then(|text| text.parse().ok());
     let is_foreign_event = timestamp_ms.is_none() && is_plain(&topic);
+    let body = if is_foreign_event { as_json(message.payload) } else { message.payload };
     Delivery {
-        body: if is_foreign_event { as_json(message.payload) } else { message.payload },
+        // Cut a body that a server with a higher limit has let through. Copy the part that is kept,
+        // as a slice would keep the whole body alive.
+        body: body.get(..MAX_MESSAGE_BYTES).map(Bytes::copy_from_slice).unwrap_or(body),
         topic,
         timestamp_ms,
         trace,

@@ -6,9 +6,10 @@ use serde_json::Value;
 
 use super::api::Failure;
 use super::connection::{Connection, PendingReply, RequestError};
-use super::headers::{self, COPY, HEADER_BYTES, MAX_REASON_CHARS, REJECTION};
+use super::headers::{self, COPY, HEADER_BYTES, REJECTION};
 use super::subjects::rejected_subject;
 use crate::bus::Delivery;
+use crate::bus::topology::MAX_REASON_CHARS;
 
 /// The first bytes of a confirm. Comparing them avoids parsing the JSON. A refusal starts with its
 /// error instead.

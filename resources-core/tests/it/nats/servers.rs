@@ -5,6 +5,7 @@ use futures_util::StreamExt as _;
 use resources_core::bus::{PublishError, Source};
 use resources_core::contract::Rejection;
 use resources_core::test_support::{Nats, in_time, open_bus};
+use resources_model::contract::MAX_MESSAGE_BYTES;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::TcpListener;
@@ -156,9 +157,20 @@ async fn the_reply_of_a_subscriber_is_not_a_confirm() {
 }
 
 #[tokio::test]
-async fn the_largest_message_of_the_server_can_be_rejected() {
+async fn a_reader_holds_only_the_beginning_of_a_large_body() {
     let server = Nats::start();
-    let (bus, max_bytes) = (bus(&server), 1 << 20);
+    let bus = bus(&server);
+    let mut measures = subscribed(&bus, Source::Measures).await;
+    let client = server.client().await;
+    client.request("resources.measure.web", vec![b'x'; 1 << 20].into()).await.unwrap();
+    assert_eq!(next(&mut measures).await.body.len(), MAX_MESSAGE_BYTES);
+    bus.close().await;
+}
+
+#[tokio::test]
+async fn the_largest_message_of_the_server_can_be_rejected() {
+    let server = Nats::start_with(&format!("max_payload: {MAX_MESSAGE_BYTES}"));
+    let (bus, max_bytes) = (bus(&server), MAX_MESSAGE_BYTES);
     let outcome = bus.publisher().publish(&message("web.measure", &"x".repeat(max_bytes))).await;
     assert!(matches!(&outcome, Err(PublishError::Refused(words)) if words.contains("max_payload")));
     let client = server.client().await;
