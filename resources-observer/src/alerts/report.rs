@@ -13,7 +13,9 @@ use std::time::Duration;
 use resources_core::bus::{Message, PublishError, Publisher};
 use resources_core::service::now_ms;
 use resources_core::telemetry::begin_trace;
-use resources_model::contract::{HostSettings, Report, ReportMessage, RuleText, Topic};
+use resources_model::contract::{
+    HostSettings, MAX_BODY_BYTES, Report, ReportMessage, RuleText, Topic,
+};
 use resources_rules::{Findings, HostRules};
 use tokio::sync::{mpsc, watch};
 
@@ -49,6 +51,16 @@ pub(super) async fn publish(
         let channels = active_config.borrow().channels.clone().unwrap_or_default();
         for report in reports(hosts, &channels, known_since_ms) {
             let message = Message::json(topic.clone(), &report, now_ms(), begin_trace()).ok()?;
+            // No reader would accept it, and retrying would hold up the reports of other hosts.
+            if message.body.len() > MAX_BODY_BYTES {
+                let host = &report.report.hosts[0];
+                tracing::warn!(
+                    %host,
+                    "the dashboard cannot show the rules of {host}, as they take more than \
+                     {MAX_BODY_BYTES} bytes; replace rules for single names by patterns"
+                );
+                continue;
+            }
             let warn = |error: &PublishError| {
                 tracing::warn!(
                     %error,
@@ -103,11 +115,7 @@ fn host_settings(rules: &HostRules) -> HostSettings {
     let mut settings = HostSettings::default();
     settings.paused = rules.paused;
     settings.display_name.clone_from(&rules.display_name);
-    // A paused host reports no dismissed items, as dismissing an item is a rule, and no rule
-    // applies to a paused host.
-    if !rules.paused {
-        settings.dismissed = rules.dismissed.keys().cloned().collect();
-    }
+    settings.dismissed = rules.dismissed.keys().cloned().collect();
     settings
 }
 
@@ -121,7 +129,7 @@ mod tests {
 
     #[test]
     fn a_report_has_the_settings_of_its_hosts_as_fields() {
-        let text = "host.a = { paused = true, display_name = 'NAS' }\n\
+        let text = "host.a = { paused = true, display_name = 'NAS', dismissed.'smart:A2' = true }\n\
                     host.b.dismissed.'smart:A1' = true";
         let rules = Rules::parse("r.toml", text).unwrap();
         let hosts = ["a", "b", "c", "d"].map(|name| {
@@ -134,7 +142,7 @@ mod tests {
             .map(|message| json!([message.report.hosts, message.host_settings]))
             .collect();
         let expected = [
-            json!([["a"], {"paused": true, "display_name": "NAS"}]),
+            json!([["a"], {"paused": true, "display_name": "NAS", "dismissed": ["smart:A2"]}]),
             json!([["b"], {"dismissed": ["smart:A1"]}]),
             json!([["c", "d"], {}]),
         ];
