@@ -39,9 +39,11 @@ pub(crate) const FORMAT: SharedFormat = SharedFormat {
 };
 
 /// SQL that defines the table `family`: the account `?1`, the links and tokens that it created,
-/// those that they created, and so on.
+/// those that they created, and so on. `made_by` has no index, so the last condition spares a scan
+/// of all accounts for each one that created none.
 const FAMILY: &str = "WITH RECURSIVE family (name) AS (
-    SELECT ?1 UNION SELECT account.name FROM account JOIN family ON made_by = family.name)";
+    SELECT ?1 UNION SELECT account.name FROM account JOIN family ON made_by = family.name
+    WHERE family.name IN (SELECT made_by FROM account WHERE made_by IS NOT NULL))";
 
 /// An open users file.
 #[derive(Debug)]

@@ -62,9 +62,12 @@ fn remove_replaced_keys(operator: Option<&mut Value>, dashboard: Option<&Value>)
         return;
     };
     operator.retain(|key, _| !(WHOLE.contains(&key) && dashboard.contains_key(key)));
-    let dashboard_rules = rules_in(&mut dashboard);
+    let mut dashboard_rules = rules_in(&mut dashboard);
+    dashboard_rules.sort_by(|(one, _), (other, _)| one.cmp(other));
     for (subject, rule) in rules_in(operator) {
-        for (_, replacing) in dashboard_rules.iter().filter(|(other, _)| *other == subject) {
+        let from =
+            &dashboard_rules[dashboard_rules.partition_point(|(other, _)| *other < subject)..];
+        for (_, replacing) in from.iter().take_while(|(other, _)| *other == subject) {
             rule.retain(|key, _| !replaces(replacing, key));
         }
     }

@@ -14,6 +14,7 @@ mod types;
 
 use std::collections::HashSet;
 
+use resources_model::glob;
 use resources_model::metric::MetricName;
 use resources_service::editing::{Edit, EditError, Part};
 use serde_json::{Value, json};
@@ -122,6 +123,7 @@ impl<'a> Resolver<'a> {
     /// more specific entries override it.
     pub fn detail(&self, target: &ThresholdTarget) -> Result<ThresholdDetail, EditError> {
         let (ThresholdTarget { metric, scope }, hosts) = (target, self.hosts);
+        glob::check_limits(metric).map_err(|error| EditError::at(&["metric"], error))?;
         let members: Vec<_> = hosts.keys().filter(|host| scope.has(host, hosts)).collect();
         // Add a dummy entry for this target, to find out which other settings the parser places
         // before it and after it.
@@ -146,9 +148,13 @@ impl<'a> Resolver<'a> {
                 && meets(&it.target.scope)
         });
         let later: Vec<_> = later.collect();
-        let overridden = members
-            .iter()
-            .filter(|host| later.iter().any(|it| it.target.scope.has(host, hosts) && is_whole(it)));
+        let overridden = members.iter().filter(|&&host| {
+            let scope = Scope::Host { host: host.clone() };
+            let found = tried.candidates(&ThresholdTarget { metric: metric.clone(), scope });
+            found.into_iter().filter(|(at, _)| *at >= up_to_target.len()).any(|(_, it)| {
+                sets_threshold(&it.values) && is_whole(it) && it.target.scope.has(host, hosts)
+            })
+        });
         Ok(ThresholdDetail {
             effective: self.effective(target),
             inherited: self.with_entry(target, Value::Null)?.effective(target).values,
@@ -175,7 +181,7 @@ impl<'a> Resolver<'a> {
     /// The settings that may apply to `target`, with their positions, in the order in which they
     /// apply.
     fn candidates(&self, target: &ThresholdTarget) -> Vec<(usize, &Setting)> {
-        let positions = self.index.candidates(target);
+        let positions = self.index.candidates(target, self.hosts);
         positions.into_iter().map(|position| (position, &self.settings[position])).collect()
     }
 

@@ -4,27 +4,34 @@
 //! list that a collector reports, the item is one member of that list, and the column is one of the
 //! item's metrics.
 
+use std::sync::OnceLock;
+
 use resources_model::contract::{Column, CustomMetric, List};
 use resources_model::glob::{Glob, GlobError};
 use resources_model::metric::{Family, MetricName, MetricPattern};
 use resources_service::settings_file::is_mount_point;
+
+/// The position of the column among the parts of a name.
+const COLUMN: usize = 2;
 
 /// One name, or a pattern of names.
 #[derive(Debug, Clone)]
 pub(super) struct Selector {
     pub(super) text: Box<str>,
     pattern: Option<MetricPattern>,
+    /// Each of its [`parts`](Self::parts) as a pattern, compiled at the first comparison.
+    part_patterns: OnceLock<Box<[Option<Glob>; 3]>>,
 }
 
 impl Selector {
     /// Selects exactly the name `text`, even if it contains characters such as `*`.
     pub(super) fn name(text: &str) -> Self {
-        Self { text: text.into(), pattern: None }
+        Self { text: text.into(), pattern: None, part_patterns: OnceLock::new() }
     }
 
     pub(super) fn new(text: &str) -> Result<Self, GlobError> {
         let pattern = is_pattern(text).then(|| MetricPattern::new(text)).transpose()?;
-        Ok(Self { text: text.into(), pattern })
+        Ok(Self { pattern, ..Self::name(text) })
     }
 
     pub(super) fn built_in(text: &str) -> Self {
@@ -78,7 +85,7 @@ impl Selector {
             self.matches_kind(family.kind) && family.item.is_some() == item.is_some()
         });
         let has_column = |family: &&Family| match (column, family.column) {
-            (Some(pattern), Some(column)) => part_matches(pattern, column),
+            (Some(_), Some(column)) => self.part_matches(COLUMN, column),
             (pattern, column) => pattern.is_none() && column.is_none(),
         };
         let families: Vec<_> = same_kind.clone().filter(has_column).collect();
@@ -135,17 +142,25 @@ impl Selector {
 
     /// Whether some name probably matches both selectors.
     pub(super) fn overlaps(&self, other: &Self) -> bool {
-        self.parts().into_iter().zip(other.parts()).all(|parts| match parts {
-            (Some(ours), Some(theirs)) => part_matches(ours, theirs) || part_matches(theirs, ours),
+        let mut parts = self.parts().into_iter().zip(other.parts()).enumerate();
+        parts.all(|(at, parts)| match parts {
+            (Some(ours), Some(theirs)) => {
+                self.part_matches(at, theirs) || other.part_matches(at, ours)
+            }
             (ours, theirs) => ours == theirs,
         })
+    }
+
+    /// Whether its part at the position `at` equals `text`, or matches it as a pattern.
+    fn part_matches(&self, at: usize, text: &str) -> bool {
+        let compile = || Box::new(self.parts().map(|part| Glob::new(part?).ok()));
+        match &self.part_patterns.get_or_init(compile)[at] {
+            Some(glob) => glob.as_str() == text || glob.matches(text),
+            None => self.parts()[at] == Some(text),
+        }
     }
 }
 
 pub(super) fn is_pattern(text: &str) -> bool {
     text.contains(['*', '?', '[', '{'])
-}
-
-fn part_matches(pattern: &str, part: &str) -> bool {
-    pattern == part || Glob::new(pattern).is_ok_and(|glob| glob.matches(part))
 }

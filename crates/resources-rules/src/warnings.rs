@@ -1,9 +1,10 @@
 //! Warns about rules that are valid but can never raise an alert, or that do not mean what they
 //! seem to.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::contract::{HostName, MAX_INTEGER};
+use resources_model::glob::literal_prefix;
 
 use super::Rules;
 use super::entries::Entries;
@@ -29,15 +30,19 @@ pub(crate) fn all(rules: &Rules) -> Vec<String> {
     let hosts = file.host.iter().map(|(host, table)| (format!("[host.{host}]"), table, Some(host)));
     let tables =
         [("[default]".to_owned(), &file.default, None)].into_iter().chain(groups).chain(hosts);
-    let (mut warnings, mut default_warnings) = (Vec::new(), Vec::new());
+    let (mut warnings, mut default_warnings) = (Vec::new(), BTreeSet::new());
+    let built_in = Entries::built_in_metrics();
+    let metrics = file.tables().map(|table| &table.entries.metrics);
+    let thresholds = Thresholds::of([&built_in].into_iter().chain(metrics));
+    let is_unusual_on = file.tables().any(|table| table.unusual.enabled == Some(true));
     for (number, (name, table, host)) in tables.enumerate() {
         let mut found = never_met(&HostRules::of([&file.default, table].into_iter()), host);
-        found.extend(without_effect(rules, table));
+        found.extend(without_effect(table, &thresholds, is_unusual_on));
         found.extend(table.quiet.iter().flatten().filter_map(|quiet| quiet.warning()));
         found.retain(|warning| !default_warnings.contains(warning));
         warnings.extend(found.iter().map(|warning| format!("{name}: {warning}")));
         if number == 0 {
-            default_warnings = found;
+            default_warnings.extend(found);
         }
     }
     warnings
@@ -58,18 +63,36 @@ pub(crate) fn without_broker(rules: &Rules) -> Vec<String> {
     events.chain(custom_metrics).collect()
 }
 
+/// The selectors of all entries that set a threshold, by their *anchor*, which is the text
+/// before their first wildcard. Two selectors overlap only if one's anchor begins with the other's.
+struct Thresholds<'a>(BTreeMap<&'a str, BTreeMap<&'a str, &'a Selector>>);
+
+impl<'a> Thresholds<'a> {
+    fn of(tables: impl Iterator<Item = &'a Entries>) -> Self {
+        let mut by_anchor = BTreeMap::<_, BTreeMap<_, _>>::new();
+        let entries = tables.flat_map(Entries::entries).filter(|entry| entry.threshold.is_some());
+        for selector in entries.filter_map(|entry| entry.selector.as_ref()) {
+            let anchor = literal_prefix(&selector.text);
+            by_anchor.entry(anchor).or_default().insert(&*selector.text, selector);
+        }
+        Self(by_anchor)
+    }
+
+    fn any_overlaps(&self, selector: &Selector) -> bool {
+        let anchor = literal_prefix(&selector.text);
+        let shorter = anchor.char_indices().filter_map(|(end, _)| self.0.get(&anchor[..end]));
+        let longer = self.0.range(anchor..).take_while(|(other, _)| other.starts_with(anchor));
+        let near = shorter.chain(longer.map(|(_, selectors)| selectors));
+        near.flat_map(BTreeMap::values).any(|other| other.overlaps(selector))
+    }
+}
+
 /// Warnings about rules in `table` that can match nothing, or that only work with a key that no
 /// table sets, such as a threshold or `enabled`.
-fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
-    let any = |has: &dyn Fn(&Table) -> bool| rules.file.tables().any(has);
-    let built_in = Entries::built_in_metrics();
-    let all = rules.file.tables().map(|table| &table.entries.metrics).chain([&built_in]);
-    let with_threshold = all.flat_map(Entries::entries).filter(|entry| entry.threshold.is_some());
-    let with_threshold: Vec<&Selector> =
-        with_threshold.filter_map(|entry| entry.selector.as_ref()).collect();
+fn without_effect(table: &Table, thresholds: &Thresholds<'_>, is_unusual_on: bool) -> Vec<String> {
     let metric_entries = table.entries.metrics.entries().filter(|entry| !entry.is_inherited);
     let mut found: Vec<String> =
-        metric_entries.filter_map(|entry| entry_warning(entry, &with_threshold)).collect();
+        metric_entries.filter_map(|entry| entry_warning(entry, thresholds)).collect();
     let list_entries = table
         .entries
         .lists
@@ -85,10 +108,7 @@ fn without_effect(rules: &Rules, table: &Table) -> Vec<String> {
             ));
         }
     }
-    if table.unusual.has_keys()
-        && table.unusual.enabled.is_none()
-        && !any(&|other| other.unusual.enabled == Some(true))
-    {
+    if table.unusual.has_keys() && table.unusual.enabled.is_none() && !is_unusual_on {
         found.push("unusual is off by default and raises no alert; add enabled = true".into());
     }
     found
@@ -118,9 +138,8 @@ fn never_met(rules: &HostRules, host: Option<&HostName>) -> Vec<String> {
     found
 }
 
-/// A warning if an entry for metrics can raise no alert. `with_threshold` has the selectors of all
-/// entries that set a threshold.
-fn entry_warning(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> {
+/// A warning if an entry for metrics can raise no alert.
+fn entry_warning(entry: &Entry, thresholds: &Thresholds<'_>) -> Option<String> {
     let (key, selector) = (&entry.key, entry.selector.as_ref()?);
     if selector.is_name() && selector.text.contains(['*', '?']) {
         return Some(format!(
@@ -134,7 +153,7 @@ fn entry_warning(entry: &Entry, with_threshold: &[&Selector]) -> Option<String> 
     if entry.keys.enabled == Some(false) {
         return None;
     }
-    if !with_threshold.iter().any(|other| other.overlaps(selector)) {
+    if entry.threshold.is_none() && !thresholds.any_overlaps(selector) {
         return Some(format!(
             "{key} has no threshold and raises no alert; add raise or raise_below"
         ));

@@ -39,10 +39,11 @@ pub(super) async fn list(cx: Context) -> ApiResult<Json<People>> {
 }
 
 fn list_accounts(users: &Users) -> rusqlite::Result<Vec<Person>> {
+    let revisions = users.change_log().revisions()?;
     let person = |account: Account| -> rusqlite::Result<Person> {
         Ok(Person {
             made_by: users.creator(&account.name)?,
-            revision: users.change_log().revision(&account.name)?,
+            revision: revisions.get(&account.name).copied().unwrap_or(0),
             name: account.name,
             kind: account.kind,
             role: account.role,

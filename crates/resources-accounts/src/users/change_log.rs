@@ -1,5 +1,7 @@
 //! The log of changes to accounts, and the data that is kept to undo them.
 
+use std::collections::HashMap;
+
 use rusqlite::types::{FromSql, FromSqlResult, ToSqlOutput, ValueRef};
 use rusqlite::{Connection, OptionalExtension as _, Row, ToSql};
 use serde::Serialize;
@@ -64,6 +66,23 @@ impl ChangeLog<'_> {
              WHERE account IN (SELECT name FROM family)"
         );
         self.connection.prepare_cached(&last)?.query_row([name], |row| row.get(0))
+    }
+
+    /// Returns the [revision](Self::revision) of every account that has one, by its name.
+    pub fn revisions(&self) -> rusqlite::Result<HashMap<Box<str>, u64>> {
+        let mut changes =
+            self.connection.prepare("SELECT account, id FROM change ORDER BY id DESC")?;
+        let mut creator = self.connection.prepare("SELECT made_by FROM account WHERE name = ?1")?;
+        let mut revisions = HashMap::new();
+        for change in changes.query_map([], |row| row.try_into())? {
+            let (mut account, id): (Option<Box<str>>, u64) = change?;
+            // If an account has a later change, then so have all its creators.
+            while let Some(name) = account.filter(|name| !revisions.contains_key(name)) {
+                account = creator.query_row([&name], |row| row.get(0)).optional()?.flatten();
+                revisions.insert(name, id);
+            }
+        }
+        Ok(revisions)
     }
 
     /// Returns the editor and the summary of the change that made the account's current revision.

@@ -200,3 +200,43 @@ fn random_levels_resolve_as_in_the_analyzer() {
         }
     }
 }
+
+/// Rules with `count` tables of each kind, whose hosts, labels and metrics all differ.
+fn many_tables(count: usize) -> (String, Hosts) {
+    let table = |n| {
+        format!(
+            "[default.metrics.'container:app-{n}-*:cpu']\nraise = 9\n\
+             [host.web-{n}-a]\nmetrics.'container:shop-{n}-*:memory'.raise = 9\n\
+             [[group]]\nhosts = ['db-{n}-*', 'web-{n}-?']\nrules.cpu.raise = 9\n\
+             [[group]]\nlabels.rack = 'r{n}'\nrules.metrics.'container:*:memory'.raise = 9\n\
+             [[group]]\nhosts = '*-a'\nlabels.rack = 'r{n}'\nrules.iowait.raise = 9\n"
+        )
+    };
+    let host = |n| {
+        let label = format!("rack=r{n}");
+        (HostName::new(&format!("web-{n}-a")).unwrap(), Labels::parse([&*label]).unwrap())
+    };
+    ((0..count).map(table).collect(), (0..count).map(host).collect())
+}
+
+#[test]
+fn the_index_finds_each_setting_that_applies_and_no_more_among_ten_times_as_many() {
+    let most_candidates = [3, 30].map(|count| {
+        let (text, hosts) = many_tables(count);
+        let resolver = Resolver::new(Part::Rules, tables(&text, ""), &hosts).unwrap();
+        let scopes = resolver.settings.iter().map(|setting| &setting.target.scope);
+        let metrics = ["cpu", "iowait", "container:shop-1-*:memory", "container:app-2-x:cpu"];
+        let targets = scopes.flat_map(|scope| metrics.map(|metric| target(metric, scope.clone())));
+        let counts = targets.map(|target| {
+            let found = resolver.index.candidates(&target, &hosts);
+            for (at, setting) in resolver.settings.iter().enumerate() {
+                let applies = setting.target.scope.includes(&target.scope, &hosts)
+                    && covers(setting.entry.selector.as_ref(), &target.metric);
+                assert!(!applies || found.contains(&at), "{target:?} lacks {:?}", setting.target);
+            }
+            found.len()
+        });
+        counts.max()
+    });
+    assert_eq!(most_candidates[0], most_candidates[1]);
+}

@@ -265,3 +265,16 @@ fn no_first_admin_is_added_without_a_file() {
     assert!(matches!(added, Err(UserEditError::File(_))), "{added:?}");
     assert_eq!(LoginMarker::of(&path), None);
 }
+
+#[test]
+fn the_revisions_of_all_accounts_equal_those_of_each() {
+    let (mut users, _dir) = team();
+    for (creator, name) in [("ada", "one"), ("one", "two"), ("bob", "three"), ("two", "four")] {
+        admin_token(&mut users, creator, name, None);
+    }
+    let all = users.change_log().revisions().unwrap();
+    for account in users.accounts(NOW_MS).unwrap() {
+        assert_eq!(all[&account.name], users.change_log().revision(&account.name).unwrap());
+    }
+    assert_eq!([all["ada"], all["bob"], all["vera"]], [7, 6, 3]);
+}
