@@ -17,6 +17,7 @@ mod imports;
 mod jobs;
 mod observability;
 mod pipeline;
+mod public_api;
 mod rejected;
 #[cfg(target_os = "linux")]
 mod reload;
