@@ -101,7 +101,12 @@ impl HostRules {
     pub(super) fn of<'a>(tables: impl Iterator<Item = &'a Table>) -> Self {
         let mut rules = Self::default();
         let usual_raise = rules.raise_of_swap();
-        tables.for_each(|table| rules.apply(table));
+        for table in tables {
+            rules.metrics.rules.extend(&table.entries.metrics);
+            rules.states.extend(&table.entries.states);
+            rules.lists.extend(&table.entries.lists);
+            rules.apply(table);
+        }
         if rules.paused {
             return rules.turned_off();
         }
@@ -117,6 +122,14 @@ impl HostRules {
         let all = [&rules.metrics.rules, &rules.states, &rules.lists];
         let needs_survey = all.into_iter().flat_map(Entries::entries).any(|it| it.is_surveyed);
         Self { metrics: MetricRules::new(rules.metrics.rules), needs_survey, ..rules }
+    }
+
+    /// Like [`of`](Self::of), but without the tables' entries for metrics, states and lists, of
+    /// which there may be thousands.
+    pub(super) fn without_entries(tables: [&Table; 2]) -> Self {
+        let mut rules = Self::default();
+        tables.into_iter().for_each(|table| rules.apply(table));
+        if rules.paused { rules.turned_off() } else { rules }
     }
 
     /// Pauses a host ("Pause alerts") by disabling every rule, so that open alerts end as they do
@@ -156,9 +169,6 @@ impl HostRules {
         if let Some(repeat) = table.repeat {
             self.repeat_all(repeat);
         }
-        self.metrics.rules.extend(&table.entries.metrics);
-        self.states.extend(&table.entries.states);
-        self.lists.extend(&table.entries.lists);
         let ignored = table.services.as_ref().and_then(|services| services.ignore.clone());
         set(&mut self.ignored_services, ignored);
         self.filling.apply(&table.filling);

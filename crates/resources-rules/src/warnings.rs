@@ -36,7 +36,7 @@ pub(crate) fn all(rules: &Rules) -> Vec<String> {
     let thresholds = Thresholds::of([&built_in].into_iter().chain(metrics));
     let is_unusual_on = file.tables().any(|table| table.unusual.enabled == Some(true));
     for (number, (name, table, host)) in tables.enumerate() {
-        let mut found = never_met(&HostRules::of([&file.default, table].into_iter()), host);
+        let mut found = never_met(&HostRules::without_entries([&file.default, table]), host);
         found.extend(without_effect(table, &thresholds, is_unusual_on));
         found.extend(table.quiet.iter().flatten().filter_map(|quiet| quiet.warning()));
         found.retain(|warning| !default_warnings.contains(warning));

@@ -220,18 +220,16 @@ impl<F: Format> Reloader<F> {
             Err(failure) => failure,
         };
         let name = self.source.name();
-        let from_copy = copy.and_then(|text| {
-            let whole = self.format.parse(&name, &text).ok().map(|all| (all, previous_stay::<F>()));
-            whole.or_else(|| {
-                self.format.parse_part(&name, &text).map(|(part, effect)| (part, effect.to_owned()))
-            })
-        });
+        let (format, copy) = (&self.format, copy.as_deref());
+        let whole_copy = || Some((format.parse(&name, copy?).ok()?, previous_stay::<F>()));
         let within_limits = || {
-            let rest = self.format.parse_within_limits(&name, &self.source.text::<F>().ok()?)?;
+            let rest = format.parse_within_limits(&name, &self.source.text::<F>().ok()?)?;
             Some((rest, format!("The other {} are active", F::NAME)))
         };
+        let part_of_copy =
+            || format.parse_part(&name, copy?).map(|(part, it)| (part, it.to_owned()));
         let settings;
-        (settings, self.effect) = match from_copy.or_else(within_limits) {
+        (settings, self.effect) = match whole_copy().or_else(within_limits).or_else(part_of_copy) {
             Some(found) => found,
             None if self.source.is_optional => {
                 (self.format.parse(&name, "")?, format!("The default {} are active", F::NAME))

@@ -249,3 +249,18 @@ fn the_dashboard_has_a_limited_number_of_channels_and_routes() {
         assert!(error.reason.contains(expected), "{error:?}");
     }
 }
+
+#[tokio::test]
+async fn a_template_that_an_earlier_version_accepted_turns_off_no_channel() {
+    let template = format!("{{{{ {}1 }}}}", "1 + ".repeat(20_000));
+    let text = format!(
+        "{PHONE}reaction.chat = {{ type = 'webhook', url = 'http://chat.test', template = '{template}' }}"
+    );
+    let root = tempfile::tempdir().unwrap();
+    let (mut source, copy) =
+        (Source::new(root.path().join("rules.toml")), root.path().join("copy"));
+    std::fs::write(&source.path, &text).unwrap();
+    std::fs::write(&copy, format!("# The last good text of {:?}\n{text}", source.path)).unwrap();
+    source.copy = Some(copy);
+    assert!(source.watch(RulesFile).unwrap().borrow().channels.is_some());
+}

@@ -132,6 +132,7 @@ pub fn text_within_limits<F: Editable>(format: &F, path: &str, text: &str) -> Op
         let EditError { field, reason, .. } = locate_error(&error, &text);
         has_excess |= limit::is_exceeded(&reason);
         has_excess.then(|| remove_setting(&mut table, &field))??;
+        tracing::warn!("{path}: {:.200} is left out: {reason}", field.join("."));
     }
 }
 
