@@ -204,7 +204,7 @@ describe('notifications in the settings', () => {
     await shows(/^A token or key cannot contain spaces/);
     await field('Application token').fill('new');
     await button('Test').click();
-    await shows('Test failed: the server responded 401 Unauthorized; check the token or key.');
+    await shows(/^Test failed: the server responded 401 Unauthorized; check the token; it must be/);
     await field('Alerts to send').selectOption('filter');
     await field('Filter').fill('levl=HIGH');
     await button('Save').click();

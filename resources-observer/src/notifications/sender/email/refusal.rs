@@ -11,9 +11,12 @@ use crate::notifications::sender::{ConnectFailure, FailureKind, Retry, SendError
 /// the server, which may be fixed.
 const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
 
+/// The codes with which `RCPT` says that the address does not exist.
+const NO_RECIPIENT: Refusals =
+    &[("5.1.1|5.1.2|5.1.3|5.1.10", Never, "the recipient does not exist; check to")];
+
 /// The codes that mean the same at every step, including those of Gmail and Microsoft 365.
 const REFUSALS: Refusals = &[
-    ("5.1.1|5.1.2|5.1.3|5.1.10", Never, "the recipient does not exist; check to"),
     ("5.1.7|5.1.8|5.7.60|5.2.252", Later, "the account may not use this sender; check from"),
     ("4.2.2|5.2.2", Later, "the mailbox is full"),
     ("5.2.3|5.3.4", WithFewerAlerts, "the message is too large; lower list"),
@@ -28,12 +31,16 @@ const REFUSALS: Refusals = &[
 fn explained(error: &Error, retry: Retry, advice: &'static str) -> SendError {
     let failure = SendError::temporary(kind_of(error), causes(error));
     let Some(status) = error.status().map(|code| code.to_string()) else { return failure };
-    let text = std::error::Error::source(error).map(ToString::to_string).unwrap_or_default();
-    let enhanced = text.split_whitespace().next();
+    let enhanced = enhanced_code(error);
     let advice =
         if error.is_permanent() { advice } else { "it is busy or greylisting; try again later" };
     SendError { retry, advice: Some(advice), ..failure }
-        .explained(REFUSALS, |code| code == status || Some(code) == enhanced)
+        .explained(REFUSALS, |code| code == status || Some(code) == enhanced.as_deref())
+}
+
+/// The first word of the server's text, where an enhanced status code stands.
+fn enhanced_code(error: &Error) -> Option<String> {
+    Some(std::error::Error::source(error)?.to_string().split_whitespace().next()?.to_owned())
 }
 
 fn kind_of(error: &Error) -> FailureKind {
@@ -72,6 +79,7 @@ pub(super) fn about_recipient(error: Error) -> SendError {
         ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| text.contains(word));
     let retry = if is_about_address && !may_be_temporary { Never } else { Later };
     explained(&error, retry, "it refused the recipient; check to, and that the account may relay")
+        .explained(NO_RECIPIENT, |code| Some(code) == enhanced_code(&error).as_deref())
 }
 
 /// The error for a refused message. A spam filter or a size limit refuses the same email each time,

@@ -43,6 +43,7 @@ async fn the_step_and_the_enhanced_code_decide_the_advice_and_the_retry() {
         ("AUTH", "535 5.7.139 Words", Later, "SMTP AUTH"),
         ("MAIL", "530 5.7.0 Words", Later, "needs TLS and a sign-in"),
         ("MAIL", "553 Words", Later, "refused the sender"),
+        ("MAIL", "550 5.1.1 Words", Later, "the sender"),
         ("RCPT", "550 5.1.1 Words about a relay", Never, "does not exist"),
         ("RCPT", "550 Words", Never, "refused the recipient"),
         ("RCPT", "553 5.1.8 Words", Later, "check from"),

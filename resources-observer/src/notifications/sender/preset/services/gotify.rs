@@ -8,11 +8,7 @@ use super::{Later, Request, RequestInput, Scale, Service, ServiceSpec, Token, jo
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["message"],
     priorities: Some(Scale { numbers: Some(0..=10), words: &[], allowed: "0 to 10" }),
-    refusals: &[(
-        "401|403",
-        Later,
-        "use the token of an application in Gotify, not that of a client",
-    )],
+    refusals: &[("401|403", Later, "check the token; it must be an application's, not a client's")],
     ..ServiceSpec::of::<Gotify>()
 };
 
