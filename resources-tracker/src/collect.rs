@@ -59,7 +59,7 @@ pub use self::backend::BackendKind;
 pub use self::collector_args::CollectorArgs;
 pub(crate) use self::collector_args::Direction;
 #[cfg(target_os = "linux")]
-pub(crate) use self::disk::Writes;
+pub(crate) use self::disk::mounts;
 pub use self::process::ProcessSettings;
 
 /// The maximum number of disks, of interfaces and of sensors in one measure. It keeps a message far

@@ -9,6 +9,7 @@ mod collector;
 mod devices;
 mod host;
 mod kinds;
+mod read_error;
 mod readers;
 mod store;
 
@@ -22,7 +23,8 @@ use self::readers::{Progress, Readers};
 
 pub(crate) use self::collector::{Collector, CollectorSource, column, shell_word};
 pub use self::collector::{ColumnDescription, Description};
-pub(crate) use self::host::{Host, ReadError};
+pub(crate) use self::host::Host;
+pub(crate) use self::read_error::ReadError;
 pub(crate) use self::store::Store;
 pub(crate) use crate::inspection::Inspection;
 

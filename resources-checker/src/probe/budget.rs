@@ -11,7 +11,6 @@ use std::sync::{Arc, LazyLock, Mutex, MutexGuard, PoisonError};
 use tokio::sync::{OwnedMutexGuard, OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
-use super::trace::unknown;
 use crate::outcome::Status;
 
 /// Each attempt may hold this much without asking, so nothing can hold up a small response.
@@ -37,9 +36,10 @@ impl Budget {
 
     fn pool_for(&self, bytes: usize) -> Result<&(usize, Arc<Semaphore>), Status> {
         self.0.iter().find(|(largest, _)| bytes <= *largest).ok_or_else(|| {
-            unknown(
+            Status::Unknown(
                 "the response needs too much memory to examine; lower `max_body`, or apply \
-                 `matches` to a smaller JSON field",
+                 `matches` to a smaller JSON field"
+                    .into(),
             )
         })
     }
@@ -161,12 +161,15 @@ pub(super) fn make_room(buffer: &mut Vec<u8>, bytes: usize) {
 }
 
 fn exhausted() -> Status {
-    unknown(
+    Status::Unknown(
         "large responses of other checks fill the checker's memory; lower their `max_body`, or run \
-         them less often",
+         them less often"
+            .into(),
     )
 }
 
 pub(super) fn slow_search() -> Status {
-    unknown("the search in the body took too long; lower `max_body`, or simplify `matches`")
+    Status::Unknown(
+        "the search in the body took too long; lower `max_body`, or simplify `matches`".into(),
+    )
 }

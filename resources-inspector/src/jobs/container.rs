@@ -10,6 +10,7 @@ mod history;
 mod http;
 mod list;
 mod logs;
+mod responses;
 mod restarts;
 mod socket;
 mod swarm;

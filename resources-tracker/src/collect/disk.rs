@@ -4,10 +4,9 @@
 //! [`pools`] corrects the values of ZFS. sysinfo is not used here: it measures every mount to build
 //! its list, so one hanging network mount would block it.
 
-mod mounts;
+pub(crate) mod mounts;
 mod pools;
 mod readers;
-mod writes;
 
 use std::io;
 use std::os::fd::AsFd as _;
@@ -20,7 +19,6 @@ use rustix::event::{PollFd, PollFlags, poll};
 use self::mounts::MountKind;
 use self::pools::Pools;
 use self::readers::DiskReaders;
-pub(crate) use self::writes::Writes;
 use super::cut::count_omitted;
 use super::proc_file::ProcFile;
 use super::{MAX_LISTED, is_due};

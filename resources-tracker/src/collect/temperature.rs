@@ -15,6 +15,10 @@ use super::background::{Background, WAIT};
 use super::is_due;
 use super::sensors::{self, Chip, Sleep, SleepGuard};
 
+/// A sensor that stops giving values is reported only from this last value on. A cooler one has no
+/// alert to keep, and usually belongs to a device that was turned off, such as a Wi-Fi card.
+const WARM_CELSIUS: f64 = 50.0;
+
 /// How often sensors are read, and so roughly the maximum age of a temperature in a sample. Devices
 /// that sleep when they are idle are read less often.
 const PERIOD: Duration = Duration::from_secs(5);
@@ -44,8 +48,7 @@ struct ChipState {
     chip: Arc<Chip>,
     guard: SleepGuard,
     latest: Option<(Instant, Vec<Temperature>)>,
-    /// The labels of the sensors that have worked, but gave no value at the last reading. A sensor
-    /// that has never worked is usually not connected.
+    /// The labels of the sensors that were warm, and have given no value since.
     failed: Vec<Box<str>>,
 }
 
@@ -110,7 +113,8 @@ impl Temperatures {
             for (dir, temperatures) in response {
                 if let Some(state) = self.chips.iter_mut().find(|one| one.chip.dir == dir) {
                     let before = state.latest.take().into_iter().flat_map(|(_, all)| all);
-                    state.failed.extend(before.map(|temperature| temperature.label));
+                    let warm = before.filter(|temperature| temperature.celsius >= WARM_CELSIUS);
+                    state.failed.extend(warm.map(|temperature| temperature.label));
                     state.failed.retain(|label| temperatures.iter().all(|it| it.label != *label));
                     state.latest = Some((at, temperatures));
                 }

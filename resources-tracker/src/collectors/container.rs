@@ -161,8 +161,15 @@ impl Container {
         let mut stopped: Vec<Item> = items.extract_if(.., |item| is_stopped(item)).collect();
         stopped.sort_by_key(|item| Reverse(item.since_ms.unwrap_or(u64::MAX)));
         items.sort_by(|one, other| one.name.cmp(&other.name));
-        items.append(&mut stopped);
-        host.omitted.set(inspection.as_ref().map_or(0, |it| it.list.omitted));
+        let mut omitted = inspection.as_ref().map_or(0, |it| it.list.omitted);
+        // A container that is too new to have values looks stopped. It must not come last in a list
+        // that may lack running containers, as readers would take that list for complete.
+        if omitted > 0 && reported.iter().all(|item| item.state.is_some()) {
+            omitted = omitted.saturating_add(stopped.len().try_into().unwrap_or(u32::MAX));
+        } else {
+            items.append(&mut stopped);
+        }
+        host.omitted.set(omitted);
         match inspection.and_then(|it| it.list.error) {
             Some(error) if items.is_empty() => Err(ReadError::Failed(error.into())),
             _ => Ok(items),

@@ -1,6 +1,9 @@
 //! Reports whether each local disk still takes writes. A file system that the kernel has stopped
 //! after an error keeps reporting its usage, so nothing else in a sample would show the failure.
 
+#[cfg(target_os = "linux")]
+mod writes;
+
 use std::time::Duration;
 
 use resources_model::contract::{Item, ItemState, List};
@@ -13,7 +16,7 @@ const QUIET_PERIOD_MS: u64 = 60_000;
 #[derive(Default)]
 pub(super) struct DiskState {
     #[cfg(target_os = "linux")]
-    writes: crate::collect::Writes,
+    writes: writes::Writes,
 }
 
 impl Collector for DiskState {

@@ -4,6 +4,7 @@
 //! card's temperatures and fans on their own schedules, and together with this collector they could
 //! keep it awake forever. So an idle card that can sleep is measured only once a minute.
 
+use std::cell::OnceCell;
 use std::fs::File;
 use std::io::Read as _;
 use std::time::{Duration, Instant};
@@ -146,8 +147,13 @@ impl AmdCard {
 }
 
 fn measure(host: &Host, device: &str, name: &str) -> Item {
-    let number = |file: &str| {
-        host.device_number(&format!("{device}/{file}")).ok().filter(|it| (0.0..1e15).contains(it))
+    let hang = OnceCell::new();
+    let number = |file: &str| match host.device_number(&format!("{device}/{file}")) {
+        Err(error @ ReadError::Hangs(_)) => {
+            hang.get_or_init(|| error);
+            None
+        }
+        read => read.ok().filter(|it| (0.0..1e15).contains(it)),
     };
     let hwmon = host.names(&format!("{device}/hwmon")).unwrap_or_default();
     let sensor = |file: &str| number(&format!("hwmon/{}/{file}", hwmon.first()?));
@@ -171,6 +177,8 @@ fn measure(host: &Host, device: &str, name: &str) -> Item {
         item.with_state(ItemState::Failed)
             .with_problem("fell off the bus", 1)
             .with_text("fell off the bus; reboot, and check its power supply and cooling")
+    } else if let Some(error) = hang.get() {
+        error.item("gpu", name)
     } else if item.values.iter().all(Option::is_none) {
         item.with_state(ItemState::Unknown).with_text("its driver gives no values")
     } else {

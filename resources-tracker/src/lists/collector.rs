@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 use resources_model::contract::{Column, Item, ItemState, List, LogLines};
 
 use super::Source;
-use super::host::{Host, ReadError};
+use super::host::Host;
+use super::read_error::ReadError;
 use crate::collect::CollectSettings;
 
 /// How long a collector that found nothing is paused. The value is just under 30 s, so that the

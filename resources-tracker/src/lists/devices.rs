@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
-use super::host::ReadError;
+use super::read_error::ReadError;
 use crate::collect::background::Background;
 
 type Text = Result<String, ReadError>;

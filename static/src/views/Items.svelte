@@ -243,7 +243,7 @@
   {:else if response && !isLive}
     <HistoryNotice message={FLEET.old} />
   {/if}
-  {#if omitted > 0}<HistoryNotice message={PANEL.omitted(omitted)} />{/if}
+  {#if omitted > 0}<HistoryNotice message={PANEL.notListed(omitted)} />{/if}
   {#if response && unknownLists > 0}
     <details class="callout">
       <summary>{FLEET.unknownLists(unknownLists)}</summary>

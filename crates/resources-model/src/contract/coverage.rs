@@ -212,8 +212,8 @@ impl UnreadableCode {
             Self::Omitted => (
                 "the list of",
                 "is too long for a sample, and was shortened",
-                "exclude the disks and interfaces that you do not need, with --disks-exclude and \
-                 --networks-exclude",
+                "if these are disks or interfaces, leave out those that you do not need, with \
+                 --disks-exclude or --networks-exclude",
             ),
             Self::CpuMissing => (
                 "the CPU",

@@ -51,7 +51,8 @@ pub struct List {
     /// The host's explanation of why the list cannot be read. The items are then unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub error: Option<Box<str>>,
-    /// How many items were omitted because of a size limit. They are unknown, not gone.
+    /// How many items were omitted because of a size limit. They are unknown, not gone, unless only
+    /// stopped containers are omitted.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub omitted: u32,

@@ -20,8 +20,19 @@ const STATE_MS: u64 = 120_000;
 
 /// The kinds of lists that are sent only with `--all-lists`. They are left out by default, so that
 /// load tests with the default settings stay comparable with each other.
-const ON_REQUEST: [&str; 10] =
-    ["btrfs", "check", "container", "gpu", "inspector", "raid", "smart", "traffic", "ups", "zpool"];
+const ON_REQUEST: [&str; 11] = [
+    "btrfs",
+    "check",
+    "container",
+    "disk_state",
+    "gpu",
+    "inspector",
+    "raid",
+    "smart",
+    "traffic",
+    "ups",
+    "zpool",
+];
 
 /// The groups for the items of a list that has `group_by`.
 const GROUPS: [&str; 3] = ["blog", "mail", "shop"];

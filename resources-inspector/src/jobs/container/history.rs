@@ -5,7 +5,7 @@ use std::time::UNIX_EPOCH;
 
 use resources_model::contract::{Item, ItemState, LogLines};
 
-use super::api::{Container, Event, Labels, RestartPolicy, Text};
+use super::responses::{Container, Event, Labels, RestartPolicy, Text};
 use super::restarts::{LOOP_RESTARTS, LOOP_WINDOW_MS, Restarts, STEADY_MS, is_in_window};
 
 /// The values of an item. `killed_ms` is the last OOM kill that the engine reported, and

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use serde::Deserialize;
 
-use super::api::{Config, Container, Labels, Text, is_id};
+use super::responses::{Config, Container, Labels, Text, is_id};
 
 /// The size limit of an entry. Of a larger one, only the id is read.
 const MAX_ENTRY: usize = 64 << 10;

@@ -376,6 +376,7 @@ impl Host {
             let values = Values {
                 samples: with_twins(analysis, self.twins.as_deref(), self.run).map(Sample::from),
                 lists,
+                gaps,
                 sampled_ms,
                 is_due,
                 longest_ms: self

@@ -37,7 +37,10 @@ pub(super) fn is_in_gap(gaps: &[Unreadable], name: MetricName<'_>, sensor: Optio
     gaps.iter().any(|gap| match (gap.code, field) {
         // The hottest sensors are never omitted, so that metric, which has no item, is known.
         (Omitted, _) => {
-            let is_unnamed = field == "disks" && gap.name.as_deref() == Some("unreadable");
+            // Disks that hang or fail are named first, so none is missing if others are named.
+            let is_unnamed = field == "disks"
+                && gap.name.as_deref() == Some("unreadable")
+                && !gaps.iter().any(|it| matches!(it.code, DiskDenied | SensorFailed));
             name.item.is_some() && (is_unnamed || gap.name.as_deref() == Some(field))
         }
         (DiskDenied | DiskFailed | DiskHangs, "disks") | (SensorFailed, "temperatures") => {

@@ -13,7 +13,7 @@ use crate::filter::NameFilter;
 /// If the tracker has no permission for a disk's mount point, the operator can bind-mount the disk
 /// below this directory. Such a mount is only used to read the disk's usage, which is still
 /// reported under the original mount point.
-pub(super) const FALLBACK_DIR: &str = "/run/resources-disks";
+pub(crate) const FALLBACK_DIR: &str = "/run/resources-disks";
 
 /// The maximum length of a disk's name, in bytes. It keeps the messages of a host with many disks
 /// small.
@@ -28,24 +28,24 @@ const CONTAINER_FILES: &[&str] =
 
 /// One line of `/proc/self/mountinfo`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Mount {
+pub(crate) struct Mount {
     id: u64,
     /// The id of the mount that contains this mount point.
     parent: u64,
     /// The filesystem's `major:minor`, which all its mounts share, including subvolumes.
-    pub(super) device: Box<str>,
+    pub(crate) device: Box<str>,
     /// The directory within the filesystem that is mounted.
-    pub(super) root: Box<[u8]>,
-    pub(super) mount_point: PathBuf,
-    pub(super) fs_type: Box<str>,
+    pub(crate) root: Box<[u8]>,
+    pub(crate) mount_point: PathBuf,
+    pub(crate) fs_type: Box<str>,
     /// A device, a network share, or an arbitrary word.
     source: Box<str>,
     /// Whether the filesystem itself is read-only, regardless of the options of this mount.
-    pub(super) is_read_only: bool,
+    pub(crate) is_read_only: bool,
     /// Whether this mount is read-only, regardless of the filesystem.
-    pub(super) is_mounted_read_only: bool,
+    pub(crate) is_mounted_read_only: bool,
     /// Whether the filesystem's options say that the kernel has stopped it after an error.
-    pub(super) is_stopped: bool,
+    pub(crate) is_stopped: bool,
     /// Whether the filesystem is a read-only image; see [`mark_images`].
     is_image: bool,
     /// For an automount point: the idle time after which its filesystem is unmounted.
@@ -54,7 +54,7 @@ pub(super) struct Mount {
 
 impl Mount {
     /// Classifies the mount; `None` if it is not a disk.
-    pub(super) fn kind(&self, is_root: bool) -> Option<MountKind> {
+    pub(crate) fn kind(&self, is_root: bool) -> Option<MountKind> {
         // ZFS mounts a snapshot whenever somebody looks into it, and a snapshot has no free space.
         if self.is_image || self.dataset().is_some_and(|name| name.contains('@')) {
             return None;
@@ -90,7 +90,7 @@ impl Mount {
         }
     }
 
-    pub(super) fn dataset(&self) -> Option<&str> {
+    pub(crate) fn dataset(&self) -> Option<&str> {
         matches!(&*self.fs_type, "zfs" | "fuse.zfs").then_some(&self.source)
     }
 
@@ -118,7 +118,7 @@ impl Mount {
 
 /// Whether reading a filesystem can block.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum MountKind {
+pub(crate) enum MountKind {
     /// The kernel responds immediately.
     Local,
     /// A server or another process has to respond, and may never do so.
@@ -127,28 +127,28 @@ pub(super) enum MountKind {
 
 /// A disk to read.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct DiskMount {
+pub(crate) struct DiskMount {
     /// The mount point as this process sees it.
-    pub(super) path: PathBuf,
+    pub(crate) path: PathBuf,
     /// Identifies the filesystem, as another one may later be mounted at the same path.
-    pub(super) device: Box<str>,
+    pub(crate) device: Box<str>,
     /// A second mount point of a local disk, which is read if this user may not enter `path`.
-    pub(super) fallback_path: Option<PathBuf>,
+    pub(crate) fallback_path: Option<PathBuf>,
     /// The mount point under which the disk is reported.
-    pub(super) name: Box<str>,
-    pub(super) kind: MountKind,
+    pub(crate) name: Box<str>,
+    pub(crate) kind: MountKind,
     /// The minimum time between two readings. It is zero except below an automount, where each
     /// reading resets the idle timer and frequent readings would keep the disk mounted forever.
-    pub(super) min_interval: Duration,
+    pub(crate) min_interval: Duration,
     /// Whether this is a read-only FUSE mount. If such a mount is also completely full, it is an
     /// image and is not reported.
-    pub(super) is_read_only_fuse: bool,
+    pub(crate) is_read_only_fuse: bool,
     /// The name of its ZFS dataset, which begins with the name of the pool.
-    pub(super) dataset: Option<Box<str>>,
+    pub(crate) dataset: Option<Box<str>>,
 }
 
 /// Parses the table and skips invalid lines.
-pub(super) fn parse(table: &[u8]) -> Vec<Mount> {
+pub(crate) fn parse(table: &[u8]) -> Vec<Mount> {
     table.split(|byte| *byte == b'\n').filter_map(parse_line).collect()
 }
 
@@ -215,7 +215,7 @@ fn unescape(field: &[u8]) -> Vec<u8> {
 
 /// Marks filesystems on read-only devices as images, which are full by design. A disk that was
 /// merely mounted read-only, or became read-only after an error, is not an image.
-pub(super) fn mark_images(mounts: &mut [Mount], sys: &Path) {
+pub(crate) fn mark_images(mounts: &mut [Mount], sys: &Path) {
     let is_device_read_only =
         |path: PathBuf| std::fs::read(path.join("ro")).ok().map(|flag| flag.trim_ascii() == b"1");
     let may_be_image = |mount: &&mut Mount| mount.is_read_only && mount.kind(false).is_some();
@@ -267,7 +267,7 @@ impl<'a> Tree<'a> {
 /// Selects the disks that `filter` admits, sorted by name. Each device appears once, under the name
 /// that `df` gives it. With `host_root`, only the mounts below it count, and they get the host's
 /// names. For disks in closed directories, also finds their mounts below `/run/resources-disks`.
-pub(super) fn select(
+pub(crate) fn select(
     mounts: &[Mount],
     host_root: Option<&Path>,
     filter: &NameFilter,

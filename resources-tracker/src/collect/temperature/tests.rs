@@ -97,11 +97,11 @@ fn broken_and_absurd_sensors_are_left_out() {
 #[test]
 fn a_sensor_that_stops_working_is_named() {
     let sensors = Sensors::new();
-    sensors.write("hwmon/hwmon0", &[("name", "a"), ("temp1_input", "20000"), ("temp2_input", "")]);
-    sensors.write("hwmon/hwmon0", &[("temp3_input", "30000")]);
+    sensors.write("hwmon/hwmon0", &[("name", "a"), ("temp1_input", "95000"), ("temp2_input", "")]);
+    sensors.write("hwmon/hwmon0", &[("temp3_input", "30000"), ("temp4_input", "30000")]);
     let (mut temperatures, begun) = (sensors.temperatures(), Instant::now());
-    until(&mut temperatures, begun, &["a temp1", "a temp3"]);
-    sensors.write("hwmon/hwmon0", &[("temp1_input", "")]);
+    until(&mut temperatures, begun, &["a temp1", "a temp3", "a temp4"]);
+    sensors.write("hwmon/hwmon0", &[("temp1_input", ""), ("temp4_input", "")]);
     until(&mut temperatures, begun + PERIOD, &["a temp3"]);
     let failed = Unreadable::new(UnreadableCode::SensorFailed, Some("a temp1"));
     assert_eq!(temperatures.unreadable().collect::<Vec<_>>(), [failed]);

@@ -5,6 +5,7 @@
 -->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';
+  import { unknownOmitted } from '../../lib/lists/omission';
   import * as messages from '../../lib/messages/lists';
 
   /** `nowMs` is the current time by the host's clock. */
@@ -19,5 +20,9 @@
     {#if list.error}{messages.HOST_SAYS} <q>{list.error}</q>{/if}
   </p>
 {/if}
-{#if list.omitted}<p class="callout">{messages.PANEL.omitted(list.omitted)}</p>{/if}
+{#if unknownOmitted(list) > 0}
+  <p class="callout">{messages.PANEL.omitted(unknownOmitted(list))}</p>
+{:else if list.omitted}
+  <p class="soft">{messages.PANEL.stoppedOmitted(list.omitted)}</p>
+{/if}
 {#if list.hint}<p class="soft">{list.hint}</p>{/if}

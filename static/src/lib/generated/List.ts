@@ -36,7 +36,8 @@ items: Array<Item>,
  */
 error?: string, 
 /**
- * How many items were omitted because of a size limit. They are unknown, not gone.
+ * How many items were omitted because of a size limit. They are unknown, not gone, unless only
+ * stopped containers are omitted.
  */
 omitted?: number, 
 /**

@@ -64,6 +64,15 @@ it('an unknown or shortened list needs attention, also without items', () => {
   expect(worstOf([hostListOf([], { unknown: 'error' }), HOST_LIST])).toBe('failed');
 });
 
+it('a list that omits only stopped containers needs no attention', () => {
+  const items = [{ name: 'db', state: 'ok' as const }, { name: 'finished' }];
+  const columns = [{ name: 'cpu', part_of: 'cpu' }];
+  const containers = hostListOf(items, {}, { omitted: 3, columns });
+  expect([worstOf([containers]), problemsOf(containers)]).toEqual([undefined, '']);
+  expect(worstOf([hostListOf(items.slice(0, 1), {}, { omitted: 3, columns })])).toBe('unknown');
+  expect(worstOf([hostListOf(items, {}, { omitted: 3, columns: [] })])).toBe('unknown');
+});
+
 it('the problems of a list name its items', () => {
   expect(problemsOf(HOST_LIST)).toBe('Failed: mail. Warning: db. Unknown: new.');
   expect(problemsOf(hostListOf([], { unknown: 'stale' }))).toBe('The data is out of date.');

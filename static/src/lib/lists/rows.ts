@@ -10,6 +10,7 @@ import { sortByName } from '../fleet/names';
 import type { AlertEntry, Column, FleetItem, HostList, ItemState } from '../generated';
 import type { Query } from '../route';
 import { itemOfResource } from './item-charts';
+import { unknownOmitted } from './omission';
 import { ITEM_STATES, shownState } from './states';
 
 /** An item of one host, in the same shape as the items that the server sends for the fleet. */
@@ -107,7 +108,7 @@ export function commonFacts([first, ...others]: readonly ItemRow[]): Record<stri
 export function worstOf(lists: readonly HostList[]): ItemState | undefined {
   const has = ({ list, unknown }: HostList, wanted: ItemState) =>
     list.items.some(({ state }) => state === wanted) ||
-    (wanted === 'unknown' && (unknown !== undefined || Boolean(list.omitted)));
+    (wanted === 'unknown' && (unknown !== undefined || unknownOmitted(list) > 0));
   return ITEM_STATES.find(
     (state) => state !== 'ok' && lists.some((hostList) => has(hostList, state)),
   );

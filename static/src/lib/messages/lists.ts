@@ -3,6 +3,7 @@
 import * as format from '../format';
 import type { HostList, ItemState, UnknownReason } from '../generated';
 import { titleOf } from '../lists/kinds';
+import { unknownOmitted } from '../lists/omission';
 import { hosts, withoutStop } from './common';
 import { columnName } from './metrics';
 
@@ -57,6 +58,10 @@ export const PANEL = {
   noMatch: 'Nothing matches the search.',
   omitted: (count: number) =>
     `The state of ${format.count(count)} more is unknown, because there are too many to send.`,
+  notListed: (count: number) =>
+    `There are too many to send, so the list lacks ${format.count(count)} more.`,
+  stoppedOmitted: (count: number) =>
+    `All that run are listed. Of the stopped ones, the list lacks ${format.count(count)} more.`,
   old: 'This host is not reporting, so these are the last known values.',
   status: 'Status',
 } as const;
@@ -119,7 +124,7 @@ export function problemsOf({ list, unknown }: HostList): string {
     const named = names.slice(0, MAX_NAMED).join(', ');
     return names.length === 0 ? [] : [`${STATE_NAMES[wanted]}: ${named}${more}.`];
   });
-  if (list.omitted) sentences.push(PANEL.omitted(list.omitted));
+  if (unknownOmitted(list) > 0) sentences.push(PANEL.omitted(unknownOmitted(list)));
   return sentences.join(' ');
 }
 

@@ -84,7 +84,9 @@ fn items_with_one_name_are_all_listed_and_the_worst_keeps_the_name() {
 #[test]
 fn running_items_are_kept_before_stopped_ones() {
     let mut list = List::new("a", 1);
-    list.items = vec![Item::new("stopped"); 2];
+    (list.items, list.omitted) = (vec![Item::new("stopped"); 2], 1);
+    assert!(!has_all_running(&list), "a script's list may be in any order");
+    list.columns.push(Column { part_of: Some("cpu".into()), ..Column::new("cpu", "%") });
     list.items.push(Item::new("measured").with_value(1.0));
     list.items.push(Item::new("ok").with_state(ItemState::Ok));
     list.items.push(Item::new("failed").with_state(ItemState::Failed));

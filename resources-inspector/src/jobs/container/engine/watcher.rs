@@ -11,9 +11,10 @@ use resources_model::contract::List;
 use resources_service::now_ms;
 
 use super::{EngineState, GRACE_MS, Omitted, lock};
-use crate::jobs::container::api::{Api, Container, Events, PATIENCE};
+use crate::jobs::container::api::{Api, Events, PATIENCE};
 use crate::jobs::container::history::History;
 use crate::jobs::container::logs;
+use crate::jobs::container::responses::Container;
 use crate::jobs::container::socket::{Activation, Socket};
 
 /// How often all containers are queried, in case an event was lost or the engine hangs.

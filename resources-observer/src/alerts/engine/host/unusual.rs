@@ -9,7 +9,8 @@ use std::ops::RangeInclusive;
 
 use compact_str::CompactString;
 use resources_model::contract::{
-    AlertDetails, AlertKind, EndReason, HostName, Item, ItemState, List,
+    AlertDetails, AlertKind, EndReason, HostName, Item, ItemState, List, Unreadable,
+    has_all_running,
 };
 use resources_model::metric::{Metric, MetricName, Sample};
 use resources_model::text::number;
@@ -22,6 +23,7 @@ use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
 use super::problems::{details, is_custom_metric};
+use crate::alerts::engine::unreadable::is_in_gap;
 use crate::defaults::{FORGET_AFTER_MS, MINUTE_MS, UNUSUAL_CONSTANT_HOLD_MS, UNUSUAL_ECHO_MS};
 
 const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
@@ -86,6 +88,8 @@ pub(super) struct Values<'a, S> {
     /// highest value counts.
     pub(super) samples: S,
     pub(super) lists: &'a [List],
+    /// What the tracker could not read, or had no room for.
+    pub(super) gaps: &'a [Unreadable],
     pub(super) sampled_ms: u64,
     /// Whether to evaluate the regular metrics, which every sample has.
     pub(super) is_due: bool,
@@ -137,6 +141,9 @@ impl Unusual {
             }
             let list = values.list(parts);
             let Some(metric) = values.metric(parts) else {
+                if is_in_gap(values.gaps, parts, None) {
+                    continue;
+                }
                 // If the item is unknown, its missing value does not mean that it is gone.
                 let is_unknown = |item: &Item| {
                     Some(&*item.name) == parts.item && item.state == Some(ItemState::Unknown)
@@ -337,7 +344,7 @@ impl ComparedMetric {
         let Self { name, received_ms, condition, .. } = self;
         if list.is_some_and(|list| list.ended) {
             condition.end(Subject::of(name), EndReason::Gone, context);
-        } else if !is_occasional(name) || list.is_some_and(List::is_whole) {
+        } else if !is_occasional(name) || list.is_some_and(has_all_running) {
             condition.evaluate_missing(EndReason::Gone, sampled_ms, &rule(name, rules), context);
         } else if *received_ms == 0 {
             *received_ms = context.now_ms;

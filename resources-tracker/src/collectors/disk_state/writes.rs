@@ -19,7 +19,7 @@ use resources_core::service::now_ms;
 use resources_model::contract::{Item, ItemState};
 use rustix::io::Errno;
 
-use super::mounts::{self, DiskMount, Mount, MountKind};
+use crate::collect::mounts::{self, DiskMount, Mount, MountKind};
 use crate::filter::NameFilter;
 use crate::lists::{Host, ReadError};
 
@@ -31,8 +31,8 @@ const EXT4_ERR_EIO: &str = "2";
 const EXT4_ERR_EROFS: &str = "8";
 
 #[derive(Debug, Default)]
-pub(crate) struct Writes {
-    pub(crate) filter: NameFilter,
+pub(super) struct Writes {
+    pub(super) filter: NameFilter,
     /// The checksum of the last mount table, which saves parsing it again.
     checksum: u32,
     disks: Vec<(DiskMount, Mount)>,
@@ -40,7 +40,7 @@ pub(crate) struct Writes {
 
 impl Writes {
     /// Returns an item for each local disk. ZFS is left to the collector of its pools.
-    pub(crate) fn read(&mut self, host: &Host) -> Result<Vec<Item>, ReadError> {
+    pub(super) fn read(&mut self, host: &Host) -> Result<Vec<Item>, ReadError> {
         let table = fs::read(TABLE).map_err(|error| ReadError::from_io(TABLE.as_ref(), &error))?;
         Ok(self.items(host, &table, now_ms()))
     }
