@@ -40,7 +40,8 @@ impl Message {
 pub struct Delivery {
     /// The routing key, not validated.
     pub topic: Box<str>,
-    /// The body, not validated.
+    /// The body, not validated. One that is far above the 256 KiB that a message may have is cut to
+    /// 272 KiB.
     pub body: Bytes,
     /// The sender's time of the message: milliseconds since the Unix epoch, UTC. RabbitMQ
     /// carries whole seconds.

@@ -5,14 +5,13 @@
 //! recent samples of all hosts, and a message for each removed host.
 
 use std::collections::BTreeMap;
-use std::num::NonZeroU16;
 use std::time::Duration;
 
 use resources_core::bus::inspect::{Glimpse, Inspector};
 use resources_core::bus::{Bus, BusConfig, CatchUp, Delivery, Source, Start};
 use resources_core::service::{Failure, now_ms};
 use resources_model::alert_subject::AlertOwner;
-use resources_model::contract::{HostName, Kind, RoutingKey};
+use resources_model::contract::{HostName, Kind, RoutingKey, STREAM_PREFETCH};
 use tokio::time::timeout;
 
 use crate::hub::credentials::{CredentialStore, RegisteredHost};
@@ -30,8 +29,6 @@ const MAX_ANALYSES: u32 = 100_000;
 
 /// The timeout for each pass over the stream.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
-
-const PREFETCH: NonZeroU16 = NonZeroU16::new(2_000).expect("it is not 0");
 
 /// The hostnames of the Compose containers in which this command runs. They are not the hub's name.
 const CONTAINERS: [&str; 2] = ["rabbitmq", "nats"];
@@ -196,7 +193,7 @@ impl Senders {
     }
 
     async fn read(&mut self, bus: &Bus, look_back: Duration, count: &mut u32) {
-        let mut analyses = bus.subscribe(Source::Analyses(Start::Ago(look_back)), PREFETCH);
+        let mut analyses = bus.subscribe(Source::Analyses(Start::Ago(look_back)), STREAM_PREFETCH);
         if !analyses.ready().await {
             return;
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::select_all;
 use resources_core::bus::{Bus, Delivery, Pattern, Source, Start, Subscription};
-use resources_model::contract::Kind;
+use resources_model::contract::{Kind, MAX_MESSAGE_BYTES};
 use resources_observer::filter::Filter;
 use serde_json::Value;
 
@@ -114,6 +114,11 @@ impl Incoming {
 
     fn passes(&self, delivery: &Delivery) -> bool {
         if !self.patterns.iter().any(|pattern| pattern.matches(&delivery.topic)) {
+            return false;
+        }
+        // The bus has cut such a body.
+        if delivery.body.len() >= MAX_MESSAGE_BYTES {
+            tracing::warn!("skipped a message on {:?}, as it is too large", delivery.topic);
             return false;
         }
         if self.filter.takes_everything() {
