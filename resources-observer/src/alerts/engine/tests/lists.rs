@@ -166,6 +166,9 @@ fn an_omitted_item_is_gone_after_a_week_only_if_its_list_has_room_for_problems()
 #[test]
 fn a_list_that_omits_only_stopped_items_ends_the_alert_of_a_removed_one() {
     let (mut stage, mut list) = (Stage::new(""), shortened("machine"));
+    let mut share = resources_model::contract::Column::new("cpu", "%");
+    share.part_of = Some("cpu".into());
+    list.columns.push(share);
     list.items.push(Item::new("finished"));
     stage.send(0..100, &[db(ItemState::Failed)]);
     stage.send(100..300, &[list]);
