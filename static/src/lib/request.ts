@@ -158,8 +158,8 @@ async function fetchText(address: string, options: RequestInit, timeoutMs: numbe
 /** Whether a reverse proxy has responded with a redirect, its sign-in page or its own refusal. */
 function asksToSignIn({ type, ok, status, headers }: Response, serverMessage?: string): boolean {
   if (ok) return headers.get('content-type')?.startsWith('text/html') === true;
-  const isRefusal = [401, 403, PROXY_SIGN_IN].includes(status) && serverMessage === undefined;
-  return isRefusal || type === 'opaqueredirect';
+  const isDenied = [401, 403, PROXY_SIGN_IN].includes(status) && serverMessage === undefined;
+  return isDenied || type === 'opaqueredirect';
 }
 
 /**

@@ -45,7 +45,7 @@ const TIMESTAMP: u16 = 1 << 6;
 #[derive(Debug, Default)]
 pub(super) struct FrameFilter {
     /// For each channel, how many more bytes of its current body are passed on.
-    room: BTreeMap<u16, usize>,
+    capacity: BTreeMap<u16, usize>,
 }
 
 impl FrameFilter {
@@ -64,13 +64,13 @@ impl FrameFilter {
             match kind {
                 HEADER_FRAME => {
                     let (header, body_bytes) = content_header(payload);
-                    self.room.insert(channel, body_bytes);
+                    self.capacity.insert(channel, body_bytes);
                     put_frame(output, kind, channel, &header);
                 }
                 BODY_FRAME => {
-                    let room = self.room.entry(channel).or_default();
-                    let kept = size.min(*room);
-                    *room -= kept;
+                    let capacity = self.capacity.entry(channel).or_default();
+                    let kept = size.min(*capacity);
+                    *capacity -= kept;
                     if kept > 0 {
                         put_frame(output, kind, channel, &payload[..kept]);
                     }

@@ -303,7 +303,7 @@ impl ReceiverState {
             instead,
         );
         if !was_down && !still_open.is_empty() {
-            self.pause_after_refusal(undelivered.resend_policy, now_ms);
+            self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
         }
         self.outbox.drop_later_messages(*number, still_open, is_lost);
         if !was_down {
@@ -322,7 +322,7 @@ impl ReceiverState {
         }
     }
 
-    fn pause_after_refusal(&mut self, policy: ResendPolicy, now_ms: u64) {
+    fn pause_after_permanent_error(&mut self, policy: ResendPolicy, now_ms: u64) {
         let doubled_ms = REFUSED_PAUSE_MS.start() << self.resend.rounds.min(16);
         let length_ms = match policy {
             ResendPolicy::AfterPause => doubled_ms.min(*REFUSED_PAUSE_MS.end()),

@@ -1,9 +1,9 @@
 //! Sends a notification as an email, separately to each recipient.
 //!
-//! `smtp` talks to the server, `refusal` interprets its errors, and `oauth` gets access tokens.
+//! `smtp` talks to the server, `error` interprets its errors, and `oauth` gets access tokens.
 
+mod error;
 mod oauth;
-mod refusal;
 mod smtp;
 
 use std::net::IpAddr;

@@ -23,7 +23,7 @@ pub(crate) struct SendError {
 
 /// The documented errors of a service. Each row has error codes separated by `|`, whether to try
 /// again, and the advice. The first row with a code that the server reports applies.
-pub(super) type Refusals = &'static [(&'static str, Retry, &'static str)];
+pub(super) type KnownErrors = &'static [(&'static str, Retry, &'static str)];
 
 impl SendError {
     pub(crate) fn temporary(kind: FailureKind, cause: impl ToString) -> Self {
@@ -41,7 +41,7 @@ impl SendError {
 
     /// Applies the row of `known` whose code the server has reported, if there is one. A wait that
     /// the server has asked for is kept.
-    pub(super) fn explained(self, known: Refusals, is_reported: impl Fn(&str) -> bool) -> Self {
+    pub(super) fn explained(self, known: KnownErrors, is_reported: impl Fn(&str) -> bool) -> Self {
         let row = known.iter().find(|(codes, ..)| codes.split('|').any(&is_reported));
         let Some(&(_, retry, advice)) = row else { return self };
         let retry = if retry == Retry::Later && self.is_temporary() { self.retry } else { retry };
@@ -146,15 +146,15 @@ impl FailureKind {
 
     /// `advice` replaces the general remedy for a server's refusal.
     fn short_reason(self, advice: Option<&str>) -> String {
-        let refusal = |what: &str, remedy| format!("{what}; {}", advice.unwrap_or(remedy));
+        let advised = |what: &str, remedy| format!("{what}; {}", advice.unwrap_or(remedy));
         let reason = match self {
             Self::HttpStatus(status) => return describe_http_status(status, advice),
             Self::SmtpStatus(code) => {
                 let remedy = "check the sender, the recipients and the credentials";
-                return refusal(&format!("the mail server responded {code}"), remedy);
+                return advised(&format!("the mail server responded {code}"), remedy);
             }
             Self::Credentials => {
-                return refusal("the server refused the credentials", "check user and password");
+                return advised("the server refused the credentials", "check user and password");
             }
             Self::Connect(failure) | Self::MailTls(failure) => failure.short_reason(),
             Self::BrokenConnection => {

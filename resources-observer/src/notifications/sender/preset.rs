@@ -174,7 +174,7 @@ impl Preset {
         if let Some(request) = corrected.and_then(|corrected| self.request(&corrected)) {
             response = self.fetch(request).await?;
         }
-        self.service.classify(&self.endpoint, self.spec.refusals, response)
+        self.service.classify(&self.endpoint, self.spec.known_errors, response)
     }
 
     async fn fetch(&self, request: Request) -> Result<HttpResponse, SendError> {

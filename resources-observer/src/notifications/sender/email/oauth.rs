@@ -16,7 +16,7 @@ use url::{Host, Url};
 
 use crate::notifications::secret::{Hidden, Secrets};
 use crate::notifications::sender::endpoint::{Access, Endpoint, HttpResponse};
-use crate::notifications::sender::error::Refusals;
+use crate::notifications::sender::error::KnownErrors;
 use crate::notifications::sender::{FailureKind, Retry, SendError};
 use crate::notifications::values::HttpUrl;
 
@@ -28,7 +28,7 @@ const MICROSOFT: (&str, &str) =
 const USUAL_LIFETIME_S: u64 = 300;
 
 /// The errors of a token endpoint (RFC 6749, section 5.2).
-const REFUSALS: Refusals = &[
+const KNOWN_ERRORS: KnownErrors = &[
     ("invalid_client", Retry::Later, "the OAuth client secret is wrong or has expired"),
     ("unauthorized_client", Retry::Later, "check client_id, and the tenant in token_url"),
     ("invalid_scope", Retry::Later, "the OAuth provider does not grant this scope"),
@@ -119,7 +119,7 @@ impl OAuth {
         }
         if !response.status.is_success() {
             let error = self.endpoint.error_from(&response, response.retry());
-            return Err(error.explained(REFUSALS, |code| response.reports(code)));
+            return Err(error.explained(KNOWN_ERRORS, |code| response.reports(code)));
         }
         // The error does not quote this response, as it may hold a token under another name than
         // `access_token`.

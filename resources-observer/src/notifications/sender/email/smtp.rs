@@ -17,7 +17,7 @@ use serde::Deserialize;
 use tokio::net::lookup_host;
 use tokio::time::timeout;
 
-use super::refusal::{about_content, about_greeting, about_login, about_recipient, about_sender};
+use super::error::{about_content, about_greeting, about_login, about_recipient, about_sender};
 use crate::notifications::secret::Secrets;
 use crate::notifications::sender::{ConnectFailure, FailureKind, SendError, one_line};
 

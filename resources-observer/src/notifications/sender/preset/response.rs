@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::service::Service;
 use crate::notifications::sender::endpoint::{Endpoint, HttpResponse};
-use crate::notifications::sender::error::Refusals;
+use crate::notifications::sender::error::KnownErrors;
 use crate::notifications::sender::{FailureKind, Retry, SendError, Sent};
 
 impl dyn Service {
@@ -16,7 +16,7 @@ impl dyn Service {
     pub(super) fn classify(
         &self,
         endpoint: &Endpoint,
-        known: Refusals,
+        known: KnownErrors,
         mut response: HttpResponse,
     ) -> Result<Sent, SendError> {
         if response.status.is_success() {

@@ -16,7 +16,7 @@ use super::request::{MaxLength, Request, RequestInput};
 use crate::notifications::notification::Notification;
 use crate::notifications::sender::Retry;
 use crate::notifications::sender::endpoint::HttpResponse;
-use crate::notifications::sender::error::Refusals;
+use crate::notifications::sender::error::KnownErrors;
 use crate::notifications::values::read;
 
 type Read = fn(Spanned<DeValue<'_>>) -> Result<Box<dyn Service>, SpannedError>;
@@ -46,7 +46,7 @@ pub(super) struct ServiceSpec {
     pub(super) resend_every: Option<Duration>,
     pub(super) priorities: Option<Scale>,
     /// `HttpResponse::reports` says how their codes are found in a response.
-    pub(super) refusals: Refusals,
+    pub(super) known_errors: KnownErrors,
 }
 
 impl ServiceSpec {
@@ -65,7 +65,7 @@ impl ServiceSpec {
             keeps_incidents_open: false,
             resend_every: None,
             priorities: None,
-            refusals: &[],
+            known_errors: &[],
         }
     }
 }

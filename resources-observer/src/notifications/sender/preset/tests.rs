@@ -49,7 +49,7 @@ fn response(status: u16, headers: &[(&'static str, &str)], body: &str) -> HttpRe
 }
 
 fn classified(preset: &Preset, response: HttpResponse) -> Result<Sent, SendError> {
-    preset.service.classify(&preset.endpoint, preset.spec.refusals, response)
+    preset.service.classify(&preset.endpoint, preset.spec.known_errors, response)
 }
 
 #[test]

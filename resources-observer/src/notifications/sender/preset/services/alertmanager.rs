@@ -16,7 +16,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     opens_incidents: true,
     resend_every: Some(Duration::from_secs(60)),
     priorities: Some(Scale::SEVERITY),
-    refusals: &[
+    known_errors: &[
         ("no org id", Later, "name the tenant in headers, as X-Scope-OrgID"),
         ("401|403", Later, "check the credentials in url or headers"),
         ("404", Later, "check url, which must include Alertmanager's route prefix"),

@@ -18,7 +18,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     max_length: MaxLength::Characters(2_000),
     per_minute: 30,
     priorities: Some(Scale::CHAT),
-    refusals: &[
+    known_errors: &[
         ("10015|50027", Never, "the webhook was deleted or its URL is incomplete; copy a new one"),
         ("10003", Never, "the channel or thread does not exist; check thread_id in url"),
         ("220001", Never, "the channel is a forum; add ?thread_id= with the ID of a post to url"),

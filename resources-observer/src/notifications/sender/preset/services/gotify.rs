@@ -8,7 +8,11 @@ use super::{Later, Request, RequestInput, Scale, Service, ServiceSpec, Token, jo
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["message"],
     priorities: Some(Scale { numbers: Some(0..=10), words: &[], allowed: "0 to 10" }),
-    refusals: &[("401|403", Later, "check the token; it must be an application's, not a client's")],
+    known_errors: &[(
+        "401|403",
+        Later,
+        "check the token; it must be an application's, not a client's",
+    )],
     ..ServiceSpec::of::<Gotify>()
 };
 

@@ -12,7 +12,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["_matrix/*/*/*/*/*/*/*"],
     per_minute: 12,
     priorities: Some(Scale::CHAT),
-    refusals: &[
+    known_errors: &[
         (
             "M_UNKNOWN_TOKEN",
             Later,

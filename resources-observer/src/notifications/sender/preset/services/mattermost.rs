@@ -13,7 +13,7 @@ use crate::notifications::notification::Notification;
 /// post, even within a code block.
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     max_length: MaxLength::Bytes(3_900),
-    refusals: &[
+    known_errors: &[
         ("disabled.app_error|501", Later, "turn on incoming webhooks in the System Console"),
         ("403", Later, "the webhook's creator may not post in its channel"),
         ("404", Later, "the webhook's channel was deleted, or url is wrong"),

@@ -24,7 +24,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         words: &["min", "low", "default", "high", "max"],
         allowed: "1 to 5, or \"min\", \"low\", \"default\", \"high\" or \"max\"",
     }),
-    refusals: &[
+    known_errors: &[
         (
             "40009|40010|40401",
             Later,

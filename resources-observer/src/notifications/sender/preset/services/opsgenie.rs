@@ -24,7 +24,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         words: &["P1", "P2", "P3", "P4", "P5"],
         allowed: "\"P1\" to \"P5\"",
     }),
-    refusals: &[
+    known_errors: &[
         ("401|Key format", Later, "check the key of the API integration, and the region in url"),
         ("402", Later, "the account's plan does not include this integration"),
         ("403", Later, "turn the integration on, and let it create and update alerts"),

@@ -18,7 +18,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     opens_incidents: true,
     keeps_incidents_open: true,
     priorities: Some(Scale::SEVERITY),
-    refusals: &[(
+    known_errors: &[(
         "routing key|routing_key",
         Later,
         "use the key of an Events API v2 integration, and its region in url",

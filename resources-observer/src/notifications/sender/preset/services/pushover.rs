@@ -21,7 +21,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         words: &["lowest", "low", "normal", "high", "emergency"],
         allowed: "-2 to 2, or \"lowest\", \"low\", \"normal\", \"high\" or \"emergency\"",
     }),
-    refusals: &[
+    known_errors: &[
         (r#""token":"invalid""#, Never, "token is not an application's API token; copy it again"),
         (
             r#""user":"invalid""#,

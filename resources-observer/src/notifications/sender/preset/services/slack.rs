@@ -8,7 +8,7 @@ use crate::notifications::notification::Notification;
 
 pub(super) const SPEC: ServiceSpec = ServiceSpec {
     max_length: MaxLength::Characters(4_000),
-    refusals: &[
+    known_errors: &[
         ("channel_is_archived", Never, "the Slack channel is archived; unarchive it"),
         (
             "channel_not_found|user_not_found",

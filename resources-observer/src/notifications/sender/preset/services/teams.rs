@@ -13,7 +13,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     // The whole card may have 28 KB, and each line adds about 80 bytes of JSON.
     max_length: MaxLength::Bytes(6_000),
     per_minute: 30,
-    refusals: &[
+    known_errors: &[
         (
             "WorkflowTriggerIsNotEnabled",
             Later,

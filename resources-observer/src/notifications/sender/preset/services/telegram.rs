@@ -18,7 +18,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     max_length: MaxLength::Characters(4_096),
     per_minute: 20,
     priorities: Some(Scale::CHAT),
-    refusals: &[
+    known_errors: &[
         ("401|404", Later, "the bot token is wrong or revoked; ask @BotFather for it"),
         (
             "chat not found",

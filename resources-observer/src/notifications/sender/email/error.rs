@@ -4,7 +4,7 @@
 use lettre::transport::smtp::Error;
 
 use crate::notifications::sender::Retry::{Later, Never, WithFewerAlerts};
-use crate::notifications::sender::error::Refusals;
+use crate::notifications::sender::error::KnownErrors;
 use crate::notifications::sender::{ConnectFailure, FailureKind, Retry, SendError};
 
 /// The codes with which `RCPT` refuses the address itself. Other codes are about the credentials or
@@ -12,11 +12,11 @@ use crate::notifications::sender::{ConnectFailure, FailureKind, Retry, SendError
 const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
 
 /// The codes with which `RCPT` says that the address does not exist.
-const NO_RECIPIENT: Refusals =
+const NO_RECIPIENT: KnownErrors =
     &[("5.1.1|5.1.2|5.1.3|5.1.10", Never, "the recipient does not exist; check to")];
 
 /// The codes that mean the same at every step, including those of Gmail and Microsoft 365.
-const REFUSALS: Refusals = &[
+const KNOWN_ERRORS: KnownErrors = &[
     ("5.1.7|5.1.8|5.7.60|5.2.252", Later, "the account may not use this sender; check from"),
     ("4.2.2|5.2.2", Later, "the mailbox is full"),
     ("5.2.3|5.3.4", WithFewerAlerts, "the message is too large; lower list"),
@@ -35,7 +35,7 @@ fn explained(error: &Error, retry: Retry, advice: &'static str) -> SendError {
     let advice =
         if error.is_permanent() { advice } else { "it is busy or greylisting; try again later" };
     SendError { retry, advice: Some(advice), ..failure }
-        .explained(REFUSALS, |code| code == status || Some(code) == enhanced.as_deref())
+        .explained(KNOWN_ERRORS, |code| code == status || Some(code) == enhanced.as_deref())
 }
 
 /// The first word of the server's text, where an enhanced status code stands.
