@@ -21,6 +21,7 @@ use tokio::time::Instant;
 use self::startup::Startup;
 use super::config::Config;
 use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
+use super::hub_certificates::CertificateProblem;
 use super::notifier::Notifier;
 use super::{ActiveConfig, Channels};
 use crate::broker::BrokerState;
@@ -54,7 +55,7 @@ pub(super) struct HubHealth<'a> {
     /// The disk that holds the state.
     pub(super) disk: Option<Disk>,
     /// What is wrong with the hub's certificates.
-    pub(super) certificates: Option<&'a str>,
+    pub(super) certificates: Option<&'a CertificateProblem>,
 }
 
 /// The part of a heartbeat that comes from the engine and the notifier.

@@ -1,85 +1,82 @@
-//! Watches whether the hub's certificates are about to expire or not yet valid, so that hosts
-//! cannot connect.
+//! Watches whether the hub's certificates are unreadable, expired, about to expire or not yet
+//! valid, so that hosts cannot connect.
 
 use std::path::PathBuf;
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
+use resources_model::{remedy, time_text};
 use resources_service::hub_layout::RENEWAL_OVERDUE;
 use resources_service::trust::validities_ms;
 
 /// How often the file is read, and so how long a renewal may take to clear the alert.
 const READ_EVERY_MS: u64 = 60_000;
 
-const NOT_YET_VALID: &str = "a certificate is not yet valid by the hub's clock; check the clock, \
-                             and run `resources certificate renew` on the hub";
+/// The directory of the broker's certificate, beside the file. Every hub that has issued
+/// certificates has it.
+const BROKER_DIR: &str = "broker";
+
+/// What is wrong with the hub's certificates.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct CertificateProblem {
+    /// The cause and the remedy.
+    pub(super) note: String,
+    /// Such as "has expired". `None` while a certificate is only about to expire.
+    pub(super) failure: Option<&'static str>,
+}
 
 /// Reads the file that lists the certificates that the hub has issued.
 #[derive(Debug)]
 pub(super) struct HubCertificates {
     file: PathBuf,
+    /// Whether this host was ever seen to have issued certificates.
+    has_issued: bool,
     read_ms: Option<u64>,
-    problem: Option<String>,
+    problem: Option<CertificateProblem>,
 }
 
 impl HubCertificates {
-    /// The `file` may be missing, as it is on a host that is not a hub. No problem is reported in
-    /// that case.
+    /// The `file` may be missing on a host that has issued no certificates.
     pub(super) fn new(file: impl Into<PathBuf>) -> Self {
-        Self { file: file.into(), read_ms: None, problem: None }
+        Self { file: file.into(), has_issued: false, read_ms: None, problem: None }
     }
 
-    /// If a renewal is overdue, says when the first certificate expires and what to do.
-    pub(super) fn problem(&mut self, now_ms: u64) -> Option<&str> {
+    pub(super) fn problem(&mut self, now_ms: u64) -> Option<&CertificateProblem> {
         if self.read_ms.is_none_or(|read_ms| read_ms.abs_diff(now_ms) >= READ_EVERY_MS) {
             self.read_ms = Some(now_ms);
-            let pem = std::fs::read(&self.file).unwrap_or_default();
-            let is_overdue = |end_ms: &u64| {
-                Duration::from_millis(end_ms.saturating_sub(now_ms)) < RENEWAL_OVERDUE
-            };
-            let first_end_ms = validities_ms(&pem).map(|validity| validity.end).min();
-            let is_early = validities_ms(&pem).any(|validity| now_ms < validity.start);
-            let early = is_early.then(|| NOT_YET_VALID.to_owned());
-            self.problem = early.or_else(|| first_end_ms.filter(is_overdue).map(describe));
+            self.has_issued |= self.file.exists() || self.file.with_file_name(BROKER_DIR).exists();
+            self.problem = self.find_problem(now_ms).filter(|_| self.has_issued);
         }
-        self.problem.as_deref()
+        self.problem.as_ref()
     }
-}
 
-fn describe(end_ms: u64) -> String {
-    let end = humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_millis(end_ms));
-    format!(
-        "automatic renewal has stopped, and hosts cannot connect after {end:.10}; run `resources \
-         certificate renew` on the hub",
-        end = end.to_string()
-    )
+    fn find_problem(&self, now_ms: u64) -> Option<CertificateProblem> {
+        let pem = std::fs::read_to_string(&self.file).unwrap_or_default();
+        let all: Vec<_> = validities_ms(pem.as_bytes()).collect();
+        let is_whole = all.len() == pem.matches("-----BEGIN").count();
+        let date = |at_ms: u64| format!("{:.10}", time_text::in_table(at_ms / 1_000));
+        let (failure, cause) = match all.iter().map(|it| it.end).min().filter(|_| is_whole) {
+            None => {
+                let cause = format!("{} is missing, unreadable or damaged", self.file.display());
+                (Some("cannot be read"), cause)
+            }
+            Some(_) if all.iter().any(|validity| now_ms < validity.start) => {
+                let cause = "a certificate is not yet valid by the hub's clock, which may be wrong";
+                (Some("is not yet valid"), cause.to_owned())
+            }
+            Some(end_ms) if end_ms <= now_ms => (
+                Some("has expired"),
+                format!("it expired on {}, so hosts cannot connect", date(end_ms)),
+            ),
+            Some(end_ms) if Duration::from_millis(end_ms - now_ms) < RENEWAL_OVERDUE => {
+                let stopped = "automatic renewal has stopped, and hosts cannot connect after";
+                (None, format!("{stopped} {}", date(end_ms)))
+            }
+            Some(_) => return None,
+        };
+        let note = remedy::join(&cause, "run `resources certificate renew` on the hub");
+        Some(CertificateProblem { note, failure })
+    }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_first_certificate_to_expire_is_a_problem_for_its_last_two_weeks_until_it_is_renewed() {
-        const DAY_MS: u64 = 24 * 3_600_000;
-        const START_OF_2030_MS: u64 = 1_893_456_000_000;
-        let expiring = |year| {
-            let mut params = rcgen::CertificateParams::new(["hub".to_owned()]).unwrap();
-            params.not_after = rcgen::date_time_ymd(year, 1, 1);
-            params.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap().pem()
-        };
-        let dir = tempfile::tempdir().unwrap();
-        let file = dir.path().join("issued.pem");
-        let mut certificates = HubCertificates::new(&file);
-        assert_eq!(certificates.problem(START_OF_2030_MS), None, "this is no hub");
-
-        std::fs::write(&file, expiring(2031) + &expiring(2030)).unwrap();
-        assert_eq!(certificates.problem(START_OF_2030_MS - 15 * DAY_MS), None);
-        for now_ms in [START_OF_2030_MS - 13 * DAY_MS, START_OF_2030_MS + DAY_MS] {
-            let problem = certificates.problem(now_ms).unwrap();
-            assert!(problem.contains("after 2030-01-01; run"), "{problem}");
-        }
-        std::fs::write(&file, expiring(2031)).unwrap();
-        assert_eq!(certificates.problem(START_OF_2030_MS + DAY_MS + READ_EVERY_MS), None);
-        assert_eq!(certificates.problem(0), Some(NOT_YET_VALID));
-    }
-}
+mod tests;

@@ -48,6 +48,7 @@ pub(crate) use self::store::REPAIR;
 use self::store::{HubState, Restored, Store};
 use super::config::Config;
 use super::delivery::{FailedAttempt, Undelivered};
+use super::hub_certificates::CertificateProblem;
 use super::metrics::SKIPPED_SILENCES;
 use super::outbox::InFlight;
 use super::triage::{NotifiedAlert, Triage};
@@ -346,7 +347,11 @@ impl Notifier {
         self.announce(alert, now_ms);
     }
 
-    pub(super) fn evaluate_certificates(&mut self, problem: Option<&str>, now_ms: u64) {
+    pub(super) fn evaluate_certificates(
+        &mut self,
+        problem: Option<&CertificateProblem>,
+        now_ms: u64,
+    ) {
         let alert = self.hub.alerts.evaluate_certificates(problem, now_ms);
         self.announce(alert, now_ms);
     }

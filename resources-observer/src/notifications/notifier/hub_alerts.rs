@@ -17,6 +17,7 @@ use super::receivers::Receivers;
 use super::status::as_note;
 use crate::broker::BrokerState;
 use crate::notifications::config::Config;
+use crate::notifications::hub_certificates::CertificateProblem;
 use crate::notifications::triage::{Episodes, Triage};
 
 /// The prefix of the ids of these alerts. When the engine takes over alerts from the stream after a
@@ -45,6 +46,14 @@ struct Cause<'a> {
 impl<'a> Cause<'a> {
     const fn of(note: &'a str) -> Self {
         Self { note, problem: None }
+    }
+
+    fn describe(self, alert: &mut AlertMessage) {
+        alert.note = Some(as_note(self.note)).filter(|note| !note.is_empty());
+        alert.item = None;
+        if let Some(problem) = self.problem {
+            alert.item.insert(Box::<AlertItem>::default()).problem = Some(problem.into());
+        }
     }
 }
 
@@ -173,13 +182,28 @@ impl HubAlerts {
         self.evaluate(AlertMessage::HUB_DATABASE, cause, cause.is_some(), now_ms)
     }
 
-    /// Raises or clears the alert about the hub's certificates.
+    /// Raises or clears the alert about the hub's certificates. Notifies again when the problem
+    /// changes, as when a certificate that was about to expire has expired.
     pub(super) fn evaluate_certificates(
         &mut self,
-        problem: Option<&str>,
+        problem: Option<&CertificateProblem>,
         now_ms: u64,
     ) -> Option<AlertMessage> {
-        let cause = problem.map(Cause::of);
+        let cause = problem.map(|it| Cause { note: &it.note, problem: it.failure });
+        let mut raised = self.raised.iter_mut();
+        let raised = raised.find(|alert| AlertSubject::of(alert) == AlertSubject::HubCertificate);
+        if let Some((alert, cause)) = raised.zip(cause)
+            && alert.note != Some(as_note(cause.note))
+        {
+            cause.describe(alert);
+            (alert.repeat, alert.timestamp_ms) = (Some(alert.repeat.unwrap_or(0) + 1), now_ms);
+            let progress = alert.progress.get_or_insert_default();
+            progress.revision += 1;
+            progress.worse_revision =
+                cause.problem.map(|_| progress.revision).or(progress.worse_revision);
+            self.has_changes = true;
+            return Some(alert.clone());
+        }
         self.evaluate(AlertMessage::HUB_CERTIFICATE, cause, cause.is_some(), now_ms)
     }
 
@@ -255,10 +279,7 @@ impl HubAlerts {
             since_ms: since_ms.min(now_ms),
             timestamp_ms: now_ms,
         });
-        alert.note = Some(as_note(cause.note)).filter(|note| !note.is_empty());
-        if let Some(problem) = cause.problem {
-            alert.item.insert(Box::<AlertItem>::default()).problem = Some(problem.into());
-        }
+        cause.describe(&mut alert);
         self.raised.push(alert.clone());
         self.has_changes = true;
         alert

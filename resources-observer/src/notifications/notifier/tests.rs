@@ -316,11 +316,13 @@ fn people_are_notified_of_the_hubs_disk_before_the_broker_blocks_and_of_damage()
 }
 
 #[test]
-fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
+fn an_expiring_certificate_of_the_hub_notifies_once_and_again_when_it_has_expired() {
     let dir = tempfile::tempdir().unwrap();
-    let notified = |problem| -> String {
+    let notified = |note: Option<&str>| -> String {
         let mut notifier = open(&dir.path().join("reactions.sqlite"), RULES);
-        notifier.evaluate_certificates(problem, 1_000);
+        let failure = note.filter(|note| *note == "it expired").map(|_| "has expired");
+        let problem = note.map(|note| CertificateProblem { note: note.to_owned(), failure });
+        notifier.evaluate_certificates(problem.as_ref(), 1_000);
         notifier.tick(1_000);
         let mut texts = String::new();
         for (receiver, outgoing) in notifier.take_notifications() {
@@ -336,6 +338,9 @@ fn an_expiring_certificate_of_the_hub_notifies_once_also_over_a_restart() {
         "{warning}"
     );
     assert_eq!(notified(Some("renew it")), "");
+    let expired = notified(Some("it expired"));
+    assert!(expired.contains("it expired"), "{expired}");
+    assert_eq!(notified(Some("it expired")), "");
     assert!(notified(None).contains("certificate no longer needs renewal"));
 }
 

@@ -14,6 +14,11 @@ it.each<[Pick<AlertEntry, 'kind'> & Partial<AlertEntry>, string, string]>([
   [{ kind: 'failed', resource: 'list:ups' }, 'Unknown', 'warning'],
   [{ kind: 'failed', resource: 'hub-disk' }, 'Critical', 'bad'],
   [{ kind: 'failed', resource: 'hub-certificate' }, 'Expiring', 'bad'],
+  [
+    { kind: 'failed', resource: 'hub-certificate', item: { problem: 'has expired' } },
+    'Failed',
+    'bad',
+  ],
   [{ kind: 'missing', resource: 'event:backup' }, 'Overdue', 'bad'],
   [{ kind: 'silent' }, 'Offline', 'bad'],
   [{ kind: 'pipeline' }, 'Down', 'bad'],

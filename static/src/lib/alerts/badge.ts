@@ -32,12 +32,12 @@ export function badgeOf(alert: AlertEntry): AlertBadge {
   return { label: exactWord(alert, tone) ?? STATUS_NAMES[status], tone };
 }
 
-function exactWord({ kind, resource = '' }: AlertEntry, tone: Tone): string | undefined {
+function exactWord({ kind, resource = '', item }: AlertEntry, tone: Tone): string | undefined {
   const [family] = partsOf(resource);
   if (kind === 'pipeline') return 'Down';
   if (kind === 'missing') return 'Overdue';
   if (kind !== 'failed') return undefined;
-  if (family === CERTIFICATE || family === HUB_CERTIFICATE) return 'Expiring';
+  if (family === CERTIFICATE || (family === HUB_CERTIFICATE && !item?.problem)) return 'Expiring';
   if (family === LIST) return 'Unknown';
   if (tone === 'warning' || family === SHARED_NAME || family === HUB_DISK) return undefined;
   return family === CHECK || family === CUT_OFF ? 'Down' : 'Failed';
