@@ -106,6 +106,7 @@ RUN groupadd --gid 10003 checker \
 COPY --chmod=644 deploy/packages/*.toml /etc/resources/
 COPY --from=programs /programs/ /usr/local/bin/
 USER 10001:10001
+ENV RESOURCES_HUB_IN_COMPOSE=true
 ENTRYPOINT ["resources"]
 
 

@@ -34,6 +34,9 @@ services:
       RESOURCES_HUB_ADDRESS:
       RESOURCES_HUB_BROKER_PORT: ${NATS_PORT:-4222}
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
+      # For `resources doctor`.
+      RESOURCES_LOCAL_SOCKET: /run/resources-web/api
+      RESOURCES_BASE_PATH:
     ports:
       - "${NATS_BIND:-0.0.0.0}:${NATS_PORT:-4222}:4222"
       - "${NATS_BIND:-0.0.0.0}:5670:5670"
@@ -45,6 +48,7 @@ services:
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
+      - web-socket:/run/resources-web:ro
       - spool:/var/lib/resources-tracker
       - ./deploy/trackers:/usr/lib/resources/trackers:ro
     logging:

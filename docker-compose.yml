@@ -66,6 +66,9 @@ services:
       RESOURCES_HUB_ADDRESS:
       RESOURCES_HUB_BROKER_PORT: ${RABBITMQ_TLS_PORT:-5671}
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
+      # For `resources doctor`.
+      RESOURCES_LOCAL_SOCKET: /run/resources-web/api
+      RESOURCES_BASE_PATH:
     ports:
       - "${RABBITMQ_TLS_BIND:-0.0.0.0}:${RABBITMQ_TLS_PORT:-5671}:5671"
       - "${RABBITMQ_TLS_BIND:-0.0.0.0}:5670:5670"
@@ -77,6 +80,7 @@ services:
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
+      - web-socket:/run/resources-web:ro
       # Gives the files of an older version's tracker to its present user.
       - spool:/var/lib/resources-tracker
       # Filled by the service `trackers`.
@@ -156,6 +160,7 @@ services:
       RESOURCES_HISTORY: /var/lib/resources/history.sqlite
       RESOURCES_USERS: /var/lib/resources/users.sqlite
       RESOURCES_LISTEN: 0.0.0.0:8888
+      RESOURCES_LOCAL_SOCKET: /run/resources-web/api
       # Every client is remote to a container. The published address below decides who can reach the
       # dashboard.
       RESOURCES_ALLOW_REMOTE: "true"
@@ -202,6 +207,7 @@ services:
       - settings-rules:/etc/resources/settings/rules
       - settings-status:/etc/resources/settings/status
       - history:/var/lib/resources
+      - web-socket:/run/resources-web
     ports:
       - "${RESOURCES_WEB_BIND:-127.0.0.1}:${RESOURCES_WEB_PORT:-8888}:8888"
 
@@ -399,6 +405,9 @@ volumes:
   machines:
   nats-logins:
   history:
+  # The web server's socket, on which root in the broker's container reads the API without a token.
+  web-socket:
+    driver_opts: { type: tmpfs, device: tmpfs, o: "size=64k,mode=0700,uid=10001,gid=10001" }
   alerts:
   inspector:
   # The checker rewrites its results every 10 s, which would wear out a disk.

@@ -48,6 +48,10 @@ fingerprint=$(printed_after 'SHA-256 ')
 [ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'
 refused on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
 expect 'error: 401'
+quiet anna 'docker compose exec -T rabbitmq resources doctor || true'
+expect 'is ready and connected'
+refused anna 'docker compose exec -T rabbitmq resources user add eve --role admin' <<<'correct horse'
+expect 'docker compose exec resources-web resources user add eve'
 anna 'docker compose exec -T rabbitmq cat /etc/resources/tls/authority.pem' >"$machines/authority.pem"
 quiet openssl x509 -noout -fingerprint -sha256 -in "$machines/authority.pem"
 printed "=$fingerprint\$" || fail 'the fingerprint is not that of the certificate authority'

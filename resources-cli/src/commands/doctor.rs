@@ -81,6 +81,12 @@ pub(crate) async fn run(args: DoctorArgs, stop: CancellationToken) -> Result<(),
         let web = web::client(web, unit, &args.token, &mut findings).await?;
         #[cfg(unix)]
         let web = web.or(services::check_all_in_one(&mut findings).await);
+        let web = web.or_else(|| web::compose_client(&mut findings));
+        if web.is_none() {
+            let advice = "run this on the hub while its web server runs, with Compose in the \
+                          broker's container; or name the server with --web";
+            findings.warning("hosts", "the dashboard, history and hosts were not checked", advice);
+        }
         if let Some(web) = &web
             && web::check_sign_in(web, &mut findings).await
         {

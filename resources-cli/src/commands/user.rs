@@ -4,7 +4,7 @@ pub(super) mod password;
 
 use std::fmt::Write as _;
 use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use resources_accounts::{
@@ -13,6 +13,7 @@ use resources_accounts::{
 };
 use resources_core::service::{Failure, file_parser, now_ms};
 use resources_model::quantity::counted;
+use resources_service::hub_layout::HubLayout;
 use resources_web::{check_users_path, default_users};
 use tokio_util::sync::CancellationToken;
 use url::Url;
@@ -20,6 +21,10 @@ use url::Url;
 use self::password::PasswordArgs;
 use crate::http::parse_base;
 use crate::output::{json_line, print, printable, time};
+
+/// Where the Compose service `hub` sees the users file. In the web server's own container,
+/// `RESOURCES_USERS` names it, and the other containers do not have it.
+const MOUNTED_USERS: &str = "/var/lib/resources-web/users.sqlite";
 
 /// Manage users, access links and API tokens.
 ///
@@ -164,6 +169,16 @@ pub(super) fn parse_name(text: &str) -> Result<String, &'static str> {
 pub(crate) async fn run(args: UserArgs, stop: CancellationToken) -> Result<(), Failure> {
     let path = match args.users {
         Some(path) => path,
+        None if HubLayout::detect() == Some(HubLayout::Compose)
+            && !Path::new(MOUNTED_USERS).exists() =>
+        {
+            let arguments: Vec<_> = std::env::args().skip(1).collect();
+            return Err(settings_failure!(
+                "this container has no access to the dashboard's users; run `docker compose exec \
+                 resources-web resources {}`",
+                arguments.join(" ")
+            ));
+        }
         None => default_users()?,
     };
     check_users_path(&path)?;

@@ -16,7 +16,10 @@ use resources_web::{Server, WebArgs};
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
 
-use crate::support::{Broker, errors, must_fit_nats, over_both_brokers, redirecting_server, run};
+use crate::support::{
+    Broker, Running, ended, errors, must_fit_nats, over_both_brokers, redirecting_server,
+    resources, run,
+};
 
 over_both_brokers! {
     an_installation_is_checked_from_its_first_start_on
@@ -209,6 +212,37 @@ async fn an_unreachable_broker_and_server_are_one_line_each() {
     assert!(errors(&output).contains("found 2 problems"), "{}", errors(&output));
     assert_eq!(lines.lines().count(), 2, "{lines}");
     assert!(lines.lines().all(|line| line.starts_with("wrong ")) && !lines.contains("hunter2"));
+}
+
+#[tokio::test]
+async fn in_compose_the_web_server_is_checked_through_its_socket_or_named_as_unchecked() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let socket = dir.path().join("api");
+    let socket = socket.to_str().expect("UTF-8");
+    let shared = [("RESOURCES_LOCAL_SOCKET", socket), ("RESOURCES_BASE_PATH", "/monitor")];
+    let compose = [&shared[..], &[("RESOURCES_HUB_IN_COMPOSE", "true")]].concat();
+    let diagnose = async |variables: &[(&str, &str)]| -> Value {
+        let mut doctor = resources(&["doctor", "--json", "--broker-url", "amqp://127.0.0.1:1/"]);
+        let output = ended(doctor.envs(variables.to_vec()).spawn().expect("it starts")).await;
+        serde_json::from_slice(&output.stdout).expect("a report")
+    };
+    for (variables, advice) in [(&[][..], "--web"), (&compose[2..], "broker's container")] {
+        let (status, text) = finding(&diagnose(variables).await, "hosts");
+        assert!(
+            status == "warning" && text.contains("not checked") && text.contains(advice),
+            "{text}"
+        );
+    }
+    assert_eq!(finding(&diagnose(&compose).await, "web").0, "wrong");
+
+    let hub = Running::spawn(resources(&["up", "--listen=127.0.0.1:0"]).envs(shared));
+    eventually("the web server and its host are seen", async || {
+        let report = diagnose(&compose).await;
+        finding(&report, "web").0 == "ok"
+            && finding(&report, "hosts").1.contains("1 host is online")
+    })
+    .await;
+    hub.terminate().await;
 }
 
 #[tokio::test]

@@ -135,3 +135,14 @@ async fn a_lost_2fa_device_can_be_reset() {
         "{error}"
     );
 }
+
+#[tokio::test]
+async fn another_container_of_compose_names_the_right_command_and_writes_nothing() {
+    let home = tempfile::tempdir().expect("a directory");
+    let mut command = resources(&["user", "add", "anna", "--role", "admin"]);
+    command.env("RESOURCES_HUB_IN_COMPOSE", "true").env("HOME", home.path());
+    let output = ended(command.spawn().expect("it starts")).await;
+    let right = "docker compose exec resources-web resources user add anna --role admin";
+    assert!(output.status.code() == Some(2) && errors(&output).contains(right), "{output:?}");
+    assert_eq!(home.path().read_dir().expect("it is readable").count(), 0);
+}

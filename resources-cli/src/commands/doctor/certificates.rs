@@ -65,10 +65,16 @@ fn chain_validity_ms(pem: &[u8]) -> Option<Range<u64>> {
 }
 
 /// Checks the validity of `file`, normally [`HUB_CERTIFICATE`], and of the dashboard's and the CA's
-/// certificates beside it. Only root on a hub can read it, so this does nothing elsewhere.
+/// certificates beside it. Does nothing on a host that has issued no certificates.
 pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) {
     let read = |file: &Path| chain_validity_ms(&std::fs::read(file).ok()?);
-    let Some(validity_ms) = read(file) else { return };
+    let Some(validity_ms) = read(file) else {
+        if file.parent().is_some_and(Path::exists) {
+            let text = format!("{} is missing, unreadable or damaged", file.display());
+            findings.warning("certificate", text, &format!("run this as root, or {RENEW}"));
+        }
+        return;
+    };
     check_validity("the hub's certificate for other hosts", validity_ms, now_ms, findings);
     for (name, path) in [
         ("the hub's certificate for the dashboard", "../page/certificate.pem"),

@@ -57,6 +57,9 @@ struct Host {
     /// Whether the observer has raised the alert that the host is offline.
     #[serde(rename = "silent", default)]
     offline: bool,
+    /// Whether the host is often switched off, and is off now.
+    #[serde(default)]
+    off: bool,
     #[serde(default)]
     unreadable: Vec<Unreadable>,
     tracker: Option<Tracker>,
@@ -105,8 +108,14 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         findings.warning("hosts", "no host has reported to the web server", "start a tracker");
         return;
     }
-    let (absent, sending): (Vec<&Host>, Vec<&Host>) =
-        hosts.iter().partition(|host| host.offline || host.is_late(*server_time_ms));
+    let off: Vec<&str> = hosts.iter().filter(|host| host.off).map(|host| &*host.host).collect();
+    if !off.is_empty() {
+        findings.ok("hosts", format!("off, and marked as often switched off: {}", list_some(&off)));
+    }
+    let (absent, sending): (Vec<&Host>, Vec<&Host>) = hosts
+        .iter()
+        .filter(|host| !host.off)
+        .partition(|host| host.offline || host.is_late(*server_time_ms));
     if sending.is_empty() {
         let text = format!("no host is reporting ({} known)", hosts.len());
         findings.warning(
@@ -117,7 +126,8 @@ pub(super) fn check(hosts: &Hosts, connections: &Connections, findings: &mut Fin
         return;
     }
     if absent.is_empty() {
-        findings.ok("hosts", format!("{} online", all_are(hosts.len(), "host")));
+        let noun = if off.is_empty() { "host" } else { "other host" };
+        findings.ok("hosts", format!("{} online", all_are(sending.len(), noun)));
     }
     for host in &absent {
         let seconds = server_time_ms.saturating_sub(host.received_ms) / 1_000;

@@ -6,8 +6,6 @@ use std::path::{Path, PathBuf};
 use resources_core::service::{Unit, check_health, read_config_errors};
 use resources_model::checks;
 use resources_model::contract::List;
-#[cfg(unix)]
-use resources_web::BasePath;
 use tokio::process::Command;
 
 use super::findings::Findings;
@@ -131,9 +129,7 @@ pub(super) async fn check_all_in_one(findings: &mut Findings) -> Option<ApiClien
             check_checker_list(&list, findings);
         }
     }
-    let base_path = std::env::var("RESOURCES_BASE_PATH").ok();
-    let base_path = base_path.and_then(|path| BasePath::parse(&path).ok());
-    all_in_one::web_client(&base_path.map_or_else(|| "/".to_owned(), |path| path.to_string()))
+    all_in_one::web_client(&super::web::container_base_path())
 }
 
 #[cfg(test)]

@@ -9,6 +9,7 @@ use resources_core::service::{Failure, Unit, now_ms};
 use resources_model::contract::AlertMessage;
 use resources_model::remedy;
 use resources_model::text::parse_listen_address;
+use resources_service::hub_layout::HubLayout;
 use resources_web::BasePath;
 use resources_web::protocol::{AlertList, ApiErrorCode, Login, LoginState};
 use serde::de::IgnoredAny;
@@ -107,6 +108,26 @@ pub(super) async fn client(
         certificates::check_presented("the web server's certificate", &der, now_ms(), findings);
     }
     Ok(Some(by_socket))
+}
+
+/// The web server's base path, from this container's environment.
+pub(super) fn container_base_path() -> String {
+    let base_path = BasePath::parse(&std::env::var("RESOURCES_BASE_PATH").unwrap_or_default());
+    base_path.map_or_else(|_| "/".to_owned(), |path| path.to_string())
+}
+
+/// Returns a client for the web server of Docker Compose, which shares its socket with the broker's
+/// container.
+pub(super) fn compose_client(findings: &mut Findings) -> Option<ApiClient> {
+    HubLayout::detect().filter(|layout| *layout == HubLayout::Compose)?;
+    let socket = std::env::var_os("RESOURCES_LOCAL_SOCKET")?;
+    let base = parse_base(&format!("http://localhost{}", container_base_path())).ok()?;
+    let client = ApiClient::over_socket(base, socket.as_ref());
+    if client.is_none() {
+        let text = format!("resources-web does not respond at {}", socket.display());
+        findings.wrong("web", text, "see `docker compose logs resources-web`");
+    }
+    client
 }
 
 /// Checks whether the web server requires sign-in. Returns `false` if nobody can use the server, in

@@ -21,10 +21,14 @@ fn a_certificate_is_to_be_renewed_in_its_last_two_weeks() {
 #[test]
 fn on_a_hub_the_certificate_for_other_hosts_is_checked() {
     let dir = tempfile::tempdir().unwrap();
-    let file = dir.path().join("certificate.pem");
+    let file = dir.path().join("broker/certificate.pem");
     let mut findings = Findings::default();
     check_hub_file(&file, 0, &mut findings);
     assert!(findings.all().is_empty(), "this is no hub");
+    std::fs::create_dir(dir.path().join("broker")).unwrap();
+    check_hub_file(&file, 0, &mut findings);
+    assert!(findings.has(|found| found.status != Status::Ok && found.text.contains("is missing")));
+    findings.remove("certificate");
     let made = rcgen::generate_simple_self_signed(["hub".to_owned()]).unwrap();
     std::fs::write(&file, made.cert.pem()).unwrap();
     check_hub_file(&file, u64::MAX, &mut findings);

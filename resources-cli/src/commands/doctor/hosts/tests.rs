@@ -149,3 +149,12 @@ fn outdated_trackers_are_a_warning_with_the_command_of_this_hub() {
     let with_script = lines(&[current, json!({"state": "absent"})]);
     assert_eq!(with_script, "ok       trackers     1 tracker is up to date (0.3.0)\n");
 }
+
+#[test]
+fn a_host_that_is_often_switched_off_is_off_and_not_late() {
+    let mut laptop = host("laptop", HOUR_MS - 1, 1);
+    laptop["off"] = true.into();
+    let found = host_findings(&[host("nas", 500, 1), laptop]);
+    let expected = ["off, and marked as often switched off: laptop", "1 other host is online"];
+    assert_eq!(found, expected.map(|text| ("hosts", Status::Ok, text.to_owned())));
+}
