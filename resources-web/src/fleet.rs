@@ -30,7 +30,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use resources_model::contract::{AnalysedSample, Analysis, DisplayName, HostName, List};
+use resources_history::lateness::lateness_allowance_ms;
+use resources_model::contract::{
+    AnalysedSample, Analysis, DisplayName, HostName, HostSettings, List,
+};
 
 use crate::protocol::{
     Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker,
@@ -51,9 +54,9 @@ pub(crate) struct Fleet {
     table: HostTable,
     removed: Removed,
     lists: Lists,
-    /// Kept apart from the entries, because the observer may report a host's display name before
+    /// Kept apart from the entries, because the observer may report a host's settings before
     /// its first sample arrives.
-    display_names: BTreeMap<HostName, DisplayName>,
+    settings: BTreeMap<HostName, HostSettings>,
     max_hosts: usize,
     /// Increases with every change to a host.
     revision: u64,
@@ -74,7 +77,7 @@ impl Fleet {
             table: HostTable::default(),
             removed: Removed::new(),
             lists: Lists::default(),
-            display_names: BTreeMap::new(),
+            settings: BTreeMap::new(),
             max_hosts,
             revision: 0,
         }
@@ -235,6 +238,7 @@ impl Fleet {
         before_ms: u64,
         is_kept: impl Fn(&HostName) -> bool,
     ) -> usize {
+        let is_kept = |host| is_kept(host) || self.is_expected_offline(host);
         let unseen =
             self.hosts().filter(|host| host.received_ms < before_ms && !is_kept(&host.host));
         let unseen: Vec<HostName> = unseen.map(|host| host.host.clone()).collect();
@@ -253,7 +257,7 @@ impl Fleet {
             self.lists.forget(host, until_ms);
         }
         if is_removed {
-            self.display_names.remove(host);
+            self.settings.remove(host);
             self.forget(std::slice::from_ref(host));
         }
         is_removed
@@ -309,7 +313,7 @@ impl Fleet {
     pub(crate) fn take_changes(&mut self, number: u64, server_time_ms: u64) -> Changes {
         let mut changes = Changes { number, server_time_ms, ..Changes::default() };
         self.table.take_changes(&mut changes);
-        self.add_display_names(&mut changes.hosts);
+        self.add_settings(&mut changes.hosts);
         changes.items_changed = std::mem::take(&mut self.lists.have_items_changed);
         changes
     }
@@ -321,7 +325,7 @@ impl Fleet {
             Some(((index, entry.info()), entry.sent_row(index, server_time_ms)?))
         };
         let (mut hosts, rows): (Vec<_>, _) = self.table.by_name().filter_map(sent).unzip();
-        self.add_display_names(&mut hosts);
+        self.add_settings(&mut hosts);
         (hosts, rows)
     }
 
@@ -510,34 +514,56 @@ impl Fleet {
         self.lists.of_checks().map(location).collect()
     }
 
-    // Display names
+    // Settings that the observer reports
 
     pub(crate) fn display_name(&self, host: &HostName) -> Option<&str> {
-        self.display_names.get(host).map(DisplayName::as_str)
+        self.settings.get(host)?.display_name.as_ref().map(DisplayName::as_str)
     }
 
     pub(crate) fn display_names(&self) -> BTreeMap<HostName, DisplayName> {
-        self.display_names.clone()
+        let all = self.settings.iter();
+        all.filter_map(|(host, it)| Some((host.clone(), it.display_name.clone()?))).collect()
     }
 
-    /// Sets or clears the display name that the observer reported. Once `max_hosts` display names
-    /// are stored, a new name is accepted only for a host that is in the fleet.
-    pub(crate) fn set_display_name(&mut self, host: HostName, name: Option<DisplayName>) {
+    /// Applies the settings that the observer reported. Once `max_hosts` hosts have settings, further
+    /// ones are accepted only for a host that is in the fleet.
+    pub(crate) fn set_settings(&mut self, host: HostName, mut settings: HostSettings) {
+        self.dismiss(&host, std::mem::take(&mut settings.dismissed));
         let known = self.table.find_mut(host.as_str());
-        let has_capacity = known.is_some() || self.display_names.len() < self.max_hosts;
-        let before = match name.clone().filter(|_| has_capacity) {
-            Some(name) => self.display_names.insert(host, name),
-            None => self.display_names.remove(&host),
+        let has_capacity = known.is_some() || self.settings.len() < self.max_hosts;
+        let before = match has_capacity && settings != HostSettings::default() {
+            true => self.settings.insert(host, settings.clone()),
+            false => self.settings.remove(&host),
         };
-        if let Some((index, entry)) = known.filter(|_| before != name) {
+        if let Some((index, entry)) = known.filter(|_| before.unwrap_or_default() != settings) {
             entry.resend_info();
             self.table.mark_changed(index);
         }
     }
 
-    fn add_display_names(&self, hosts: &mut [(u32, Info)]) {
+    /// The hosts for which the observer has reported settings.
+    pub(crate) fn configured(&self) -> impl Iterator<Item = &HostName> {
+        self.settings.keys()
+    }
+
+    /// Whether `host` is often switched off, or is paused. Such a host is never forgotten.
+    pub(crate) fn is_expected_offline(&self, host: &HostName) -> bool {
+        self.settings.get(host).is_some_and(|settings| settings.expected_offline)
+    }
+
+    /// Whether `host` is often switched off, and is late at `now_ms`. A paused host is only paused.
+    pub(crate) fn is_off(&self, host: &HostName, now_ms: u64) -> bool {
+        let marked = self.settings.get(host).filter(|it| it.expected_offline && !it.paused);
+        let entry = marked.and_then(|_| self.table.get(host.as_str()));
+        entry.map(Entry::latest).is_some_and(|latest| {
+            now_ms.saturating_sub(latest.received_ms) > lateness_allowance_ms(latest.interval_ms)
+        })
+    }
+
+    fn add_settings(&self, hosts: &mut [(u32, Info)]) {
         for (_, info) in hosts {
             info.display_name = self.display_name(&info.host).map(Into::into);
+            info.expected_offline = self.is_expected_offline(&info.host);
         }
     }
 }

@@ -69,7 +69,7 @@ pub(crate) struct Live {
     states: States,
     /// Notified when hosts or alerts changed.
     changed: Notify,
-    /// Notified when a host that is not in the fleet got an alert.
+    /// Notified when a host that is not in the fleet got an alert, or is often switched off.
     alert_without_host: Notify,
     /// Notified when the board may have messages to publish.
     board_has_messages: Notify,
@@ -199,7 +199,7 @@ impl Live {
     }
 
     /// Forgets hosts from which nothing was received since `before_ms`, unless they have an active
-    /// alert.
+    /// alert or are often switched off.
     fn forget_unseen_since(&self, before_ms: u64) {
         let mut state = self.state();
         let State { fleet, alerts, .. } = &mut *state;
@@ -229,7 +229,11 @@ impl Live {
             let hosts: Vec<HostSnapshot> =
                 self.fleet(|fleet| fleet.current_after(after.as_ref()).take(HOSTS_READ).collect());
             after = hosts.get(HOSTS_READ - 1).map(|last| last.host.clone());
-            hosts.into_iter().for_each(&mut each);
+            let can_receive = self.blocked_reason().is_none();
+            for mut host in hosts {
+                host.is_off = can_receive && self.fleet(|it| it.is_off(&host.host, now_ms()));
+                each(host);
+            }
             if after.is_none() {
                 return;
             }
@@ -269,15 +273,17 @@ impl Live {
 
     /// Every host, sorted by name, as the body of a response.
     pub(crate) fn hosts_json(&self) -> serde_json::Result<Vec<u8>> {
+        let (can_receive, now_ms) = (self.blocked_reason().is_none(), now_ms());
         let State { fleet, alerts, .. } = &*self.state();
         let hosts = fleet.hosts().map(|host| HostWithStatus {
             host,
             display_name: fleet.display_name(host.name()),
             silent: alerts.is_offline(host.name()),
+            off: can_receive && fleet.is_off(host.name(), now_ms),
             tracker: fleet.tracker(host.name()),
         });
         serde_json::to_vec(&Hosts {
-            server_time_ms: now_ms(),
+            server_time_ms: now_ms,
             server_version: SERVER_VERSION,
             add_host_command: &self.add_host_command,
             hosts: hosts.collect(),
@@ -295,6 +301,7 @@ impl Live {
     pub(crate) fn change_alerts(&self, change: impl FnOnce(&mut Board)) {
         let mut state = self.state();
         change(&mut state.alerts);
+        let has_marked_host = state.alerts.host_settings.iter().any(|(_, it)| it.expected_offline);
         state.update_fleet_from_board();
         let has_changes = state.alerts.has_update() || state.fleet.has_changes();
         let lacks_host = state.alerts.changed_hosts().any(|host| state.lacks(host));
@@ -305,15 +312,16 @@ impl Live {
         if has_changes {
             self.changed.notify_one();
         }
-        if has_changes && lacks_host {
+        if has_changes && lacks_host || has_marked_host {
             self.alert_without_host.notify_one();
         }
     }
 
-    /// The hosts that have an active alert, but are not in the fleet.
+    /// The hosts that have an active alert or are often switched off, but are not in the fleet.
     pub(crate) fn missing_hosts(&self) -> Vec<HostName> {
         let state = self.state();
-        state.alerts.hosts().filter(|host| state.lacks(host)).cloned().collect()
+        let kept = state.alerts.hosts().chain(state.fleet.configured());
+        kept.filter(|host| state.lacks(host)).cloned().collect()
     }
 
     /// Resolves when [`missing_hosts`](Self::missing_hosts) may have a new entry.

@@ -321,6 +321,10 @@ pub struct Info {
     /// The host's display name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<Box<str>>,
+    /// Whether the host is often switched off. While it is late, it then counts as off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<_>", optional))]
+    pub expected_offline: bool,
     /// The maximum time between two messages, as stated by the tracker. If it is absent, assume
     /// 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]

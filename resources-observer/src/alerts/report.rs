@@ -114,6 +114,7 @@ fn reports(hosts: Vec<Reported>, channels: &Channels, known_since_ms: u64) -> Ve
 fn host_settings(rules: &HostRules) -> HostSettings {
     let mut settings = HostSettings::default();
     settings.paused = rules.paused;
+    settings.expected_offline = rules.expected_offline;
     settings.display_name.clone_from(&rules.display_name);
     settings.dismissed = rules.dismissed.keys().cloned().collect();
     settings
@@ -130,7 +131,7 @@ mod tests {
     #[test]
     fn a_report_has_the_settings_of_its_hosts_as_fields() {
         let text = "host.a = { paused = true, display_name = 'NAS', dismissed.'smart:A2' = true }\n\
-                    host.b.dismissed.'smart:A1' = true";
+                    host.b = { dismissed.'smart:A1' = true, expected_offline = true }";
         let rules = Rules::parse("r.toml", text).unwrap();
         let hosts = ["a", "b", "c", "d"].map(|name| {
             let (host, labels) = (HostName::new(name).unwrap(), Labels::default());
@@ -142,8 +143,11 @@ mod tests {
             .map(|message| json!([message.report.hosts, message.host_settings]))
             .collect();
         let expected = [
-            json!([["a"], {"paused": true, "display_name": "NAS", "dismissed": ["smart:A2"]}]),
-            json!([["b"], {"dismissed": ["smart:A1"]}]),
+            json!([["a"], {
+                "paused": true, "expected_offline": true, "display_name": "NAS",
+                "dismissed": ["smart:A2"],
+            }]),
+            json!([["b"], {"dismissed": ["smart:A1"], "expected_offline": true}]),
             json!([["c", "d"], {}]),
         ];
         assert_eq!(found, expected);

@@ -26,7 +26,7 @@ const LISTED_HOSTS_READ: usize = 16;
 const SEARCH_PAUSE: Duration = Duration::from_secs(1);
 
 /// Restores the hosts that sent something in the last `forget_after`. Then, until `stop`, restores
-/// any host that gets an active alert.
+/// any host that gets an active alert or is marked as often switched off.
 pub(crate) async fn run(
     history: History,
     live: Arc<Live>,
@@ -88,7 +88,8 @@ async fn show_alerted(reader: &Reader, live: &Live, forget_after: Duration) {
     }
 }
 
-/// Restores the hosts with an active alert that sent nothing for `forget_after`.
+/// Restores the hosts that sent nothing for `forget_after`, but have an active alert or are often
+/// switched off.
 async fn restore_alerted(
     reader: &Reader,
     live: &Live,

@@ -26,6 +26,8 @@ pub(crate) struct HostSnapshot {
     pub(crate) level: Option<Level>,
     /// Whether the observer reports the host as offline. Its level and metrics are then unknown.
     pub(crate) is_offline: bool,
+    /// Whether the host is switched off, with the same effect. Only `Live::each_host` sets it.
+    pub(crate) is_off: bool,
     /// Sorted by kind.
     pub(crate) lists: Vec<CachedList>,
     /// The newest analysis, as it arrived.
@@ -82,9 +84,9 @@ impl ParsedSample {
 }
 
 impl HostSnapshot {
-    /// Parses the newest analysis; `None` while the host is offline.
+    /// Parses the newest analysis; `None` while the host is offline or off.
     pub(crate) fn fields(&self) -> Option<ParsedSample> {
-        (!self.is_offline).then(|| self.last_fields()).flatten()
+        (!self.is_offline && !self.is_off).then(|| self.last_fields()).flatten()
     }
 
     /// The newest analysis, with the newest processes and custom metrics, even while the host is

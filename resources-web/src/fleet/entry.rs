@@ -128,6 +128,7 @@ impl Entry {
             labels: self.facts.labels.clone(),
             level,
             is_offline: lists.is_offline(host.as_str()),
+            is_off: false,
             lists: lists.of(host.as_str()).cloned().collect(),
             body: self.body.clone(),
             // In a container the load may be the underlying host's, so the number of cores that it
@@ -343,6 +344,7 @@ impl Entry {
         Info {
             host: self.latest.host.clone(),
             display_name: None,
+            expected_offline: false,
             interval_ms: self.latest.interval_ms,
             sample_interval_ms: self.latest.sample_interval_ms,
             labels: self.facts.labels.clone(),

@@ -49,22 +49,20 @@ impl State {
         state
     }
 
-    /// Tells the fleet which hosts are offline, and passes on two settings from the observer's last
-    /// reports: the hosts' display names, and the missing items (such as containers) that users
-    /// have dismissed.
+    /// Tells the fleet which hosts are offline, and passes on the settings from the observer's last
+    /// reports: which hosts are often switched off, their display names, and the missing items
+    /// (such as containers) that users have dismissed.
     pub(super) fn update_fleet_from_board(&mut self) {
         let Self { fleet, alerts, .. } = self;
         alerts.changed_hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));
-        for (host, settings) in alerts.host_settings.drain(..) {
-            fleet.dismiss(&host, settings.dismissed);
-            fleet.set_display_name(host, settings.display_name);
-        }
+        alerts.host_settings.drain(..).for_each(|(host, it)| fleet.set_settings(host, it));
     }
 
-    /// Whether `host` has an active alert, but is not in the fleet.
+    /// Whether `host` has an active alert or is often switched off, but is not in the fleet.
     pub(super) fn lacks(&self, host: &HostName) -> bool {
         let name = host.as_str();
-        !Alert::is_reserved_host(name) && !self.fleet.has(name) && self.alerts.has_alert(host)
+        let is_kept = self.alerts.has_alert(host) || self.fleet.is_expected_offline(host);
+        !Alert::is_reserved_host(name) && !self.fleet.has(name) && is_kept
     }
 
     /// The changes of alerts since the last call, if there are any.

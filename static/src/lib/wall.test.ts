@@ -25,7 +25,7 @@ it('hosts with open alerts come first, then the worst statuses, and a busy host 
   ]);
   expect(worst(indices, 7, new Set([9_999]), store, NOW_MS)).toEqual({
     hosts: ['h-9999', 'h-9000', 'h-8000', 'h-6000', 'h-7000', 'h-0', 'h-5000'],
-    counts: { offline: 1, critical: 1, unknown: 1, warning: 2, paused: 0, ok: 9_995 },
+    counts: { offline: 1, critical: 1, unknown: 1, warning: 2, paused: 0, off: 0, ok: 9_995 },
   });
 });
 

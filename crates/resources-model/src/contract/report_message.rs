@@ -45,6 +45,9 @@ pub struct HostSettings {
     /// Whether the host is paused, so that it raises no alert.
     #[serde(default, skip_serializing_if = "is_false")]
     pub paused: bool,
+    /// Whether the host is often switched off, so that no alert is raised when it is offline.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub expected_offline: bool,
     /// The name under which people see the host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<DisplayName>,

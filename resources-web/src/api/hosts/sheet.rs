@@ -80,6 +80,7 @@ fn cells(host: &HostSnapshot, now_ms: u64) -> Vec<String> {
     let is_late = now_ms.saturating_sub(host.received_ms) > lateness_allowance_ms(host.interval_ms);
     let (state, level) = match (host.is_offline, is_late) {
         (true, _) => ("offline", None),
+        _ if host.is_off => ("off", None),
         (false, true) => ("late", None),
         (false, false) => ("fresh", host.level),
     };

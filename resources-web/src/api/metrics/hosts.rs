@@ -96,7 +96,7 @@ impl Lines<'_> {
                 known_lists.for_each(|cached| self.add([&*cached.list.kind], cached.list.omitted));
             }
             (Source::Level, _) => {
-                if let Some(level) = host.level.filter(|_| !host.is_offline) {
+                if let Some(level) = host.level.filter(|_| !host.is_offline && !host.is_off) {
                     self.add([], level as u8);
                 }
             }

@@ -117,7 +117,9 @@ fn a_display_name_may_precede_the_first_sample_and_ends_with_its_host() {
         fleet.receive(analysis("a", at_ms, 1.0), at_ms);
         fleet.take_changes(1, at_ms).hosts.remove(0).1.display_name
     };
-    fleet.set_display_name(host.clone(), "Büro".parse().ok());
+    let mut settings = HostSettings::default();
+    settings.display_name = "Büro".parse().ok();
+    fleet.set_settings(host.clone(), settings);
     assert_eq!(sent_name(&mut fleet, 1_000).as_deref(), Some("Büro"));
     assert!(fleet.remove(&host, 2_000));
     fleet.take_changes(2, 2_000);

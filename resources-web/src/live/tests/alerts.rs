@@ -111,3 +111,43 @@ fn a_host_is_not_forgotten_until_its_alert_is_cleared() {
     assert_eq!(known_after(AlertState::Raised), [true, false]);
     assert_eq!(known_after(AlertState::Cleared), [false, false]);
 }
+
+fn report(host: &str, expected_offline: bool) -> Event {
+    let report = json!({
+        "hosts": [host], "rules": [], "notifications": [], "known_since_ms": 0, "timestamp_ms": 1,
+    });
+    let settings = serde_json::from_value(json!({"expected_offline": expected_offline})).unwrap();
+    Event::Report(serde_json::from_value(report).unwrap(), Some(settings))
+}
+
+#[tokio::test]
+async fn a_host_that_is_often_switched_off_is_kept_and_is_off_while_samples_can_arrive() {
+    let (live, _, _, pipeline) = live_with_states(Duration::ZERO);
+    for (host, received_ms) in [("attic", 5), ("laptop", 5), ("running", now_ms() + 3_600_000)] {
+        live.receive_body(host, r#"{"cpu_result":"LOW"}"#, received_ms);
+        live.change_alerts(|board| board.apply(report(host, host != "attic"), 6));
+    }
+    let listed = || {
+        live.forget_unseen_since(10);
+        let body: Value = serde_json::from_slice(&live.hosts_json().unwrap()).unwrap();
+        let hosts = body["hosts"].as_array().unwrap().iter();
+        hosts.map(|host| json!([host["host"], host["off"]])).collect::<Value>()
+    };
+    assert_eq!(listed(), json!([["laptop", true], ["running", null]]));
+    let mut has_metrics = Vec::new();
+    live.each_host(|host| has_metrics.push(host.fields().is_some())).await;
+    assert!(!has_metrics[0], "its last values are not exported as current");
+
+    pipeline.send_replace(Pipeline::new(PipelineState::NoAnalyzer, 1));
+    assert_eq!(listed()[0], json!(["laptop", null]));
+    live.change_alerts(|board| board.apply(report("laptop", false), 7));
+    assert_eq!(listed(), json!([["running", null]]));
+}
+
+#[tokio::test]
+async fn a_host_that_is_often_switched_off_is_looked_up_in_history() {
+    let live = live(Duration::ZERO);
+    live.change_alerts(|board| board.apply(report("laptop", true), 6));
+    assert_eq!(live.missing_hosts(), ["laptop".parse().unwrap()]);
+    resources_core::test_support::in_time("the search begins", live.until_host_is_missing()).await;
+}

@@ -49,6 +49,41 @@ async fn a_host_with_an_alert_is_shown_after_a_restart_however_long_it_is_offlin
 }
 
 #[tokio::test]
+async fn a_host_that_is_often_switched_off_is_shown_as_off_after_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
+    let arguments = ["--history", file.to_str().unwrap(), "--forget-after", "1h"];
+    let mark = async |dashboard: &Dashboard, host: &str| {
+        let body = json!({
+            "hosts": [host], "rules": [], "notifications": [], "known_since_ms": 0,
+            "host_settings": {"expected_offline": true}, "timestamp_ms": now_ms(),
+        });
+        reports::publish_report(&dashboard.bus, &body).await;
+    };
+    let dashboard = Dashboard::start(&arguments).await;
+    mark(&dashboard, "laptop").await;
+    for host in ["laptop", "marked-later", "retired"] {
+        let timestamp_ms = now_ms() - 7_200_000;
+        dashboard.publish(&Analysis { timestamp_ms, ..analysis(host, 1, 5.0) }).await;
+    }
+    eventually("all is stored", async || {
+        dashboard.get("/api/v1/history").await.json()["hosts"] == 3
+            && dashboard.get("/api/v1/hosts/laptop/rules").await.json()["timestamp_ms"].is_u64()
+    })
+    .await;
+    dashboard.stop().await;
+
+    let dashboard = Dashboard::start(&arguments).await;
+    eventually("it is shown as off", async || hosts(&dashboard, "off").await == [true]).await;
+    mark(&dashboard, "marked-later").await;
+    eventually("a host returns with its mark", async || {
+        hosts(&dashboard, "host").await == ["laptop", "marked-later"]
+    })
+    .await;
+    dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn a_healthy_host_does_not_hide_the_problem_of_one_with_the_same_name() {
     let dashboard = Dashboard::start(&[]).await;
     raise_of(&dashboard.bus, "web", "failed", Some("host-name")).await;

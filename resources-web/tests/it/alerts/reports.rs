@@ -13,7 +13,7 @@ pub(crate) async fn report(bus: &Bus, hosts: &[&str], rule: &str, known_since_ms
     publish_report(bus, &body).await;
 }
 
-async fn publish_report(bus: &Bus, body: &Value) {
+pub(super) async fn publish_report(bus: &Bus, body: &Value) {
     let topic = Topic::new(Report::KEY).unwrap();
     let message = Message::json(topic, body, now_ms(), TraceParent::begin()).unwrap();
     in_time("a confirm", bus.publisher().publish_until_confirmed(&message)).await.unwrap();

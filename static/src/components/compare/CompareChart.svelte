@@ -121,7 +121,8 @@
       <LineSwatch {index} />
       <a href={link({ host: line.host }, rangeQuery(navigation.range))} dir="auto">{title}</a>
       {#if freshness !== 'fresh'}
-        <HostBadge status={freshness === 'late' ? 'unknown' : 'offline'} />
+        {@const isOff = fleet.store.info(fleet.indexOf(line.host) ?? -1)?.expected_offline}
+        <HostBadge status={freshness === 'offline' ? freshness : isOff ? 'off' : 'unknown'} />
       {/if}
       {#if remove}
         <button

@@ -57,7 +57,9 @@
   });
 
   const offlineText = $derived(
-    fleet.canDetectLateness ? messages.offlineHosts(fleet.late, fleet.counts.offline) : '',
+    fleet.canDetectLateness
+      ? messages.offlineHosts(fleet.late - fleet.counts.off, fleet.counts.offline)
+      : '',
   );
 </script>
 

@@ -80,7 +80,7 @@
 {/snippet}
 
 <ul aria-label={LEGEND}>
-  {#each STATUSES.filter((one) => one !== 'paused') as status (status)}
+  {#each STATUSES.filter((one) => one !== 'paused' && one !== 'off') as status (status)}
     {@render entry(STATUS_NAMES[status], [[status, status === 'critical' ? 90 : 60]])}
   {/each}
   {#each MARKS as { text, looks } (text)}{@render entry(text, looks)}{/each}

@@ -81,6 +81,7 @@
   }
 
   [data-status='paused'],
+  [data-status='off'],
   [data-status='unknown'] {
     background: none;
     border-color: var(--ink-soft);

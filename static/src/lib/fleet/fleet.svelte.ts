@@ -292,6 +292,7 @@ export class Fleet {
  */
 function isListedAlike(before: Info | undefined, now: Info): boolean {
   if (before?.host !== now.host || before.display_name !== now.display_name) return false;
+  if (before.expected_offline !== now.expected_offline) return false;
   if (JSON.stringify(before.tracker) !== JSON.stringify(now.tracker)) return false;
   const [labels, others] = [before.labels ?? {}, now.labels ?? {}];
   const names = Object.keys(labels);

@@ -6,7 +6,15 @@
 import type { Tone } from '../../ui/tone';
 
 /** The worst first. An unknown host may be down, so it ranks above a warning. */
-export const STATUSES = ['offline', 'critical', 'unknown', 'warning', 'paused', 'ok'] as const;
+export const STATUSES = [
+  'offline',
+  'critical',
+  'unknown',
+  'warning',
+  'paused',
+  'off',
+  'ok',
+] as const;
 export type Status = (typeof STATUSES)[number];
 
 export const STATUS_TONES: Readonly<Record<Status, Tone>> = {
@@ -15,6 +23,7 @@ export const STATUS_TONES: Readonly<Record<Status, Tone>> = {
   unknown: 'unknown',
   warning: 'warning',
   paused: 'unknown',
+  off: 'unknown',
   ok: 'good',
 };
 

@@ -83,6 +83,9 @@ it.each<[string, Status[]]>([
   ['unevaluated', ['unknown', 'warning', 'critical', 'offline']],
   ['cut-off', ['unknown', 'warning', 'critical', 'offline']],
   ['late', ['unknown', 'unknown', 'critical', 'offline']],
+  ['laptop', ['off', 'off', 'critical', 'offline']],
+  ['running-laptop', ['ok', 'warning', 'critical', 'offline']],
+  ['cut-off-laptop', ['unknown', 'warning', 'critical', 'offline']],
   ['paused', ['paused', 'paused', 'paused', 'offline']],
 ])('the host %s is %j, as its alerts get worse', (host, expected) => {
   const store = storeOf(
@@ -93,11 +96,18 @@ it.each<[string, Status[]]>([
     })),
     ...['busy', 'unevaluated'].map((name) => ({ host: name, level: 2 })),
     { host: 'unrated', level: NaN },
+    ...['laptop', 'running-laptop', 'cut-off-laptop'].map((name) => ({
+      host: name,
+      info: { expected_offline: true },
+      receivedMs: name === 'running-laptop' ? 0 : -86_400_000,
+    })),
     { host: 'late', level: 2, receivedMs: -4_000 },
   );
   store.paused = new Set(['paused']);
   store.isAlerting = host !== 'unevaluated';
-  if (host === 'cut-off') store.lateCountsFromMs = Infinity;
+  // The hub has just restarted.
+  if (host === 'laptop') store.lateCountsFromMs = 0;
+  if (host.startsWith('cut-off')) store.lateCountsFromMs = Infinity;
   const statusWith = (alerted?: HostStatus) => {
     store.statuses = new Map(alerted && [[host, alerted]]);
     return store.status(store.indexOf(host) ?? -1, 0);

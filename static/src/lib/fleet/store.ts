@@ -129,20 +129,23 @@ export class HostStore implements Store {
   freshness(index: number, serverNowMs: number): Freshness {
     if (this.statuses.size > 0 && this.isOffline(this.#infos[index]?.host ?? '')) return 'offline';
     const untilMs = Math.min(serverNowMs, this.lateCountsUntilMs);
-    const fromMs = Math.max(this.#columns.receivedMs[index] ?? NaN, this.lateCountsFromMs);
-    const idleMs = untilMs - fromMs;
+    // A host that is often switched off has no alert that would keep it from looking healthy after
+    // an outage of the hub. So it stays off until it sends.
+    const staysOff = this.#infos[index]?.expected_offline && this.lateCountsFromMs !== Infinity;
+    const countsFromMs = staysOff ? -Infinity : this.lateCountsFromMs;
+    const idleMs = untilMs - Math.max(this.#columns.receivedMs[index] ?? NaN, countsFromMs);
     const intervalMs = this.#columns.intervalMs[index] ?? DEFAULT_INTERVAL_MS;
     return idleMs > LATE_INTERVALS * intervalMs ? 'late' : 'fresh';
   }
 
   status(index: number, serverNowMs: number): Status {
-    const { host = '', items } = this.#infos[index] ?? {};
+    const { host = '', items, expected_offline: mayBeOff } = this.#infos[index] ?? {};
     // This runs for every host twice a second, so skip the lookups in an empty map or set.
     const alerted = this.statuses.size > 0 ? this.statuses.get(host) : undefined;
     if (alerted === 'offline') return alerted;
     if (this.paused.size > 0 && this.paused.has(host)) return 'paused';
     if (alerted === 'critical') return alerted;
-    if (this.freshness(index, serverNowMs) === 'late') return 'unknown';
+    if (this.freshness(index, serverNowMs) === 'late') return mayBeOff ? 'off' : 'unknown';
     // A failed service or drive is a warning at once. Its alert, if any, makes the host critical.
     if (alerted !== undefined || items?.failed || items?.warning) return 'warning';
     const level = levelOfNumber(this.#columns.level[index]);

@@ -17,6 +17,10 @@ host: HostName,
  */
 display_name?: string, 
 /**
+ * Whether the host is often switched off. While it is late, it then counts as off.
+ */
+expected_offline?: boolean, 
+/**
  * The maximum time between two messages, as stated by the tracker. If it is absent, assume
  * 1000.
  */

@@ -21,7 +21,7 @@ describe('lookOf', () => {
         }
       }
     }
-    expect(codes.size).toBe(4 * (3 * STEPS + 3));
+    expect(codes.size).toBe(4 * (3 * STEPS + 4));
   });
 
   it('is stronger with more CPU, and weakest without a value', () => {

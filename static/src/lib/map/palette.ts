@@ -33,7 +33,7 @@ export function readPalette(theme: Theme, isStrong: boolean, isStale: boolean): 
       const of = (name: string) => colour(isStale ? 'ink-soft' : prefix + name);
       const [red, grey] = [of('high'), colour('ink-soft')];
       const others = { warning: of('medium'), ok: of('low') };
-      return { offline: red, critical: red, unknown: grey, paused: grey, ...others };
+      return { offline: red, critical: red, unknown: grey, paused: grey, off: grey, ...others };
     };
     return {
       ground: colour('ground'),

@@ -250,7 +250,7 @@ function drawBar(
 
 function usageText(tile: Tile): string {
   if (tile.status === 'offline') return '';
-  if (tile.isLate) return LATE;
+  if (tile.isLate) return tile.status === 'off' ? '' : LATE;
   if (Number.isNaN(tile.percentage)) return '';
   return `${COLUMN_NAMES[tile.resource]} ${format.wholePercentage(tile.percentage)}`;
 }

@@ -16,6 +16,7 @@ export const STATUS_NAMES: Readonly<Record<Status, string>> = {
   unknown: 'Unknown',
   warning: 'Warning',
   paused: 'Paused',
+  off: 'Off',
   ok: 'OK',
 };
 

@@ -11,7 +11,7 @@ it.each([
   ['level:urgent', 'Unknown level in “level:urgent”. Use high, medium, low, unknown or offline.'],
   [
     'state:dead',
-    'Unknown state in “state:dead”. Use offline, critical, unknown, warning, paused, ok, late or fresh.',
+    'Unknown state in “state:dead”. Use offline, critical, unknown, warning, paused, off, ok, late or fresh.',
   ],
   ['cpu>a', '“cpu>a” needs a number, as in cpu>80 or received>10M.'],
   ['label:', '“label:” needs a name, as in role:web.'],

@@ -29,7 +29,7 @@ export const FILTER = {
     ['-web -role:db', 'hosts that do not match; also !web'],
     ['site:"New York"', 'a value with spaces'],
     ['has:alerts', 'hosts with active alerts'],
-    ['state:critical,offline', 'also warning, unknown, paused, ok, late and fresh'],
+    ['state:critical,offline', 'also warning, unknown, paused, off, ok, late and fresh'],
     ['level:high', 'high usage, or critical; also medium, low, unknown and offline'],
     ['cpu>80', 'also >=, <, <= and ='],
     ['received>10M', 'bytes per second; also k and G'],
