@@ -53,7 +53,8 @@ async fn observe(
     let (engine_wiring, notifier_wiring, heartbeats) =
         connect(&active_config, &bus, &alerts_bus, dry_run);
     let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.run()));
-    let per_config = on_each_config(active_config.clone(), bus.clone(), dry_run);
+    let can_notify = notifier_wiring.can_notify.subscribe();
+    let per_config = on_each_config(active_config.clone(), bus.clone(), can_notify, dry_run);
     let _per_config = AbortOnDropHandle::new(tokio::spawn(per_config));
 
     let stop = stop.child_token();
@@ -99,6 +100,7 @@ fn connect(
         broker_limit: broker_limit(bus),
         from_engine,
         heartbeats: to_heartbeat,
+        can_notify: watch::Sender::new(false),
     };
     let heartbeat = HeartbeatPublisher {
         statuses: from_notifier,
@@ -114,6 +116,7 @@ fn connect(
 async fn on_each_config(
     mut active_config: watch::Receiver<ActiveConfig>,
     bus: Bus,
+    can_notify: watch::Receiver<bool>,
     is_dry_run: bool,
 ) {
     loop {
@@ -126,7 +129,7 @@ async fn on_each_config(
         }
         let calling = async {
             if !is_dry_run {
-                channels.call_heartbeat_url(bus.link()).await;
+                channels.call_heartbeat_url(bus.link(), can_notify.clone()).await;
             }
             std::future::pending::<()>().await;
         };

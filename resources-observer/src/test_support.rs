@@ -124,6 +124,12 @@ impl SimulatedObserver {
             && self.notifier.is_idle(time.into())
     }
 
+    /// Whether the channels allow a call of the heartbeat URL. Without a `[heartbeat]` in the rules,
+    /// a failed channel is tried again only with the next alert.
+    pub fn can_notify(&self) -> bool {
+        self.notifier.can_notify()
+    }
+
     /// Whether a heartbeat waits for [`work`](Self::work) or for the broker.
     pub const fn is_heartbeat_due(&self) -> bool {
         self.notifier.is_heartbeat_due()

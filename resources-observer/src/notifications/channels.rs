@@ -91,6 +91,11 @@ impl Channels {
         test_notification::for_dashboard(self.0, name)
     }
 
+    /// See [`test_notification::of_heartbeat`].
+    pub(crate) fn test_heartbeat_url(self) -> Trial {
+        Box::pin(test_notification::of_heartbeat(self.0))
+    }
+
     /// How long the [`test`](Self::test) of a channel takes at most; `None` if that depends on the
     /// broker.
     #[must_use]
@@ -120,10 +125,14 @@ impl Channels {
     }
 
     /// Calls the heartbeat URL of the rules file, if it has one, while `link`, the connection to
-    /// the broker, is up.
-    pub(crate) async fn call_heartbeat_url(self, link: watch::Receiver<Link>) {
+    /// the broker, is up and the notifier `can_notify`.
+    pub(crate) async fn call_heartbeat_url(
+        self,
+        link: watch::Receiver<Link>,
+        can_notify: watch::Receiver<bool>,
+    ) {
         if let Some(heartbeat) = &self.0.heartbeat {
-            heartbeat.run(link).await;
+            heartbeat.run(link, can_notify).await;
         }
     }
 

@@ -119,6 +119,19 @@ impl ReceiverConfig {
     pub(super) fn channel(&self) -> &Channel {
         &self.whole.channels[self.channel_index()]
     }
+
+    /// Whether alerts reach people through this receiver. The log is not read in time. A program or
+    /// a subscriber that gets only certain alerts probably acts on them, for example by restarting a
+    /// service.
+    pub(super) fn reaches_people(&self) -> bool {
+        let mut routes =
+            self.whole.routes.iter().filter(|it| it.to.contains(&self.channel_index()));
+        match self.channel().sender {
+            Sender::Log => false,
+            Sender::Exec(_) | Sender::Publish(_) => routes.any(|it| it.filter.takes_everything()),
+            _ => routes.next().is_some(),
+        }
+    }
 }
 
 fn receivers(channels: &[Channel]) -> Vec<Receiver> {

@@ -280,6 +280,12 @@ impl<T: Transport> Dispatcher<T> {
         WorkerStatus { known_since_ms, heartbeat }
     }
 
+    /// Whether the hub could notify somebody now, or has no channel for that. The heartbeat URL is
+    /// called only while this holds.
+    pub(super) fn can_notify(&self) -> bool {
+        self.notifier.can_notify()
+    }
+
     /// Why the notifier's state is in memory instead of its file, if it is.
     pub(super) const fn displaced(&self) -> Option<&FallbackReason> {
         self.notifier.displaced()

@@ -1,5 +1,5 @@
 //! Calls the heartbeat URL of the rules file regularly, so that an external heartbeat service, such
-//! as healthchecks.io, notices when the observer or the hub itself is down.
+//! as healthchecks.io, notices when the observer or the hub itself is down, or can notify nobody.
 
 use std::time::Duration;
 
@@ -42,27 +42,38 @@ impl HeartbeatUrl {
         })
     }
 
-    /// Calls the URL while the observer works: its `link` to the broker is up, and no part of the
-    /// process has a problem.
-    pub(super) async fn run(&self, mut link: watch::Receiver<Link>) {
+    /// Calls the URL while the observer works: the notifier `can_notify`, the `link` to the broker is
+    /// up, and no part of the process has a problem.
+    pub(super) async fn run(
+        &self,
+        mut link: watch::Receiver<Link>,
+        mut can_notify: watch::Receiver<bool>,
+    ) {
         let mut beats = interval(self.every);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut has_failed = false;
         loop {
             beats.tick().await;
-            if link.wait_for(|link| link.state.is_up()).await.is_err() {
+            if can_notify.wait_for(|can| *can).await.is_err()
+                || link.wait_for(|link| link.state.is_up()).await.is_err()
+            {
                 return;
             }
             if !problems().is_empty() {
                 continue;
             }
-            let endpoint = &self.endpoint;
-            let outcome = endpoint.call(endpoint.request(Method::GET, endpoint.url.clone())).await;
+            let outcome = self.call().await;
             match (&outcome, std::mem::replace(&mut has_failed, outcome.is_err())) {
                 (Err(error), false) => tracing::warn!("the heartbeat cannot be sent: {error}"),
-                (Ok(_), true) => tracing::info!("the heartbeat is sent again"),
+                (Ok(()), true) => tracing::info!("the heartbeat is sent again"),
                 _ => {}
             }
         }
+    }
+
+    /// Calls the URL once. The error never quotes the response, as the URL may be the dashboard's.
+    pub(super) async fn call(&self) -> Result<(), String> {
+        let request = self.endpoint.request(Method::GET, self.endpoint.url.clone());
+        self.endpoint.call(request).await.map(drop).map_err(|error| error.short_reason())
     }
 }

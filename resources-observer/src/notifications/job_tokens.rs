@@ -49,8 +49,12 @@ impl TryFrom<Hidden> for Token {
                  '-' and '_'; `uuidgen` makes one"
             ));
         }
-        let mut bytes = TokenDigest::default();
-        bytes.copy_from_slice(digest(&SHA256, token).as_ref());
-        Ok(Self(bytes))
+        Ok(Self(digest_of(token)))
     }
+}
+
+pub(super) fn digest_of(token: impl AsRef<[u8]>) -> TokenDigest {
+    let mut bytes = TokenDigest::default();
+    bytes.copy_from_slice(digest(&SHA256, token.as_ref()).as_ref());
+    bytes
 }

@@ -10,6 +10,7 @@ mod text;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::{WORSE, duration, is_worsened_warning, title};
 use resources_model::contract::{
     Alert, AlertKind, AlertMessage, AlertState, CustomMetric, EndReason, HostName, Level, LogLines,
@@ -256,6 +257,10 @@ impl Notification {
         let mut sent = Self { clock, ..self.clone() };
         for ListedAlert { alert: message, .. } in &mut sent.alerts {
             message.reason = message.end_reason();
+            // A channel's own failure ends with the attempt that succeeds.
+            if AlertSubject::of(message) == AlertSubject::Channel(&self.channel) {
+                message.timestamp_ms = sent.clock.now_ms.max(message.timestamp_ms);
+            }
             let Alert { resource, details, .. } = &mut message.alert;
             let mut texts: Vec<&mut Box<str>> =
                 resource.iter_mut().chain(&mut message.note).collect();

@@ -112,6 +112,7 @@ impl Notifier {
         self.escalate(now_ms);
         self.clear_channel_alerts(now_ms);
         self.raise_channel_alerts(now_ms);
+        self.receivers.probe(self.hub.alerts.raised(), now_ms);
         self.receivers.flush(&mut self.triage, now_ms);
         if self.has_routine_changes() {
             let since_ms = *self.routine_since_ms.get_or_insert(now_ms);
@@ -472,6 +473,11 @@ impl Notifier {
     /// See [`Receivers::take_status_change`].
     pub(super) fn take_status_change(&mut self) -> bool {
         self.receivers.take_status_change()
+    }
+
+    /// See [`Receivers::can_notify`].
+    pub(super) fn can_notify(&self) -> bool {
+        self.receivers.can_notify()
     }
 
     /// See [`Receivers::take_heartbeat`].

@@ -37,6 +37,8 @@ pub(crate) struct Wiring {
     pub(crate) from_engine: mpsc::Receiver<EngineEvent>,
     /// Leads to the task that publishes the heartbeat.
     pub(crate) heartbeats: mpsc::Sender<WorkerStatus>,
+    /// [`Dispatcher::can_notify`], for the heartbeat URL. It is `false` until the channels are loaded.
+    pub(crate) can_notify: watch::Sender<bool>,
 }
 
 impl Wiring {
@@ -47,6 +49,7 @@ impl Wiring {
             broker_limit: 0,
             from_engine: mpsc::channel(1).1,
             heartbeats: mpsc::channel(1).0,
+            can_notify: watch::Sender::new(false),
         }
     }
 }
@@ -229,6 +232,10 @@ impl Worker {
         let (mut delivery_events, mut events) = (Vec::new(), Vec::new());
         loop {
             let Self { dispatcher, wiring, .. } = self;
+            let can_notify = dispatcher.can_notify();
+            if wiring.can_notify.send_replace(can_notify) && !can_notify {
+                tracing::warn!("no notification channel works, so no heartbeat URL is called");
+            }
             let (now, capacity) = (Now::read(), dispatcher.capacity());
             tokio::select! {
                 chunk = chunks.recv() => match chunk {

@@ -1,5 +1,5 @@
 //! Sends an example alert through one channel, for `resources observer test-reaction` and for the
-//! dashboard's Test button.
+//! dashboard's Test button, which can also call the heartbeat URL.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,6 +12,7 @@ use tokio::time::timeout;
 use super::config::{Channel, Config, channel_index};
 use super::notification::Notification;
 use super::sender::{FailureKind, SendError, Sender, Sent};
+use super::warnings;
 
 /// How long a test from the dashboard may take. The web server waits a second longer for the
 /// result.
@@ -69,6 +70,13 @@ pub(super) fn for_dashboard(config: Arc<Config>, name: &str) -> Result<Trial, &'
         };
         error.map_or_else(|| Ok(success.to_owned()), |error| Err(error.short_reason()))
     }))
+}
+
+/// Calls the heartbeat URL of `config` once, for the dashboard's Test button.
+pub(super) async fn of_heartbeat(config: Arc<Config>) -> Result<String, String> {
+    warnings::heartbeat_to_own_job(&config).map_or(Ok(()), Err)?;
+    config.heartbeat.as_ref().ok_or("there is no heartbeat; enter its URL")?.call().await?;
+    Ok("the server accepted it".to_owned())
 }
 
 async fn send_example(config: &Config, index: usize, publisher: &Publisher) -> Vec<Attempt> {

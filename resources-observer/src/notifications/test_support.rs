@@ -127,6 +127,10 @@ impl SimulatedNotifier {
             && self.dispatcher.next_tick(now) >= now.instant + MAX_SLEEP
     }
 
+    pub(crate) fn can_notify(&self) -> bool {
+        self.dispatcher.can_notify()
+    }
+
     pub(crate) const fn is_heartbeat_due(&self) -> bool {
         self.dispatcher.is_heartbeat_due()
     }

@@ -23,8 +23,19 @@ pub(super) fn unreachable_routes(config: &Config) -> impl Iterator<Item = String
     })
 }
 
-/// Returns a warning for each unused channel, each unreachable route, and each token that jobs
-/// share.
+/// A warning if the heartbeat URL has the token of one of this hub's own jobs.
+pub(super) fn heartbeat_to_own_job(config: &Config) -> Option<String> {
+    let segments = config.heartbeat.as_ref()?.endpoint.url.path_segments()?;
+    let digests: Vec<_> = segments.map(job_tokens::digest_of).collect();
+    let (name, _) = config.job_tokens.iter().find(|(_, job)| digests.contains(&job.token.0))?;
+    Some(format!(
+        "the heartbeat URL is the ping URL of this hub's own job {name}, but a hub cannot report \
+         its own failure; use a job on another hub, or a heartbeat service"
+    ))
+}
+
+/// Returns a warning for each unused channel, each unreachable route, each token that jobs
+/// share, and a heartbeat to this hub itself.
 pub(super) fn all(config: &Config) -> Vec<String> {
     let channels = &config.channels;
     let is_unused = |(index, _): &(usize, _)| !config.is_used(*index);
@@ -32,7 +43,9 @@ pub(super) fn all(config: &Config) -> Vec<String> {
         let name = &channel.name;
         format!("[reaction.{name}] is never used; add a [[route]] with to = [\"{name}\"]")
     });
-    unused.chain(unreachable_routes(config)).chain(job_tokens::shared(&config.job_tokens)).collect()
+    let jobs = job_tokens::shared(&config.job_tokens).into_iter();
+    let jobs = jobs.chain(heartbeat_to_own_job(config));
+    unused.chain(unreachable_routes(config)).chain(jobs).collect()
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 //!
 //! An admin of the dashboard may have no access to the hub itself. So the dashboard's rules may not
 //! run programs, publish messages or read environment variables. They also may not replace the
-//! operator's jobs and channels, send to those channels, or keep alerts from them.
+//! operator's jobs, channels and heartbeat, send to those channels, or keep alerts from them.
 //!
 //! This module checks only these restrictions, and the shapes that merging relies on. Other errors
 //! are found when the merged rules are parsed.
@@ -18,8 +18,8 @@ use toml::{Table, Value};
 use crate::notifications::reads_environment;
 
 /// The top-level keys that the dashboard may set.
-const KEYS: [&str; 9] =
-    ["default", "group", "host", "check", "job", "reaction", "route", "page_url", "time_zone"];
+const KEYS: &str =
+    "default, group, host, check, job, reaction, route, heartbeat, page_url, time_zone";
 
 /// How many channels and routes the dashboard may have. A channel holds the system's CA
 /// certificates, and a route its expanded filter, so more would not fit into the observer's memory.
@@ -29,11 +29,11 @@ const MAX_ROUTES: usize = 1_000;
 /// Checks that the `dashboard`'s rules keep to the restrictions. `operator` is the operator's file,
 /// whose names of jobs and channels the dashboard may not use.
 pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), EditError> {
-    if let Some(key) = dashboard.keys().find(|key| !KEYS.contains(&key.as_str())) {
-        let reason = format!("the dashboard sets only {}; use the rules file", KEYS.join(", "));
+    if let Some(key) = dashboard.keys().find(|key| !KEYS.split(", ").any(|it| it == *key)) {
+        let reason = format!("the dashboard sets only {KEYS}; use the rules file");
         return Err(EditError::at(&[key], reason));
     }
-    for key in ["default", "host", "check", "job", "reaction"] {
+    for key in ["default", "host", "check", "job", "reaction", "heartbeat"] {
         if dashboard.get(key).is_some_and(|value| !value.is_table()) {
             return Err(EditError::at(&[key], "write a table"));
         }
@@ -43,6 +43,12 @@ pub(super) fn check(operator: &Table, dashboard: &Table) -> Result<(), EditError
         if dashboard.get(key).is_some_and(|value| !value.as_array().is_some_and(are_tables)) {
             return Err(EditError::at(&[key], "write a list of tables"));
         }
+    }
+    if operator.contains_key("heartbeat") && dashboard.contains_key("heartbeat") {
+        return Err(EditError::at(
+            &["heartbeat"],
+            "the rules file has a heartbeat; change it there",
+        ));
     }
     let too_many = |key, name: &str, max, unit| {
         let reason = limit::exceeded("the dashboard's file", max, unit, "remove some");
@@ -109,11 +115,12 @@ fn check_route(dashboard: &Table, index: &str, route: &Value) -> Result<(), Edit
 
 /// Removes each job and channel from the dashboard's rules that has the same name as one in the
 /// operator's file. Also removes those channels from the dashboard's routes, and the routes that
-/// are left without a channel.
+/// are left without a channel. The operator's heartbeat replaces the dashboard's.
 ///
 /// Such a clash arises when the operator's file gains a name that the dashboard already uses.
 /// Without this, [`check`] would refuse all of the dashboard's rules.
 pub(super) fn remove_clashes(operator: &Table, dashboard: &mut Table) {
+    dashboard.retain(|key, _| key != "heartbeat" || !operator.contains_key(key));
     if let Some(jobs) = dashboard.get_mut("job").and_then(Value::as_table_mut) {
         jobs.retain(|name, _| !has_job(operator, name));
     }

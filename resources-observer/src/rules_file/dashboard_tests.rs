@@ -89,7 +89,7 @@ fn the_dashboard_cannot_reach_into_the_hub_or_the_operators_notifications() {
     let operator = "reaction.ops.type = 'log'";
     let hook = "reaction.a = { type = 'webhook', url = 'http://127.0.0.1:1/', template";
     for (dashboard, field) in [
-        ("heartbeat.url = 'http://127.0.0.1:1/'", "heartbeat"),
+        ("heartbeat = ['http://127.0.0.1:1/']", "heartbeat"),
         ("pipeline.enabled = false", "pipeline"),
         ("default = []", "default"),
         ("reaction.ops.rate = '1/day'", "reaction.ops"),
@@ -148,6 +148,39 @@ async fn a_test_from_the_dashboard_runs_no_program_of_the_operator() {
     assert!(trial("run").err().unwrap().reason.contains("cannot run a program"));
     assert!(trial("none").is_err());
     assert_eq!(trial("note").unwrap().await.unwrap(), "it is in the log");
+}
+
+#[test]
+fn the_dashboard_sets_the_heartbeat_unless_the_operator_has_one() {
+    let heartbeat = "heartbeat.url = 'http://127.0.0.1:1/key'";
+    let explained = try_join("", heartbeat).unwrap().channels.unwrap().explain();
+    assert!(explained.contains("Heartbeat to http://127.0.0.1:1 every 1m"), "{explained}");
+    let proxy = "heartbeat.proxy = 'http://127.0.0.1:2/'";
+    assert_eq!(try_join(heartbeat, proxy).unwrap_err().field, ["heartbeat"]);
+    assert!(RulesFile::is_address(&["heartbeat", "proxy"]));
+    assert!(!RulesFile::is_address(&["heartbeat", "every"]));
+
+    let mut dashboard = format!("{PHONE}{heartbeat}").parse().unwrap();
+    RulesFile::remove_conflicts(&heartbeat.parse().unwrap(), &mut dashboard);
+    assert_eq!(dashboard, PHONE.parse::<toml::Table>().unwrap());
+}
+
+#[tokio::test]
+async fn a_heartbeat_to_a_job_of_the_same_hub_is_a_warning_and_fails_its_test() {
+    let job = "job.self = { token = 'token-of-the-job', every = '1m' }";
+    for (path, is_own) in [
+        ("ping/token-of-the-job", true),
+        ("a/api/push/token-of-the-job?status=up", true),
+        ("ping/token-of-another", false),
+    ] {
+        let settings =
+            try_join(job, &format!("heartbeat.url = 'http://127.0.0.1:1/{path}'")).unwrap();
+        let warnings = RulesFile::warnings(&settings).concat();
+        let error = RulesFile.trial(settings, "[heartbeat]").unwrap().await.unwrap_err();
+        for text in [warnings, error] {
+            assert!(text.contains("own job self") == is_own && !text.contains("token-"), "{text}");
+        }
+    }
 }
 
 /// The keys of a channel type, taken from the parser's error about an unknown key.

@@ -46,6 +46,9 @@ const TABLES: [&str; 4] = ["headers", "secrets", "env", "oauth"];
 const ADDRESSES: [&str; 8] =
     ["type", "url", "proxy", "server", "port", "tls", "method", "template"];
 
+/// The name by which the dashboard tests the heartbeat. No channel can have it.
+const HEARTBEAT_TRIAL: &str = "[heartbeat]";
+
 impl Editable for RulesFile {
     const PART: Part = Part::Rules;
 
@@ -99,7 +102,7 @@ impl Editable for RulesFile {
 
     fn is_address(path: &[&str]) -> bool {
         match path {
-            ["reaction", _, key] => ADDRESSES.contains(key),
+            ["heartbeat", key] | ["reaction", _, key] => ADDRESSES.contains(key),
             ["reaction", _, "oauth", key] => {
                 !matches!(*key, "client_id" | "client_secret" | "scope")
             }
@@ -108,7 +111,11 @@ impl Editable for RulesFile {
     }
 
     fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial, EditError> {
-        let trial = settings.channels.unwrap_or_default().test_for_dashboard(name);
+        let channels = settings.channels.unwrap_or_default();
+        if name == HEARTBEAT_TRIAL {
+            return Ok(channels.test_heartbeat_url());
+        }
+        let trial = channels.test_for_dashboard(name);
         trial.map_err(|reason| EditError::at(&["reaction", name], reason))
     }
 }

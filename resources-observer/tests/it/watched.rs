@@ -1,6 +1,8 @@
 //! Tests the whole observer when alerting itself fails: its heartbeat, and a broker that is down or
 //! full.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use axum::http::StatusCode;
@@ -40,8 +42,12 @@ impl Observer {
             let url = format!("http://{}/{name}", web.address);
             text += &format!("[reaction.{name}]\ntype = 'webhook'\nurl = '{url}'\n");
         }
-        let rules = Rules::parse("r.toml", &text).expect("rules");
-        let channels = Channels::parse("r.toml", &text).expect("reactions");
+        Self::with_rules(bus, &text, state, dry_run)
+    }
+
+    fn with_rules(bus: &Bus, text: &str, state: Location, dry_run: bool) -> Self {
+        let rules = Rules::parse("r.toml", text).expect("rules");
+        let channels = Channels::parse("r.toml", text).expect("reactions");
         let (settings, stop) =
             (Settings { rules, reactions: channels, state, dry_run }, CancellationToken::new());
         let running = resources_observer::run(settings, bus.clone(), stop.clone());
@@ -107,6 +113,40 @@ async fn assert_not_repeated(bus: &Bus, kind: &str, web: &mut Web) {
             return assert_eq!(first["id"], "last", "{body}");
         }
     }
+}
+
+#[tokio::test]
+async fn the_heartbeat_url_is_not_called_while_the_only_channel_fails() {
+    const REFUSED: usize = 4;
+    let attempts = AtomicUsize::new(0);
+    // The first attempt makes the channel fail. The retries take several seconds, and a heartbeat
+    // between two of them comes from a hub that has long known of the failure.
+    let late_beats = Arc::new(AtomicUsize::new(0));
+    let counted_beats = Arc::clone(&late_beats);
+    let mut web = Web::refusing(move |call| {
+        if call.path == "/beat" {
+            let is_late = (2..=REFUSED).contains(&attempts.load(Ordering::SeqCst));
+            counted_beats.fetch_add(usize::from(is_late), Ordering::SeqCst);
+            return None;
+        }
+        let is_refused = attempts.fetch_add(1, Ordering::SeqCst) < REFUSED;
+        is_refused.then(|| StatusCode::UNAUTHORIZED.into_response())
+    })
+    .await;
+    let text = format!(
+        "default.cpu = {{ raise = 90, hold = '0s' }}\nroute = [{{ to = ['phone'], group = '0s' }}]\n\
+         heartbeat = {{ url = 'http://{0}/beat', every = '1s' }}\n\
+         reaction.phone = {{ type = 'webhook', url = 'http://{0}/phone' }}",
+        web.address
+    );
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    let observer = Observer::with_rules(&bus, &text, Location::Memory, false);
+    assert_eq!(web.next().await.path, "/beat");
+    send_sample(&bus, 1, 99).await;
+    while web.next().await.path != "/phone" {}
+    assert!(late_beats.load(Ordering::SeqCst) <= 1, "at most one was already on its way");
+    while web.next().await.path != "/beat" {}
+    observer.end().await;
 }
 
 #[tokio::test]

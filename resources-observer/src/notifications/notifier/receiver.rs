@@ -14,7 +14,7 @@
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
-use resources_model::contract::{Alert, AlertMessage, AlertState, TraceParent};
+use resources_model::contract::{Alert, AlertMessage, AlertState, EndReason, TraceParent};
 
 use super::status::Status;
 use crate::notifications::config::ReceiverConfig;
@@ -63,6 +63,8 @@ struct Resend {
     refused: Option<Pause>,
     /// How often that pause has elapsed since the receiver last had no refused alerts.
     rounds: usize,
+    /// The pause before the next [`probe`](ReceiverState::probe).
+    until_probe: Pause,
     /// The ids of alerts that were probably refused for their content, as the receiver has accepted
     /// other alerts. Unlike other refused alerts, they are not sent again after the receiver's next
     /// success. If they are refused again, the receiver does not count as failing.
@@ -180,6 +182,21 @@ impl ReceiverState {
                 self.outbox.add(entry, now_ms, &channel.limits);
                 self.has_routine_changes = true;
             }
+        }
+    }
+
+    /// If nothing else waits to be sent, adds the end of `own_alert`, the alert about this failing
+    /// channel. That message is true whenever it arrives, and opens no incident.
+    pub(super) fn probe(&mut self, own_alert: &Alert, now_ms: u64) {
+        let pause = &mut self.resend.until_probe;
+        if self.outbox.alert_count() == 0 && pause.is_over(now_ms) {
+            let (min_ms, max_ms) = REFUSED_PAUSE_MS.into_inner();
+            *pause =
+                Pause { from_ms: now_ms, length_ms: (pause.length_ms * 2).clamp(min_ms, max_ms) };
+            let end = Alert { timestamp_ms: now_ms, ..own_alert.clone() };
+            let listed = ListedAlert::new(AlertMessage::cleared(end, EndReason::Recovered), None);
+            let entry = Entry { listed, window_ms: 0, began_in: None };
+            self.outbox.add(entry, now_ms, &self.config.channel().limits);
         }
     }
 

@@ -5,7 +5,8 @@
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
-use resources_model::contract::{AlertDelivery, ChannelStatus, Heartbeat};
+use resources_model::alert_subject::AlertSubject;
+use resources_model::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
 use serde::{Deserialize, Serialize};
 
 use super::receiver::ReceiverState;
@@ -223,6 +224,26 @@ impl Receivers {
     pub(super) fn failing_since_ms(&self, channel: usize) -> Option<u64> {
         let failing = self.of_channel(channel).filter_map(|state| state.status.failing_since_ms());
         failing.min().filter(|_| self.config.is_used(channel))
+    }
+
+    /// Whether any receiver that reaches people does not keep failing, or there is no such receiver.
+    pub(super) fn can_notify(&self) -> bool {
+        let mut states = self.iter().filter(|state| state.config.reaches_people()).peekable();
+        states.peek().is_none() || states.any(|state| !state.status.keeps_failing)
+    }
+
+    /// While failing receivers stop the calls of the heartbeat URL, keeps trying them. Otherwise
+    /// only the next alert would show that one works again. `raised` are the alerts about the hub.
+    pub(super) fn probe(&mut self, raised: &[AlertMessage], now_ms: u64) {
+        if self.config.heartbeat.is_none() || self.can_notify() {
+            return;
+        }
+        for state in self.states.iter_mut().filter(|state| state.config.reaches_people()) {
+            let subject = AlertSubject::Channel(&state.config.channel().name);
+            if let Some(alert) = raised.iter().find(|alert| AlertSubject::of(alert) == subject) {
+                state.probe(alert, now_ms);
+            }
+        }
     }
 
     /// Whether the last attempt succeeded for any receiver of a channel.

@@ -1,3 +1,4 @@
+mod heartbeat;
 mod resend;
 mod undelivered;
 mod updates;

@@ -231,7 +231,8 @@ impl ConnectFailure {
             Self::Dns => "the server's name was not found; check the address",
             Self::Refused => "the connection was refused; check the address and the port",
             Self::Certificate => {
-                "the hub does not trust the server's certificate; check the name in the address"
+                "the hub does not trust the server's certificate; check the name in the address, \
+                 or install the server's CA on the hub"
             }
             Self::Tls => "TLS failed; check that the server uses TLS on this port",
             Self::Other => "the hub cannot connect to the server; check the address and the port",

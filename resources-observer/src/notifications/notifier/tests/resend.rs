@@ -33,7 +33,7 @@ pub(super) struct Stage {
     pub(super) notifier: Notifier,
     pub(super) now_ms: u64,
     /// The names of the channels that refuse everything, and the ids of alerts that all refuse.
-    refused: Vec<&'static str>,
+    pub(super) refused: Vec<&'static str>,
     resend_policy: ResendPolicy,
 }
 
