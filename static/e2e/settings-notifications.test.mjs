@@ -12,7 +12,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { before, describe } from 'node:test';
 import { job } from './actions.mjs';
-import { it, overflow, until, useStage } from './harness.mjs';
+import { it, journey, overflow, until, useStage } from './harness.mjs';
 import { useHub } from './settings.mjs';
 
 const SERVICES = JSON.parse(
@@ -90,6 +90,46 @@ describe('notifications in the settings', () => {
     const response = await hub.api('admin', 'POST', 'settings/rules/changes', { edits: changes });
     assert.equal(response.status, 200, JSON.stringify(response.body));
   }
+
+  journey('sets up, tests and removes the heartbeat, and never shows its URL', async () => {
+    await hub.open('admin', SETTINGS);
+    await control('link', 'Set up heartbeat').click();
+    const test = () => stage.page.getByRole('dialog').getByRole('button', { name: 'Test' }).click();
+    await field('Heartbeat URL').fill(`${phone}/locked/beat-key`);
+    await test();
+    await shows('Test failed: the server responded 401');
+    await field('Heartbeat URL').fill(`${phone}/beat-key`);
+    await test();
+    await shows('Test sent');
+    await stage.isAccessible('heartbeat');
+    await button('Save').click();
+    await shows(`The hub calls ${phone} while`);
+    await until(() => callsOf('/beat-key').length === 2);
+    for (const path of ['', '/changes']) {
+      const { body } = await hub.api('admin', 'GET', `settings/rules${path}`);
+      assert.doesNotMatch(JSON.stringify(body), /beat-key/);
+    }
+    assert.equal((await hub.change('operator', 'rules', ['heartbeat'], null)).status, 403);
+
+    await control('link', 'Edit heartbeat').click();
+    await button('Remove saved value: Heartbeat URL').click();
+    await button('Save').click();
+    await control('link', 'Set up heartbeat').waitFor();
+    assert.equal((await rules()).page.heartbeat, undefined);
+  });
+
+  it('can only test a heartbeat of the rules file', async () => {
+    hub.file('rules.toml', `${RULES}[heartbeat]\nurl = "${phone}/of-the-file"`);
+    await until(() => callsOf('/of-the-file').length === 1);
+    await hub.open('admin', `${SETTINGS}&show=heartbeat`);
+    await stage.page.getByRole('dialog').getByRole('button', { name: 'Test' }).click();
+    await shows('Test sent');
+    assert.equal(callsOf('/of-the-file').length, 2);
+    const change = await hub.change('admin', 'rules', ['heartbeat', 'proxy'], phone);
+    assert.match(change.body.error, /the rules file has a heartbeat/);
+    hub.file('rules.toml', RULES);
+    await until(async () => (await rules()).own.heartbeat === undefined);
+  });
 
   job(stage, 'sets up, tests and narrows a notification', 6, async (hands) => {
     await set({ reaction: null, route: null });

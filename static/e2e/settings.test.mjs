@@ -19,13 +19,14 @@ describe('settings on the dashboard', () => {
 
   const rules = async (role = 'admin') => (await hub.api(role, 'GET', 'settings/rules')).body;
 
-  journey('shows a new hub three steps until they are done', async () => {
+  journey('shows a new hub its first steps until they are done', async () => {
     const page = await stage.useNewPage({ firstSteps: true });
     const steps = page.getByRole('region', { name: 'First steps' });
     await hub.open('admin');
     await steps.waitFor();
     assert.deepEqual(await steps.getByRole('link').allTextContents(), [
       'Get notified',
+      'Set up a heartbeat',
       'Add a host',
     ]);
     await stage.isAccessible('first-steps');

@@ -331,7 +331,7 @@ fn summary(dashboard: &DashboardAccess, fingerprint: &str) -> String {
     format!(
         "{https}The hub's certificate authority: SHA-256 {fingerprint}\n\
          To add a host from a terminal: sudo resources host add NAME{via}\n\n\
-         Open {url} and sign in. The dashboard shows the first steps: set up notifications, add a \
-         host, add a user.\n"
+         Open {url} and sign in. The dashboard shows the first steps: set up notifications and a \
+         heartbeat, add a host, add a user.\n"
     )
 }

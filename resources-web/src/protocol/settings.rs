@@ -85,7 +85,7 @@ pub struct NewChange {
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NewTrial {
-    /// The name of the notification channel to test.
+    /// The name of the notification channel to test, or `[heartbeat]` for the heartbeat URL.
     pub name: String,
     /// Edits that apply only to this test, and are not saved.
     #[serde(default)]

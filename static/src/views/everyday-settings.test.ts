@@ -44,6 +44,22 @@ it('the time zone can be changed later', async () => {
   ]);
 });
 
+it('a heartbeat keeps its other keys when its URL is replaced', async () => {
+  const page = { heartbeat: { url: { hidden: true, hint: 'https://a.example' }, every: '5m' } };
+  const { api } = await openWith('#/settings?tab=notifications&show=heartbeat', { page });
+  await fill(field('Heartbeat URL'), 'https://b.example/key');
+  await submit();
+  const value = { url: 'https://b.example/key', every: '5m' };
+  expect(api.sent(CHANGES)).toEqual([{ seen: 1, edits: [{ path: ['heartbeat'], value }] }]);
+});
+
+it('a heartbeat of the rules file can only be tested', async () => {
+  const own = { heartbeat: { url: { hidden: true, hint: 'https://a.example' } } };
+  await openWith('#/settings?tab=notifications&show=heartbeat', { own });
+  expect(text(dialog())).toContain('set in the rules file');
+  expect(text(dialog())).not.toContain('Save');
+});
+
 it('an offline alert can be turned off from its row', async () => {
   const { api } = await openWith('#/alerts');
   await click(button(/^More actions/));

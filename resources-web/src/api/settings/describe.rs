@@ -78,7 +78,8 @@ pub(in crate::api) fn undo() -> Operation {
 pub(in crate::api) fn trial() -> Operation {
     calls_service("Test a notification channel")
         .details(
-            "Sends a test notification through a channel of the part `rules`. Nothing is saved.",
+            "Sends a test notification through a channel of the part `rules`, or calls its \
+             heartbeat URL. Nothing is saved.",
         )
         .body::<NewTrial>()
         .json::<TrialResult>(200, "Whether the test notification was delivered.")

@@ -1,6 +1,6 @@
 <!--
-  This checklist suggests the first steps on a new hub: add a notification channel, a host and a
-  user. It disappears when all are done or the user hides it.
+  This checklist suggests the first steps on a new hub: add a notification channel, a heartbeat, a
+  host and a user. It disappears when all are done or the user hides it.
 -->
 <script lang="ts">
   import { fleet } from '../../lib/fleet/fleet.svelte';
@@ -11,7 +11,7 @@
   import { STEPS } from '../../lib/messages/changes';
   import { link } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { tableAt } from '../../lib/settings/values';
+  import { isHidden, tableAt } from '../../lib/settings/values';
   import { storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
   import Icon from '../../ui/Icon.svelte';
@@ -38,35 +38,20 @@
   const hasUsersFile = $derived(!visitor.serverLacks('users_file'));
   /** Every step needs an admin, so the steps are offered only if one exists or can be created. */
   const canHaveAdmin = $derived(visitor.may('admin') || hasUsersFile);
-  const steps = $derived(
-    (
-      [
-        {
-          label: STEPS.notified,
-          icon: 'alert',
-          tab: 'notifications',
-          isDone: hasChannel,
-          works: true,
-        },
-        {
-          label: STEPS.host,
-          icon: 'host',
-          tab: 'machines',
-          isDone: fleet.total > 1,
-          works: canAddHosts(),
-        },
-        // The hub's setup creates the first user, so this step is done only with a second one.
-        {
-          label: STEPS.user,
-          icon: 'user',
-          tab: 'people',
-          isDone: (users ?? 0) > 1,
-          works: hasUsersFile,
-        },
-      ] as const
-    ).filter(({ works }) => works && canHaveAdmin),
-  );
+  const hasHeartbeat = $derived(isHidden(rules.value(['heartbeat', 'url'])));
+  const steps = $derived([
+    step(STEPS.notified, 'alert', hasChannel, 'notifications'),
+    step(STEPS.heartbeat, 'clock', hasHeartbeat, 'notifications', 'heartbeat'),
+    ...(canAddHosts() ? [step(STEPS.host, 'host', fleet.total > 1, 'machines')] : []),
+    // The hub's setup creates the first user, so this step is done only with a second one.
+    ...(hasUsersFile ? [step(STEPS.user, 'user', (users ?? 0) > 1, 'people')] : []),
+  ]);
   const isKnown = $derived(rules.state?.editing === 'on' && users !== undefined && fleet.known);
+
+  function step<const I>(label: string, icon: I, isDone: boolean, tab: string, show = 'new') {
+    const query = visitor.may('admin') ? { tab, show } : { tab: 'people', show: 'new' };
+    return { label, icon, isDone, href: link('settings', query) };
+  }
 
   function hide() {
     storeChoice('first-steps', 'hidden');
@@ -74,20 +59,16 @@
   }
 </script>
 
-{#if isKnown && steps.some(({ isDone }) => !isDone)}
+{#if isKnown && canHaveAdmin && steps.some(({ isDone }) => !isDone)}
   <section class="card cluster screen-only" aria-label={STEPS.heading}>
     <b>{STEPS.heading}</b>
-    {#each steps as { label, icon, tab, isDone } (tab)}
+    {#each steps as { label, icon, isDone, href } (label)}
       {#if isDone}
         <span class="soft not-on-phone"
           ><Shape tone="good" isColoured /> {label}<span class="unseen">: {STEPS.done}</span></span
         >
       {:else}
-        <a
-          class="button small"
-          href={link('settings', { tab: visitor.may('admin') ? tab : 'people', show: 'new' })}
-          ><Icon name={icon} />{label}</a
-        >
+        <a class="button small" {href}><Icon name={icon} />{label}</a>
       {/if}
     {/each}
     <button

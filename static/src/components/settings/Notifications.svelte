@@ -5,19 +5,20 @@
 <script lang="ts">
   import { localZone } from '../../lib/alerts/plan';
   import { manualLink } from '../../lib/manual/link';
-  import { NOTIFICATIONS as MESSAGES, ZONE } from '../../lib/messages/notifications';
+  import { HEARTBEAT, NOTIFICATIONS as MESSAGES, ZONE } from '../../lib/messages/notifications';
   import { FORM } from '../../lib/messages/settings';
   import { channelsOf, type Channel } from '../../lib/notifications/draft';
   import { ZONE_PATH, zoneOf } from '../../lib/notifications/zone';
-  import { route } from '../../lib/route.svelte';
+  import { link, route } from '../../lib/route.svelte';
   import { Form, provideForm } from '../../lib/settings/form.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
-  import { isHidden } from '../../lib/settings/values';
+  import { isHidden, valueAt } from '../../lib/settings/values';
   import EmptyState from '../../ui/EmptyState.svelte';
   import FormFooter from '../../ui/FormFooter.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import ChannelForm from '../notifications/ChannelForm.svelte';
   import ChannelRow from '../notifications/ChannelRow.svelte';
+  import HeartbeatForm from '../notifications/HeartbeatForm.svelte';
   import ZoneField from '../notifications/ZoneField.svelte';
   import PartNotice from './PartNotice.svelte';
   import SectionHead from './SectionHead.svelte';
@@ -38,6 +39,10 @@
    */
   const otherAddress = $derived(
     isHidden(dashboardUrl) && dashboardUrl.hint !== here.origin ? dashboardUrl.hint : undefined,
+  );
+
+  const heartbeat = $derived(
+    valueAt(part.state?.own.heartbeat ?? part.state?.page.heartbeat, ['url']),
   );
 
   const storedZone = $derived(part.state ? zoneOf(part.state) : '');
@@ -121,6 +126,20 @@
   </p>
 {/if}
 {#if !hasChanges()}<FormProblem {form} />{/if}
+{#if part.state}
+  <SectionHead
+    heading={HEARTBEAT.heading}
+    help={HEARTBEAT.text(isHidden(heartbeat) ? (heartbeat.hint ?? 'a URL') : undefined)}
+    manual={manualLink('notifications', 'get-notified-when-the-hub-itself-is-down')}
+  >
+    {#if mayEdit}
+      <a class="button" href={link('settings', { tab: 'notifications', show: 'heartbeat' })}
+        >{HEARTBEAT.edit(isHidden(heartbeat))}</a
+      >
+    {/if}
+  </SectionHead>
+{/if}
+{#if mayEdit && route.query.show === 'heartbeat'}<HeartbeatForm {part} {closed} />{/if}
 {#if mayEdit && (edited !== undefined || route.query.show === 'new')}
   <ChannelForm {part} before={edited} dashboardUrl={here.href} {closed} />
 {/if}

@@ -29,6 +29,7 @@ export const FILES = {
 export const STEPS = {
   heading: 'First steps',
   notified: 'Get notified',
+  heartbeat: 'Set up a heartbeat',
   host: 'Add a host',
   user: 'Add a user',
   done: 'done',

@@ -201,6 +201,7 @@ const KINDS = new Map([
 
 function subjectAt(part: SettingsPart, [first = '', name]: Path): string {
   if (name !== undefined && KINDS.has(first)) return `the ${KINDS.get(first)} ${name}`;
+  if (first === 'heartbeat') return 'the heartbeat';
   return { status: 'the status page', checks: 'all checks' }[part as string] ?? '';
 }
 
@@ -213,7 +214,11 @@ function describeEdit(part: SettingsPart, path: Path, before: unknown, after: un
     return ruleChangesOf('all hosts')(path.slice(1), before, after);
   const subject = subjectAt(part, path);
   if (!KINDS.has(first))
-    return changesOf(subject)(path.slice(Number(first === 'default')), before, after);
+    return changesOf(subject)(
+      path.slice(Number(/^(default|heartbeat)$/.test(first))),
+      before,
+      after,
+    );
   // Hosts are not added or removed with their settings, so each of their keys gets a sentence.
   if (name === undefined || (first === 'host' && keys.length === 0))
     return eachKey(path, before, after, (...change) => describeEdit(part, ...change));

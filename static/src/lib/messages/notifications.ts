@@ -33,6 +33,21 @@ export const NOTIFICATION_FORM = {
   usual: 'default',
 } as const;
 
+export const HEARTBEAT = {
+  heading: 'Heartbeat',
+  test: NOTIFICATIONS.test,
+  text: (server: string | undefined) =>
+    server === undefined
+      ? 'Not set up. If this hub is down, or none of its channels works, nobody is notified.'
+      : `The hub calls ${server} while it can notify you. That service alerts you when the calls stop.`,
+  edit: (isSet: boolean) => (isSet ? 'Edit heartbeat' : 'Set up heartbeat'),
+  url: {
+    label: 'Heartbeat URL',
+    hint: 'The ping URL of a service such as healthchecks.io, or of a job on another hub. It is called every minute.',
+  },
+  fromFile: 'The heartbeat is set in the rules file on the hub. Change it there.',
+} as const;
+
 export const ZONE = {
   label: 'Time zone',
   unset: 'The hub’s TZ, or UTC',

@@ -28,6 +28,13 @@ it.each([
   ['rules', 'time_zone', 'UTC', 'Asia/Tokyo', 'Changed the time zone from UTC to Asia/Tokyo.'],
   ['rules', 'host.pi.silent', null, { at_least: '5m' }, 'Set the offline alert delay of pi to 5m.'],
   ['rules', 'host.pc.expected_offline', null, true, 'Marked pc as often switched off.'],
+  [
+    'rules',
+    'heartbeat',
+    null,
+    { url: { ...token, hint: 'https://a' } },
+    'Added the heartbeat (URL: https://a).',
+  ],
   ['rules', 'route', null, [{ to: ['phone'] }], 'Added the route to phone.'],
   [
     'checks',
