@@ -8,11 +8,11 @@
 //! silence has one occurrence.
 
 use std::collections::{BTreeMap, HashMap};
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use serde::{Deserialize, Serialize};
 
-use crate::contract::{HostName, SilenceMessage};
+use crate::contract::{HostName, Silence, SilenceMessage};
 use crate::zone::Zone;
 
 /// The maximum number of known silences. Further ones are dropped and counted.
@@ -171,6 +171,34 @@ impl<T> SilenceSet<T> {
                 }
             }
         }
+    }
+
+    /// Moves silences along with a clock that was set by `by_ms`, so that they keep their length.
+    /// `before` are the times that this clock has shown since the process started. Only silences
+    /// that were made and begun in that time, and are still running, were timed by that clock.
+    /// Returns them.
+    pub fn shift(
+        &mut self,
+        by_ms: i64,
+        before: &RangeInclusive<u64>,
+        now_ms: u64,
+    ) -> Vec<SilenceMessage> {
+        let is_moved = |known: &&mut KnownSilence<T>| {
+            let message = &known.message;
+            message.repeat.is_none()
+                && before.contains(&message.timestamp_ms)
+                && message.from_ms <= message.timestamp_ms
+                && *before.end() < message.until_ms
+        };
+        let shift = |known: &mut KnownSilence<T>| {
+            let Silence { from_ms, until_ms, timestamp_ms, .. } = &mut known.message.silence;
+            for time_ms in [from_ms, until_ms, timestamp_ms] {
+                *time_ms = time_ms.saturating_add_signed(by_ms);
+            }
+            known.advance(now_ms);
+            known.message.clone()
+        };
+        self.iter_mut().filter(is_moved).map(shift).collect()
     }
 
     /// The silence `id`.

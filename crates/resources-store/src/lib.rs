@@ -15,6 +15,7 @@
 
 mod check;
 mod clock;
+mod clock_steps;
 mod commit;
 mod copy;
 mod database;
@@ -34,6 +35,7 @@ mod stream;
 pub mod test_support;
 
 pub use clock::SteadyClock;
+pub use clock_steps::{ClockStep, ClockSteps};
 pub use commit::{COMMIT_INTERVAL, CommitRequests};
 pub use copy::{copy_database, is_database, open_beside};
 pub use database::{Database, begin_write};

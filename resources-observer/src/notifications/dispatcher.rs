@@ -15,7 +15,7 @@ use std::time::Duration;
 use resources_core::bus::Start;
 use resources_model::contract::{AlertMessage, Heartbeat};
 use resources_rules::Rules;
-use resources_store::{Chunk, Disk, FallbackReason, Location, OpenError};
+use resources_store::{Chunk, ClockSteps, Disk, FallbackReason, Location, OpenError};
 use tokio::time::Instant;
 
 use self::startup::Startup;
@@ -45,9 +45,6 @@ const AFTER_ENGINE_MS: u64 = 10_000;
 /// For this long after its last status, the engine counts as working.
 const ENGINE_TIMEOUT: Duration = Duration::from_millis(Heartbeat::EVERY_MS);
 
-/// If the wall clock and the monotonic clock drift apart by more than this, the wall clock was set.
-const CLOCK_STEP_MS: u64 = 2_000;
-
 /// The facts from which the alerts about the hub are raised.
 #[derive(Debug)]
 pub(super) struct HubHealth<'a> {
@@ -75,6 +72,7 @@ pub(super) struct Dispatcher<T> {
     startup: Startup,
     /// The time of the last tick, or of the last message from the stream.
     last: Now,
+    clock: ClockSteps,
     /// The engine's last status and when it came; `None` if this process has no engine.
     engine: Option<(EngineStatus, Instant)>,
     /// Alerts from the engine. Each waits until its copy in the stream has had time to arrive.
@@ -98,7 +96,10 @@ impl<T: Transport> Dispatcher<T> {
     ) -> Result<Self, OpenError> {
         let notifier = Notifier::open(Arc::clone(&config), state, now.ms)?;
         pool.configure(&config);
+        let mut clock = ClockSteps::default();
+        clock.read(now.ms, now.instant.into_std());
         Ok(Self {
+            clock,
             notifier,
             pool,
             rules,
@@ -146,10 +147,9 @@ impl<T: Transport> Dispatcher<T> {
     }
 
     fn detect_clock_step(&mut self, now: Now) {
-        let last = std::mem::replace(&mut self.last, now);
-        let expected_ms = last.ms.saturating_add((now.instant - last.instant).as_millis() as u64);
-        if now.ms.abs_diff(expected_ms) > CLOCK_STEP_MS {
-            self.notifier.shift_clock(now.ms.cast_signed() - expected_ms.cast_signed(), now.ms);
+        self.last = now;
+        if let Some(step) = self.clock.read(now.ms, now.instant.into_std()) {
+            self.notifier.shift_clock(&step, now.ms);
         }
     }
 

@@ -39,7 +39,9 @@ use resources_model::contract::{
 use resources_model::decoded_report::{DecodedReport, ReportContent};
 use resources_model::silences::MAX_SILENCES;
 use resources_model::zone::Zone;
-use resources_store::{COMMIT_INTERVAL, Disk, FallbackReason, Location, OpenError, is_new_stream};
+use resources_store::{
+    COMMIT_INTERVAL, ClockStep, Disk, FallbackReason, Location, OpenError, is_new_stream,
+};
 
 use self::catch_up::CatchUp;
 use self::receivers::Receivers;
@@ -317,10 +319,12 @@ impl Notifier {
         }
     }
 
-    /// Adjusts running waits after our clock was moved by `by_ms` to `now_ms`.
-    pub(super) fn shift_clock(&mut self, by_ms: i64, now_ms: u64) {
-        self.triage.episodes.shift_waits(by_ms, now_ms);
-        self.started_ms = self.started_ms.saturating_add_signed(by_ms);
+    /// Adjusts running waits and silences after our clock was set to `now_ms`.
+    pub(super) fn shift_clock(&mut self, step: &ClockStep, now_ms: u64) {
+        self.triage.episodes.shift_waits(step.by_ms, now_ms);
+        self.triage.silences.shift(step, now_ms);
+        self.started_ms = self.started_ms.saturating_add_signed(step.by_ms);
+        self.has_changes = true;
     }
 }
 

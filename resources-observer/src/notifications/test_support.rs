@@ -1,7 +1,7 @@
 //! Runs the real dispatcher and delivery workers for the simulation, with channels that only record
 //! their requests.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
 use super::dispatcher::{Dispatcher, HubHealth, MAX_SLEEP, WorkerStatus};
 use super::notification::Notification;
 use super::outbox::MAX_PARALLEL;
-use super::sender::{ConnectFailure, FailureKind, SendError, Sender, Sent};
+use super::sender::{ConnectFailure, FailureKind, Retry, SendError, Sender, Sent};
 use super::service::{message_of, state_location};
 use super::{ActiveConfig, Mode};
 use crate::broker::BrokerState;
@@ -34,11 +34,19 @@ pub struct Request {
     pub http: Option<(Vec<(&'static str, String)>, String)>,
 }
 
+/// The way in which a channel's server fails.
+#[derive(Debug, Clone, Copy)]
+pub enum ChannelFault {
+    /// It accepts no connection.
+    Unreachable,
+    /// It refuses every notification with status 400.
+    BadRequest,
+}
+
 #[derive(Debug, Default)]
 struct Servers {
     now_ms: u64,
-    /// The names of the channels that do not respond.
-    failing: BTreeSet<Box<str>>,
+    faults: BTreeMap<Box<str>, ChannelFault>,
     requests: Vec<Request>,
 }
 
@@ -55,9 +63,16 @@ impl Transport for Arc<Mutex<Servers>> {
         _publisher: &Publisher,
     ) -> Result<Sent, SendError> {
         let mut servers = lock(self);
-        if servers.failing.contains(&notification.channel) {
-            let kind = FailureKind::Connect(ConnectFailure::Refused);
-            return Err(SendError::temporary(kind, "connection refused"));
+        match servers.faults.get(&notification.channel) {
+            Some(ChannelFault::Unreachable) => {
+                let kind = FailureKind::Connect(ConnectFailure::Refused);
+                return Err(SendError::temporary(kind, "connection refused"));
+            }
+            Some(ChannelFault::BadRequest) => {
+                let error = SendError::permanent(FailureKind::HttpStatus(400), "status 400");
+                return Err(SendError { retry: Retry::WithFewerAlerts, ..error });
+            }
+            None => {}
         }
         let http = match sender {
             Sender::Preset(preset) => preset.headers_and_body(notification),
@@ -169,13 +184,18 @@ impl SimulatedNotifier {
         self.dispatcher.has_heartbeat(now).then(|| self.dispatcher.take_heartbeat())
     }
 
-    /// Runs the delivery workers for `time`, while the channels `failing` do not respond.
-    pub(crate) fn deliver(&mut self, time: Duration, failing: &[&str], now: Now) -> Vec<Request> {
+    /// Runs the delivery workers for `time`, while the named channels have `faults`.
+    pub(crate) fn deliver(
+        &mut self,
+        time: Duration,
+        faults: &[(&str, ChannelFault)],
+        now: Now,
+    ) -> Vec<Request> {
         if !self.dispatcher.has_in_flight() {
             return Vec::new();
         }
-        let failing = failing.iter().map(|name| (*name).into()).collect();
-        *lock(&self.servers) = Servers { now_ms: now.ms, failing, requests: Vec::new() };
+        let faults = faults.iter().map(|(name, fault)| ((*name).into(), *fault)).collect();
+        *lock(&self.servers) = Servers { now_ms: now.ms, faults, requests: Vec::new() };
         self.runtime.block_on(async { sleep(time).await });
         std::mem::take(&mut lock(&self.servers).requests)
     }

@@ -22,11 +22,12 @@ use resources_model::alert_subject::AlertSubject;
 use resources_model::alerts::{Cleared, Raised};
 use resources_model::checks::Quorums;
 use resources_model::contract::{
-    Acknowledgement, AlertMessage, AlertState, EndReason, HostName, HostSettings, Removal, Report,
-    SilenceMessage,
+    Acknowledgement, AlertMessage, AlertProgress, AlertState, EndReason, HostName, HostSettings,
+    Removal, Report, SilenceMessage,
 };
+use resources_model::jobs::MaintenanceEnds;
 use resources_model::silences::KnownSilence;
-use resources_store::is_new_stream;
+use resources_store::{ClockSteps, is_new_stream};
 
 use super::Event;
 use crate::protocol::{
@@ -44,6 +45,7 @@ use updates::SentAlerts;
 #[derive(Debug, Default)]
 pub(crate) struct Board {
     now_ms: u64,
+    clock: ClockSteps,
     /// The last message of the stream that was applied.
     position: Option<Position>,
     /// When the newest event was published.
@@ -160,6 +162,25 @@ impl Board {
         }
     }
 
+    /// Like [`tick`](Self::tick), but first moves the running silences if the clock has been set
+    /// since the last call. `instant` is the same moment by the monotonic clock.
+    pub(crate) fn read_clock(&mut self, now_ms: u64, instant: std::time::Instant) {
+        if let Some(step) = self.clock.read(now_ms, instant) {
+            let moved = self.silences.shift(step.by_ms, &step.before, now_ms);
+            self.tick(now_ms);
+            for silence in moved {
+                self.update_silenced(&silence.host);
+                self.pending.silences.insert(silence.id.clone(), silence);
+            }
+        }
+        self.tick(now_ms);
+    }
+
+    /// See [`Silences::maintenance`].
+    pub(crate) fn maintenance(&self, now_ms: u64) -> MaintenanceEnds {
+        self.silences.maintenance(now_ms)
+    }
+
     fn raise(&mut self, alert: AlertMessage) {
         match self.active.raise(&alert) {
             Raised::Ended => {}
@@ -214,8 +235,10 @@ impl Board {
         match self.active.clear(&alert.id) {
             Cleared::Active(mut ended) => {
                 ended.note = ended.note.or_else(|| alert.note.clone());
-                if alert.progress().paused {
-                    ended.progress.get_or_insert_default().paused = true;
+                let AlertProgress { paused, expected_offline, .. } = alert.progress();
+                if paused || expected_offline {
+                    let progress = ended.progress.get_or_insert_default();
+                    (progress.paused, progress.expected_offline) = (paused, expected_offline);
                 }
                 self.end(ended, reason, cleared_ms, alert.timestamp_ms.max(alert.since_ms));
             }

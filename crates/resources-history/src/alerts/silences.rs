@@ -115,6 +115,10 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
     if message.host != new.host {
         return Ok(());
     }
+    // Only a silence that was moved along with the clock has another start.
+    if message.from_ms != new.from_ms {
+        message.clone_from(new);
+    }
     message.merge(new);
     let maintained_host = match message.maintenance {
         true => current_name(transaction, message.host.as_str(), message.timestamp_ms)?,
@@ -125,7 +129,8 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
             "INSERT INTO silence ({COLUMNS}, maintained_host)
              VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)
              ON CONFLICT (id) DO UPDATE SET
-                 until_ms = ?6, repeat = ?10, maintenance = ?11, notice = ?12,
+                 from_ms = ?5, until_ms = ?6, timestamp_ms = ?9,
+                 repeat = ?10, maintenance = ?11, notice = ?12,
                  maintained_host = CASE WHEN maintenance THEN maintained_host ELSE ?13 END"
         ))?
         .execute(params![

@@ -12,6 +12,7 @@ use resources_model::calendar::DAY_MS;
 use resources_model::contract::{Alert, HostName, Silence, SilenceMessage};
 use resources_model::silences::{KnownSilence, Merged, SilenceSet};
 use resources_model::zone::Zone;
+use resources_store::ClockStep;
 use serde::{Deserialize, Serialize};
 
 /// How long an ended series stays known, so that a late message does not begin it again.
@@ -38,6 +39,10 @@ pub(crate) struct State {
     forget_ms: u64,
     /// Whether the silence has ended for good. This stays true when our clock is set back.
     over: bool,
+    /// Whether the silence was running when it arrived, and is no series. If our clock later shows an earlier time,
+    /// as after a boot without a clock battery, it is still running.
+    #[serde(default)]
+    has_begun: bool,
     /// The new name of the silence's host, after a rename. The web server also copies the silence
     /// to that name, but the notifier cannot rely on that, as the web server may be down.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -62,7 +67,12 @@ impl Silences {
     fn add(&mut self, message: SilenceMessage, now_ms: u64) {
         self.changed.extend(self.known.evict_if_full(|known| known.state.over));
         let (id, forget_ms) = (message.id.clone(), remembered_until_ms(&message));
-        let state = State { forget_ms, over: false, successor: None };
+        let state = State {
+            forget_ms,
+            over: false,
+            has_begun: message.repeat.is_none() && message.from_ms <= now_ms,
+            successor: None,
+        };
         let mut new = KnownSilence::new(message, state, now_ms);
         new.state.over = new.occurrence().is_none();
         if !is_forgotten(&new, now_ms) && self.known.insert(new) {
@@ -73,8 +83,18 @@ impl Silences {
     /// Whether a silence or a maintenance window covers `alert` now, and mutes its notifications.
     pub(super) fn cover(&self, alert: &Alert, now_ms: u64) -> bool {
         self.known.iter().any(|known| {
-            !known.state.over && applies_to(known, alert) && known.running_at(now_ms).is_some()
+            let earliest_ms = if known.state.has_begun { known.message().from_ms } else { 0 };
+            !known.state.over
+                && applies_to(known, alert)
+                && known.running_at(now_ms.max(earliest_ms)).is_some()
         })
+    }
+
+    /// See [`SilenceSet::shift`].
+    pub(crate) fn shift(&mut self, step: &ClockStep, now_ms: u64) {
+        for moved in self.known.shift(step.by_ms, &step.before, now_ms) {
+            self.receive(moved, now_ms);
+        }
     }
 
     /// Extends the silences of `host` to its new name.

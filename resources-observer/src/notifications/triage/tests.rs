@@ -214,7 +214,7 @@ fn a_silence_is_stored_with_the_released_field_names() {
     triage.rename_host(&HostName::new("web").unwrap(), &HostName::new("shop").unwrap());
     let expected = serde_json::json!({
         "silence": silence("s", 10, 1_000), "forget_ms": 1_000, "over": false, "released_ms": 20,
-        "successor": "shop",
+        "successor": "shop", "has_begun": true,
     });
     assert_eq!(serde_json::to_value(triage.silences.get("s")).unwrap(), expected);
 }

@@ -2,9 +2,12 @@
 //! they cover an alert. The model's [`SilenceSet`] holds them, always as of the board's time.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use resources_history::alerts::REMEMBERED_MS;
+use resources_model::alert_subject::checks_host;
 use resources_model::contract::{HostName, SilenceMessage};
+use resources_model::jobs::{EVERY_CHECK, HEARTBEAT_MS, MAX_MAINTAINED, MaintenanceEnds};
 use resources_model::silences::{KnownSilence, MAX_SILENCES, Merged, SilenceSet};
 
 use crate::protocol::{self, AlertEntry};
@@ -50,6 +53,31 @@ impl Silences {
             }
         }
         hosts
+    }
+
+    /// See [`SilenceSet::shift`].
+    pub(super) fn shift(
+        &mut self,
+        by_ms: i64,
+        before: &RangeInclusive<u64>,
+        now_ms: u64,
+    ) -> Vec<SilenceMessage> {
+        self.known.shift(by_ms, before, now_ms)
+    }
+
+    /// The maintenance of checks and jobs that runs at `now_ms`, or by the next heartbeat.
+    pub(super) fn maintenance(&self, now_ms: u64) -> MaintenanceEnds {
+        let mut ends = MaintenanceEnds::new();
+        let all = self.known.of_host(&checks_host()).filter(|known| known.message().maintenance);
+        let running = all.filter_map(|known| {
+            let window = known.running_at(now_ms).or(known.running_at(now_ms + HEARTBEAT_MS))?;
+            Some((known.message().resource.as_deref().unwrap_or(EVERY_CHECK), window.end))
+        });
+        for (resource, end_ms) in running.take(MAX_MAINTAINED) {
+            let latest_ms = ends.entry(resource.into()).or_default();
+            *latest_ms = end_ms.max(*latest_ms);
+        }
+        ends
     }
 
     /// Forgets the silences that ended more than [`REMEMBERED_MS`] ago.

@@ -613,3 +613,15 @@ fn the_copy_of_a_silence_has_the_same_id_in_every_release() {
     assert_eq!(copy["host"], "shop");
     assert_eq!(copy["id"], "15474fe411249249");
 }
+
+#[test]
+fn a_silence_keeps_its_length_when_the_clock_is_corrected() {
+    let (mut board, instant) = (Board::default(), std::time::Instant::now());
+    board.read_clock(10, instant);
+    board.apply(event(raised("a", "web", 5)), 10);
+    board.apply(Event::Silence(silence("s", "web", 10, 100).into()), 10);
+    board.mark_written();
+    board.read_clock(3_600_010, instant);
+    assert_eq!(board.entry("a").unwrap().silenced_until_ms, Some(3_600_100));
+    assert_eq!(board.pending().silences["s"].from_ms, 3_600_010);
+}

@@ -77,3 +77,19 @@ fn maintenance_is_renamed_and_removed_with_its_host() {
     remove("shop", None, "2025-04-01T00:00Z");
     assert_eq!(hosts(&connection), ["web"]);
 }
+
+#[test]
+fn a_silence_that_was_moved_with_the_clock_replaces_its_row() {
+    let (_dir, _recorder, mut connection) = open();
+    let mut message = series("2026-01-01T10:00Z", &daily("UTC"));
+    message.repeat = None;
+    for _ in 0..2 {
+        let times = &mut message.silence;
+        for time_ms in [&mut times.from_ms, &mut times.until_ms, &mut times.timestamp_ms] {
+            *time_ms += DAY_MS;
+        }
+        store(&mut connection, &message, 0);
+    }
+    let stored = connection.query_row(&format!("SELECT {COLUMNS} FROM silence"), [], silence);
+    assert_eq!(stored.unwrap(), message);
+}
