@@ -139,6 +139,18 @@ impl Bus {
         self.isolated_publisher()
     }
 
+    /// This bus, for subscriptions that the broker may refuse. They are retried, and their state
+    /// does not affect [`link`](Self::link).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn isolated(&self) -> Self {
+        Self(match &self.0 {
+            Transport::Amqp(bus) => Transport::Amqp(bus.isolated()),
+            Transport::Nats(bus) => Transport::Nats(bus.isolated()),
+            Transport::Memory(bus) => Transport::Memory(bus.clone()),
+        })
+    }
+
     /// Starts receiving messages from `source`. At most `prefetch` deliveries are unacknowledged at
     /// a time.
     #[must_use]

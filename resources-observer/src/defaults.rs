@@ -73,7 +73,7 @@ pub(crate) const MAX_RETRY_MS: u64 = 7 * DAY_MS;
 /// The most hosts that are evaluated. The analyses of further hosts are dropped.
 pub(crate) const MAX_HOSTS: usize = 100_000;
 
-/// If there are jobs and no web server sends a heartbeat for this long, that raises an alert.
+/// If the hub's web server sends no heartbeat for this long, that raises an alert.
 pub(crate) const WEB_HEARTBEAT_TIMEOUT_MS: u64 = 300 * SECOND_MS;
 /// The most runs of one job in progress at a time. With one more, the oldest counts as unfinished.
 pub(crate) const MAX_OPEN_RUNS: usize = 16;
@@ -83,6 +83,8 @@ pub(crate) const MAX_UNKNOWN_RUNS: usize = 3;
 /// A run that was due while the hub could not receive pings raises no alert if the next run is
 /// expected within this time.
 pub(crate) const NEXT_RUN_WAIT_MS: u64 = 10 * MINUTE_MS;
+/// The longest wait after maintenance for a check's next result, or for a job's next scheduled run.
+pub(crate) const AFTER_MAINTENANCE_MS: u64 = HOUR_MS;
 /// How many of a job's latest pings are remembered, to recognize one that is delivered twice.
 pub(crate) const KNOWN_PINGS: usize = 16;
 /// How far the web server's clock may differ from ours.

@@ -14,8 +14,8 @@ use tokio::time::Instant;
 use crate::alerts::{Evaluator, StoredAlert};
 use crate::broker::BrokerState;
 use crate::heartbeat;
-pub use crate::notifications::test_support::Request;
 use crate::notifications::test_support::SimulatedNotifier;
+pub use crate::notifications::test_support::{ChannelFault, Request};
 use crate::notifications::{ActiveConfig, Channels};
 use crate::now::Now;
 
@@ -166,8 +166,13 @@ impl SimulatedObserver {
         messages
     }
 
-    /// Sends notifications for the next `duration`, while the channels `failing` do not respond.
-    pub fn deliver(&mut self, duration: Duration, failing: &[&str], time: Time) -> Vec<Request> {
-        self.notifier.deliver(duration, failing, time.into())
+    /// Sends notifications for the next `duration`, while the named channels have `faults`.
+    pub fn deliver(
+        &mut self,
+        duration: Duration,
+        faults: &[(&str, ChannelFault)],
+        time: Time,
+    ) -> Vec<Request> {
+        self.notifier.deliver(duration, faults, time.into())
     }
 }

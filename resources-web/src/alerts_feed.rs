@@ -99,6 +99,7 @@ impl AlertsFeed {
         let mut delete = interval(DELETE_EVERY);
         delete.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut summary = interval(SUMMARY_EVERY);
+        read_clock(&live);
         loop {
             let was_full = is_full;
             is_full = live.alerts(|board| board.pending_count()) >= MAX_PENDING;
@@ -113,6 +114,7 @@ impl AlertsFeed {
                     let Some(chunk) = chunk else {
                         return Err(Failure::failed("the bus was closed while alerts were read"));
                     };
+                    read_clock(&live);
                     receive(&live, &chunk, catch_up.is_some(), &mut rejecter);
                     if catch_up.as_mut().is_some_and(|catch_up| catch_up.ends_with(&chunk)) {
                         catch_up = None;
@@ -131,7 +133,7 @@ impl AlertsFeed {
                     live.change_alerts(Board::finish_catch_up);
                 }
                 Some(()) = OptionFuture::from(next_change.map(until)) => {
-                    live.change_alerts(|board| board.tick(now_ms()));
+                    read_clock(&live);
                 }
                 () = sleep_until(writer.next_attempt()), if writer.has_changes() => {}
                 _ = delete.tick() => writer.delete_old().await?,
@@ -186,6 +188,10 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
 async fn until(at_ms: u64) {
     let left = Duration::from_millis(at_ms.saturating_sub(now_ms()));
     sleep(left.min(MAX_WAIT)).await;
+}
+
+fn read_clock(live: &Live) {
+    live.change_alerts(|board| board.read_clock(now_ms(), std::time::Instant::now()));
 }
 
 fn log_full(is_full: bool) {

@@ -16,7 +16,9 @@ use std::time::Duration;
 use resources_core::bus::{Bus, Message, PublishError, Publisher};
 use resources_core::service::now_ms;
 use resources_model::contract::{Topic, TraceParent};
-use resources_model::jobs::{HEARTBEAT_MS, Output, PING_KEY, Ping, PingMessage, Signal};
+use resources_model::jobs::{
+    HEARTBEAT_MS, MaintenanceEnds, Output, PING_KEY, Ping, PingMessage, Signal, WEB_HEARTBEAT_KEY,
+};
 use resources_service::lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -32,8 +34,7 @@ use crate::throttled_log::ThrottledLog;
 #[derive(Debug, Default)]
 pub(crate) struct Pings {
     /// Pings have a broker connection of their own, because the server's credentials may lack the
-    /// permission to publish them, and a refusal must not disturb other messages. A hub without
-    /// jobs never opens this connection.
+    /// permission to publish them, and a refusal must not disturb other messages.
     publisher: OnceLock<Publisher>,
     receiving: Mutex<Receiving>,
     /// Limits the pings that report the start or the end of a run.
@@ -76,12 +77,17 @@ impl Receiving {
     /// Makes the next message. Messages are made at least every `HEARTBEAT_MS`, so a much longer
     /// pause means that this process was frozen or the clock was set. Pings may have been lost
     /// then, so the time without interruption begins anew.
-    pub(crate) fn next(&mut self, now_ms: u64, ping: Option<Ping>) -> PingMessage {
+    pub(crate) fn next(
+        &mut self,
+        now_ms: u64,
+        ping: Option<Ping>,
+        maintenance: MaintenanceEnds,
+    ) -> PingMessage {
         let has_paused = now_ms.abs_diff(self.last_ms) > 3 * HEARTBEAT_MS;
         self.since_ms.take_if(|_| has_paused);
         self.last_ms = if has_paused { now_ms } else { now_ms.max(self.last_ms + 1) };
         let receiving_since_ms = *self.since_ms.get_or_insert(self.last_ms);
-        PingMessage { at_ms: self.last_ms, receiving_since_ms, ping }
+        PingMessage { at_ms: self.last_ms, receiving_since_ms, ping, maintenance }
     }
 
     /// Records that the last message may not have been stored.
@@ -123,8 +129,11 @@ pub(crate) async fn store(
     ping: Option<Ping>,
 ) -> Result<(), String> {
     let publisher = pings.publisher.get_or_init(|| bus.isolated_publisher());
-    let body = lock(&pings.receiving).next(now_ms(), ping);
-    let topic = Topic::new(PING_KEY).map_err(|error| error.to_string())?;
+    let (maintenance, has_jobs) =
+        live.alerts(|board| (board.maintenance(now_ms()), !board.jobs().is_empty()));
+    let body = lock(&pings.receiving).next(now_ms(), ping, maintenance);
+    let key = if has_jobs || body.ping.is_some() { PING_KEY } else { WEB_HEARTBEAT_KEY };
+    let topic = Topic::new(key).map_err(|error| error.to_string())?;
     let message = Message::json(topic, &body, body.at_ms, TraceParent::begin())
         .map_err(|error| error.to_string())?;
     let storing = async {
@@ -148,7 +157,10 @@ pub(crate) async fn store(
         }
         Ok(Err(_)) | Err(_) => "the broker or the disk did not confirm it in time".to_owned(),
     };
-    lock(&pings.receiving).fail();
+    // Without jobs no ping was lost, and the pings of a new job count from its first moment.
+    if has_jobs {
+        lock(&pings.receiving).fail();
+    }
     Err(cause)
 }
 
@@ -162,25 +174,21 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
     }
 }
 
-/// Publishes heartbeats while there are jobs. Never returns.
+/// Publishes heartbeats, by which the observer also notices that this server is down. Never returns.
 pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let failures = ThrottledLog::default();
     loop {
         ticks.tick().await;
-        match live.alerts(|board| (board.status(), board.jobs().is_empty())) {
-            // The jobs' tokens are not known yet, so no ping can be received.
-            (AlertsStatus::Reading, _) => {}
-            // Without jobs, make the heartbeat but do not publish it. Otherwise this time would
-            // look like an interruption, and a new job's pings would not count as received from its
-            // first moment.
-            (_, true) => drop(lock(&pings.receiving).next(now_ms(), None)),
-            (_, false) => {
-                if let Err(cause) = store(pings, bus, live, None).await {
-                    failures.warn("pings of jobs cannot be stored", &cause);
-                }
-            }
+        let (status, has_jobs) = live.alerts(|board| (board.status(), !board.jobs().is_empty()));
+        // While alerts are read, the jobs' tokens are not known yet, so no ping can be received.
+        // Without jobs a failure is not logged, as a hub needs no observer.
+        if status != AlertsStatus::Reading
+            && let Err(cause) = store(pings, bus, live, None).await
+            && has_jobs
+        {
+            failures.warn("pings of jobs cannot be stored", &cause);
         }
     }
 }
@@ -200,7 +208,7 @@ mod tests {
     fn a_freeze_or_a_jump_of_the_clock_is_a_gap_and_no_two_messages_share_a_time() {
         let mut receiving = Receiving::default();
         let times = [100_000, 100_000, 105_000, 900_000, 200_000].map(|now_ms| {
-            let message = receiving.next(now_ms, None);
+            let message = receiving.next(now_ms, None, MaintenanceEnds::new());
             (message.receiving_since_ms, message.at_ms)
         });
         let steady = [100_000, 100_001, 105_000].map(|at_ms| (100_000, at_ms));

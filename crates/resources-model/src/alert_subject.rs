@@ -85,7 +85,7 @@ pub enum AlertSubject<'a> {
     HubDatabase,
     /// A certificate of the hub.
     HubCertificate,
-    /// The path of job pings from the web server to the observer.
+    /// The web server, which passes the pings of jobs on to the observer.
     HubPings,
 }
 

@@ -166,6 +166,7 @@ impl<'a> Phrases<'a> {
                 | Subject::List(_)
                 | Subject::Check(_)
                 | Subject::HubDatabase
+                | Subject::HubCertificate
         )
     }
 
@@ -177,6 +178,7 @@ impl<'a> Phrases<'a> {
             (None, Subject::List(_)) => Predicate::State("has stopped reporting"),
             (None, Subject::Check(_)) => Predicate::State("is down"),
             (None, Subject::HubDatabase) => Predicate::State("is damaged"),
+            (None, Subject::HubCertificate) => Predicate::State("needs renewal"),
             (None, _) => Predicate::Failed,
         }
     }
@@ -220,10 +222,8 @@ impl<'a> Phrases<'a> {
                 Subject::SharedName => "two hosts use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
-                Subject::HubPings => format!("{name} cannot be received"),
-                Subject::Certificate(_) | Subject::HubCertificate => {
-                    format!("{name} needs renewal")
-                }
+                Subject::HubPings => format!("{name} is down"),
+                Subject::Certificate(_) => format!("{name} needs renewal"),
                 Subject::CutOff => "cut off".to_owned(),
                 _ => format!("{name} failed"),
             },
@@ -309,6 +309,7 @@ fn why_ended(reason: EndReason, alert: &AlertMessage) -> &'static str {
         EndReason::RuleRemoved if alert.progress().paused => {
             ", and will not be monitored until it is resumed"
         }
+        EndReason::RuleRemoved if alert.progress().expected_offline => "",
         EndReason::RuleRemoved if alert.item.as_ref().is_some_and(|item| item.missing) => {
             " because it was dismissed"
         }

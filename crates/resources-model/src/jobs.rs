@@ -10,6 +10,8 @@
 
 use std::fmt;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::checks::Verdict;
@@ -20,6 +22,15 @@ pub const PREFIX: &str = "job:";
 
 /// The routing key of [`PingMessage`].
 pub const PING_KEY: &str = "resources.checks.ping";
+
+/// The routing key of a [`PingMessage`] on a hub without jobs. It is not [`PING_KEY`], as the queue
+/// of a hub that once had jobs may still be bound to that, and nobody would empty it.
+pub const WEB_HEARTBEAT_KEY: &str = "resources.web.heartbeat";
+
+/// Whether a message with the routing `key` is a [`PingMessage`].
+pub fn is_ping_key(key: &str) -> bool {
+    key == PING_KEY || key == WEB_HEARTBEAT_KEY
+}
 
 /// How often a web server with jobs publishes a heartbeat.
 pub const HEARTBEAT_MS: u64 = 5_000;
@@ -49,7 +60,20 @@ pub struct PingMessage {
     /// The ping; absent in a heartbeat.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ping: Option<Ping>,
+    /// The maintenance of checks and jobs that is running.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub maintenance: MaintenanceEnds,
 }
+
+/// When maintenance ends, by the resource that it covers, such as `check:shop`.
+pub type MaintenanceEnds = BTreeMap<Box<str>, u64>;
+
+/// The key in [`MaintenanceEnds`] for the maintenance of all checks and jobs.
+pub const EVERY_CHECK: &str = "*";
+
+/// The most windows in [`MaintenanceEnds`], so that they fit into a message. The checks of further
+/// ones are muted as by a silence, but get no time for a new result afterwards.
+pub const MAX_MAINTAINED: usize = 500;
 
 impl PingMessage {
     /// Whether the times and sizes are within their limits. Any program may publish an event, so
@@ -61,6 +85,7 @@ impl PingMessage {
                 && ping.duration_ms.is_none_or(|duration_ms| duration_ms <= MAX_TIME_MS)
         };
         (self.receiving_since_ms..=MAX_TIME_MS).contains(&self.at_ms)
+            && self.maintenance.values().all(|end_ms| *end_ms <= MAX_TIME_MS)
             && self.ping.as_ref().is_none_or(fits)
     }
 }

@@ -167,7 +167,8 @@ pub(crate) const RECURRING_METRIC_MEMORIES: u64 = 7;
 /// A recurring alert ends once its problem has been absent for this many times the longest gap
 /// between its episodes.
 pub(crate) const RECURRING_CALM_GAPS: u64 = 4;
-/// A recurring alert does not end before its problem has been absent for this long.
+/// A recurring alert does not end before its problem has been absent for this long. An outage that
+/// has stayed away for this long between two episodes counts as rare.
 pub(crate) const RECURRING_MIN_CALM_MS: u64 = 2 * HOUR_MS;
 /// How many of the longest episodes within [`USUAL_EPISODE_MEMORY_MS`] are kept, to derive the
 /// usual length of an episode.
@@ -209,13 +210,16 @@ pub const ASSUMED_INTERVAL_MS: u64 = MINUTE_MS;
 pub(crate) const STOPPED_HOLD_MS: u64 = MINUTE_MS;
 pub(crate) const RESTARTED_CLEAR_AFTER_MS: u64 = 5 * MINUTE_MS;
 
-pub(crate) const CLOCK_TOLERANCE_MS: u64 = 30 * SECOND_MS;
+pub const CLOCK_TOLERANCE_MS: u64 = 30 * SECOND_MS;
 pub(crate) const CLOCK_HOLD_MS: u64 = MINUTE_MS;
 pub(crate) const CLOCK_CLEAR_HOLD_MS: u64 = MINUTE_MS;
 
 pub(crate) const EVENT_EVERY_MS: u64 = DAY_MS;
-/// By default an event may be late by a tenth of its period, but at most by this time.
-pub(crate) const MAX_DEFAULT_GRACE_MS: u64 = HOUR_MS;
+/// How late an event with a schedule may be by default, and how long a run of a job may take.
+pub(crate) const DEFAULT_GRACE_MS: u64 = HOUR_MS;
+/// By default an event may be late by a tenth of its period, but at most by this time. It has an
+/// hour more for a daily job, as the day on which daylight saving time ends has 25 hours.
+pub(crate) const MAX_PERIOD_GRACE_MS: u64 = DEFAULT_GRACE_MS + HOUR_MS;
 /// An event counts for a scheduled time if it is at most this early.
 pub(crate) const EVENT_MAX_EARLY_MS: u64 = HOUR_MS;
 /// The maximum number of times of day in a schedule: one for each quarter of an hour.

@@ -171,19 +171,19 @@ impl EventRule {
     /// How late the event may be. There is a grace time even by default, as a job that starts every
     /// 24 hours does not always take equally long.
     pub fn grace_ms(&self) -> u64 {
-        self.grace_or_share_ms(10)
+        self.grace_or_share_ms(10, defaults::MAX_PERIOD_GRACE_MS)
     }
 
     /// How long a job may run after it has reported its start: its grace time, if one is set.
     pub fn longest_run_ms(&self) -> u64 {
-        self.grace_or_share_ms(1)
+        self.grace_or_share_ms(1, defaults::DEFAULT_GRACE_MS)
     }
 
-    /// The configured grace time, or else the period divided by `parts`, up to the maximum default.
-    fn grace_or_share_ms(&self, parts: u64) -> u64 {
+    /// The configured grace time, or else the period divided by `parts`, up to `max_ms`.
+    fn grace_or_share_ms(&self, parts: u64, max_ms: u64) -> u64 {
         let usual_ms = match self.when {
-            When::Every(every_ms) => (every_ms / parts).min(defaults::MAX_DEFAULT_GRACE_MS),
-            When::At(_) | When::Cron(..) => defaults::MAX_DEFAULT_GRACE_MS,
+            When::Every(every_ms) => (every_ms / parts).min(max_ms),
+            When::At(_) | When::Cron(..) => defaults::DEFAULT_GRACE_MS,
         };
         self.grace.map_or(usual_ms, |grace| grace.0)
     }

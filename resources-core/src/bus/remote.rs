@@ -50,6 +50,10 @@ impl<C: Client> Bus<C> {
         self.isolated_publisher.get_or_init(|| C::publisher(&self.links.isolated(), true)).clone()
     }
 
+    pub(super) fn isolated(&self) -> Self {
+        Self { links: self.links.isolated(), ..self.clone() }
+    }
+
     pub(super) fn subscribe(&self, source: Source, prefetch: NonZeroU16) -> C::Subscription {
         C::subscription(&self.links, source, prefetch)
     }

@@ -7,6 +7,7 @@
 //! - `hosts` is the table of hosts, and `host` evaluates everything about one of them.
 //! - `checks` collects the results of all locations, and `check_alerts` raises their alerts.
 //! - `jobs` tracks the runs of jobs.
+//! - `maintenance` knows until when checks and jobs are under maintenance.
 //! - `dependencies` suppresses alerts while a parent is down.
 //! - `pipeline` raises a single alert when no samples arrive from any host. Its state is in
 //!   `fleet`, with everything else that concerns all hosts together.
@@ -21,6 +22,7 @@
 //! stored state was lost. `outdated` does the same for a state that is merely older than the
 //! stream, such as a backup.
 
+mod agreed_time;
 mod check_alerts;
 mod checks;
 mod dependencies;
@@ -28,6 +30,7 @@ mod fleet;
 mod host;
 mod hosts;
 mod jobs;
+mod maintenance;
 mod name_list;
 mod outdated;
 mod pipeline;
@@ -231,6 +234,7 @@ impl Engine {
         let step = &mut Step { rules, fleet, now_ms, alerts };
 
         pipeline::evaluate(hosts, step);
+        step.fleet.agreed_delay_ms = agreed_time::agreed_delay_ms(hosts, step.fleet, now_ms);
         hosts.forget_former_names(step);
         dependencies.update_outages(hosts, checks, step);
         let first_alert = step.alerts.len();
@@ -339,6 +343,11 @@ impl Engine {
         pipeline::set_broker_failing(is_failing, &self.hosts, &mut self.fleet, now_ms);
     }
 
+    /// Records that the broker has lost its stream of samples, and so those that were not read yet.
+    pub(super) const fn record_lost_samples(&mut self, now_ms: u64) {
+        self.fleet.samples_lost_ms = now_ms;
+    }
+
     /// Records a reading of the system clock. Once this is called, a jump of that clock no longer
     /// makes the engine forget hosts as old.
     pub(super) fn record_system_time(&mut self, now_ms: u64) {
@@ -351,6 +360,7 @@ impl Engine {
         let Some(raised) = RaisedAlert::read(alert, now_ms) else { return };
         let raised = raised.with_progress(alert.progress(), now_ms);
         if AlertSubject::of(alert) == AlertSubject::HubPings {
+            self.fleet.has_web_server = true;
             return self.fleet.pings.adopt(raised);
         }
         let Some(raised) = self.jobs.adopt(alert, raised) else { return };
@@ -378,7 +388,7 @@ impl Engine {
     // Queries
 
     /// Adds the host's labels and display name to `alert`. If the alert has ended because its host
-    /// was paused, also marks it as paused. The alert of a check already has the check's display
+    /// was paused or marked as often switched off, also says that. The alert of a check already has the check's display
     /// name.
     pub(super) fn annotate(&self, alert: &mut AlertMessage) {
         let host = self.hosts.get(&alert.host);
@@ -386,8 +396,13 @@ impl Engine {
         if AlertOwner::of(alert.host.as_str()) == AlertOwner::Host {
             alert.display_name = self.rules.display_name(&alert.host).cloned();
         }
-        if alert.reason == Some(EndReason::RuleRemoved) && host.is_some_and(|it| it.rules.paused) {
+        let Some(host) = host.filter(|_| alert.reason == Some(EndReason::RuleRemoved)) else {
+            return;
+        };
+        if host.rules.paused {
             alert.progress.get_or_insert_default().paused = true;
+        } else if host.rules.expected_offline && alert.kind.slot() == AlertKind::Silent {
+            alert.progress.get_or_insert_default().expected_offline = true;
         }
     }
 

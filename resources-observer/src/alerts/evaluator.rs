@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use resources_core::bus::{Delivery, Start};
 use resources_model::contract::Heartbeat;
-use resources_model::jobs::PING_KEY;
+use resources_model::jobs::is_ping_key;
 use resources_store::{COMMIT_INTERVAL, Chunk, FallbackReason, Location, OpenError, batch_time};
 use tokio::time::Instant;
 
@@ -220,7 +220,7 @@ impl Evaluator {
         self.persistent.engine.set_events_link(link_is_up, now.ms);
         events.iter().for_each(|event| self.persistent.evaluate_event(event, now.ms));
         // The web server's heartbeats are not stored at once, as that would wear out the disk.
-        self.persistent.has_urgent_alerts() || events.iter().any(|event| &*event.topic != PING_KEY)
+        self.persistent.has_urgent_alerts() || events.iter().any(|event| !is_ping_key(&event.topic))
     }
 
     /// Whether only routine updates wait to be stored, and are allowed a write of their own.

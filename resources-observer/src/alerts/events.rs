@@ -3,9 +3,9 @@
 
 use std::num::NonZeroU16;
 
-use resources_core::bus::{Bus, Delivery, ListenerName, Pattern, Source, Subscription};
+use resources_core::bus::{Bus, Delivery, Link, ListenerName, Pattern, Source, Subscription};
 use resources_model::contract::{HostName, parse_object};
-use resources_model::jobs::PING_KEY;
+use resources_model::jobs::{PING_KEY, WEB_HEARTBEAT_KEY};
 use resources_rules::Rules;
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot, watch};
@@ -52,12 +52,8 @@ pub(super) fn subscribe_and_forward(
     let mut events = subscribe(&bus, &patterns, is_dry_run);
     async move {
         loop {
-            let reading = async {
-                match events {
-                    Some(events) => read(events, &worker).await,
-                    None => std::future::pending().await,
-                }
-            };
+            let heartbeats = subscribe_to_heartbeats(&bus, &patterns);
+            let link = events.as_ref().or(heartbeats.as_ref())?.link();
             let renamed = async {
                 let changed =
                     active_config.wait_for(|new| patterns_of(&new.rules) != patterns).await;
@@ -66,7 +62,8 @@ pub(super) fn subscribe_and_forward(
             // Dropping the old subscription loses nothing: events that were not acknowledged are
             // delivered again.
             patterns = tokio::select! {
-                ended = reading => return ended,
+                ended = read(events, link.clone(), &worker) => return ended,
+                ended = read(heartbeats, link, &worker) => return ended,
                 Some(new) = renamed => new,
             };
             events = subscribe(&bus, &patterns, is_dry_run);
@@ -86,9 +83,21 @@ fn subscribe(bus: &Bus, patterns: &[Pattern], is_dry_run: bool) -> Option<Subscr
     Some(bus.subscribe(source, PREFETCH))
 }
 
-/// Forwards `events` to the worker, until the worker or the bus ends.
-async fn read(mut events: Subscription, worker: &mpsc::Sender<EventChunk>) -> Option<()> {
-    let mut link = events.link();
+/// Subscribes to the web server's heartbeats, unless `patterns` have them with the pings of jobs.
+/// Without jobs, the credentials may lack this permission, and a refusal must not end the service.
+fn subscribe_to_heartbeats(bus: &Bus, patterns: &[Pattern]) -> Option<Subscription> {
+    let has_pings = patterns.contains(&Pattern::new(PING_KEY).ok()?);
+    let pattern = Pattern::new(WEB_HEARTBEAT_KEY).ok().filter(|_| !has_pings)?;
+    Some(bus.isolated().subscribe(Source::Patterns(vec![pattern]), PREFETCH))
+}
+
+/// Forwards `events` and the state of `link` to the worker, until the worker or the bus ends.
+async fn read(
+    events: Option<Subscription>,
+    mut link: watch::Receiver<Link>,
+    worker: &mpsc::Sender<EventChunk>,
+) -> Option<()> {
+    let Some(mut events) = events else { return std::future::pending().await };
     link.mark_changed();
     loop {
         let deliveries = tokio::select! {

@@ -12,9 +12,9 @@ use resources_model::contract::{
     AlertMessage, AlertState, AnalysisMessage, Kind, Recurrence, Removal, ReportMessage, Skipped,
     TraceParent, parse_object,
 };
-use resources_model::jobs::{PING_KEY, PingMessage};
+use resources_model::jobs::{PingMessage, is_ping_key};
 use resources_rules::Rules;
-use resources_store::{Location, OpenError};
+use resources_store::{Location, OpenError, is_new_stream};
 
 use super::checkpoint::Checkpoint;
 use super::engine::Engine;
@@ -162,6 +162,10 @@ impl PersistentEngine {
         let (begun, span) = (Instant::now(), Span::after(delivery.trace));
         let mut alerts = Vec::new();
         let (topic, body) = (&*delivery.topic, &*delivery.body);
+        let before = self.last.as_ref().map(|(offset, _)| Position::of(*offset, &[]));
+        if is_new_stream(before.or(self.checkpoint.position), delivery.offset) {
+            self.engine.record_lost_samples(now_ms);
+        }
         let decoded = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body).map(|removal| {
                 if self.engine.evaluate_removal(&removal, now_ms, &mut alerts) {
@@ -230,7 +234,7 @@ impl PersistentEngine {
 
     /// Evaluates an event that a rule may expect, or a ping.
     pub(super) fn evaluate_event(&mut self, delivery: &Delivery, now_ms: u64) {
-        if &*delivery.topic == PING_KEY {
+        if is_ping_key(&delivery.topic) {
             return self.evaluate_ping(delivery, now_ms);
         }
         // The event's own time counts, as it may have waited in its queue. That time is in whole

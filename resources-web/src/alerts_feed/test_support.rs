@@ -2,6 +2,7 @@
 //! passes messages to the board and its database, as the server's tasks do.
 
 use std::path::Path;
+use std::time::Instant;
 
 use resources_core::bus::{Delivery, Message, Start};
 use resources_history::alerts::{Filter, Page, read_cleared};
@@ -48,6 +49,11 @@ impl SimulatedWeb {
         (self.feed.start, self.recorder.position().map_or(Start::First, Start::After))
     }
 
+    /// Gives it the time by the wall clock and by the monotonic clock.
+    pub fn read_clock(&mut self, now_ms: u64, instant: Instant) {
+        self.board.read_clock(now_ms, instant);
+    }
+
     /// Receives all messages that the stream of alerts has for it.
     pub fn receive_alerts(&mut self, deliveries: &[Delivery], now_ms: u64) {
         for delivery in deliveries {
@@ -90,7 +96,7 @@ impl SimulatedWeb {
         broker_is_up: bool,
         now_ms: u64,
     ) -> Option<PingMessage> {
-        let message = self.receiving.next(now_ms, ping);
+        let message = self.receiving.next(now_ms, ping, self.board.maintenance(now_ms));
         if !broker_is_up {
             self.receiving.fail();
         }

@@ -15,6 +15,10 @@ use resources_model::contract::HostName;
 use super::timeline::{Downtime, Segment};
 use crate::checks::{NO_CAUSE, is_failure};
 
+/// The longest time from the end of maintenance to a check's next result, if it runs at least once
+/// a minute.
+const NEXT_RESULT_MS: u64 = 75_000;
+
 /// A time in which a location had one vote.
 #[derive(Debug, Clone)]
 pub(super) struct VoteInterval<'a> {
@@ -195,4 +199,20 @@ fn failure<'a>(
     let cause = first.and_then(|(_, interval)| interval.span.cause.as_deref());
     let locations = failing.iter().map(|(host, _)| (*host).clone()).collect();
     Downtime { cause: cause.unwrap_or(NO_CAUSE).into(), locations }
+}
+
+/// Extends each `maintenance` window over a failure that began in it and ended with the check's
+/// next result. The target was probably back in time.
+pub(super) fn extend_to_next_result(maintenance: &mut [Range<u64>], segments: &[Segment]) {
+    for window in maintenance {
+        let index = segments.partition_point(|segment| segment.time.end <= window.end);
+        if let [failed, next, ..] = &segments[index..]
+            && failed.failure.is_some()
+            && next.failure.is_none()
+            && window.contains(&failed.time.start)
+            && failed.time.end <= window.end + NEXT_RESULT_MS
+        {
+            window.end = failed.time.end;
+        }
+    }
 }

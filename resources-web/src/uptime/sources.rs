@@ -123,8 +123,11 @@ impl Sources {
                 }
             };
             if let Some(segments) = segments {
-                let mut timeline =
-                    Timeline::new(segments, self.planned.of(&subject), self.time.end);
+                let mut planned = self.planned.of(&subject);
+                if matches!(subject, Subject::Check(_)) && job.is_empty() {
+                    check::extend_to_next_result(&mut planned, &segments);
+                }
+                let mut timeline = Timeline::new(segments, planned, self.time.end);
                 timeline.alerted = alerted;
                 each(subject, &timeline);
             }

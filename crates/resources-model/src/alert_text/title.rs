@@ -29,6 +29,9 @@ pub fn title(alert: &AlertMessage) -> String {
         }
         (Some(EndReason::Gone), _) => format!("{subject} is no longer reported"),
         (Some(_), _) if progress.paused => format!("{} is paused", phrases.owner),
+        (Some(_), _) if progress.expected_offline => {
+            format!("{subject} is marked as often switched off")
+        }
         (Some(EndReason::Unknown), _) => format!("the state of {subject} is unknown"),
         (Some(_), _) => format!("{subject} is no longer monitored"),
     };
@@ -133,7 +136,7 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (_, Subject::Channel(_)) => format!("{subject} are being delivered again"),
         (_, Subject::HubDisk) => format!("{subject} has enough free space again"),
         (_, Subject::HubDatabase) => "the hub's databases are working again".to_owned(),
-        (_, Subject::HubPings) => format!("{subject} can be received again"),
+        (_, Subject::HubPings) => format!("{subject} is running again"),
         _ => format!("{subject} is back to normal"),
     }
 }

@@ -29,6 +29,11 @@ pub struct AlertProgress {
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub paused: bool,
+    /// Whether the alert ended because its host was marked as often switched off. The `reason` is
+    /// then `rule_removed`.
+    #[serde(default, skip_serializing_if = "is_false")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub expected_offline: bool,
 }
 
 /// The episodes of a problem that keeps returning.

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 
 use super::rule::ConditionRule;
 use crate::defaults::{
-    OUTAGE_MS, OUTLIER_FACTOR, RECURRING_CALM_GAPS, RECURRING_EPISODES, RECURRING_METRIC_MEMORIES,
-    RECURRING_MIN_CALM_MS, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
+    MINUTE_MS, OUTAGE_MS, OUTLIER_FACTOR, RECURRING_CALM_GAPS, RECURRING_EPISODES,
+    RECURRING_METRIC_MEMORIES, RECURRING_MIN_CALM_MS, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
 };
 
 /// The history of a problem, which is kept from one alert to the next.
@@ -105,18 +105,28 @@ impl Episodes {
         };
     }
 
+    /// The longest brief episode of an outage that recurs only rarely, as with a nightly update.
+    /// Long outages are left out, so that one of them does not delay the next.
+    fn rare_outage_ms(&self) -> Option<u64> {
+        let is_rare =
+            self.count >= RECURRING_EPISODES && self.longest_gap_ms >= RECURRING_MIN_CALM_MS;
+        self.longest.iter().map(|(length_ms, _)| *length_ms).find(|ms| is_rare && *ms < OUTAGE_MS)
+    }
+
     pub(super) fn is_long_outage(&self, rule: &ConditionRule<'_>) -> bool {
         rule.is_outage() && self.current_ms >= self.long_ms(rule)
     }
 
-    /// How long an episode of a recurring problem must last to cause a notification. For an outage
-    /// or a full disk this is a fixed time. Other episodes must last more than twice their usual
-    /// length, within fixed bounds.
+    /// How long an episode of a recurring problem must last to cause a notification. It must last
+    /// more than twice the usual length, within fixed bounds. For a full disk, and for an outage
+    /// that is not rare, it is a fixed time.
     pub(super) fn long_ms(&self, rule: &ConditionRule<'_>) -> u64 {
         let is_full_disk = rule.subject.severity >= crate::severity::FULL
             && rule.kind_of_resource() == Some("disk");
         if rule.is_outage() || is_full_disk {
-            return rule.outage_ms();
+            let brief_ms = self.rare_outage_ms().filter(|_| rule.is_outage());
+            let long_ms = brief_ms.map_or(u64::MAX, |ms| (2 * ms + 1).max(MINUTE_MS));
+            return long_ms.min(rule.outage_ms());
         }
         self.usual_ms.saturating_mul(2).saturating_add(1).min(rule.memory_ms()).max(OUTAGE_MS)
     }

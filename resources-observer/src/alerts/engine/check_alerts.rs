@@ -21,7 +21,7 @@ use super::checks::{
 use super::dependencies::{Dependencies, Graph, Node};
 use super::hosts::Hosts;
 use super::step::{CHECKS_HOST, Step};
-use crate::defaults::{CHECK_RESULT_WAIT_MS, DAY_MS, FORGET_AFTER_MS};
+use crate::defaults::{AFTER_MAINTENANCE_MS, CHECK_RESULT_WAIT_MS, DAY_MS, FORGET_AFTER_MS};
 
 /// The parts of the engine from which the alerts of checks follow.
 #[derive(Debug)]
@@ -135,11 +135,11 @@ enum Assessment {
         note: String,
         severity: f64,
         /// Whether a new alert must wait: because the check has not failed often enough yet, or
-        /// because a parent in `depends_on` may be the cause.
+        /// because maintenance or a parent in `depends_on` may be the cause.
         is_suppressed: bool,
     },
-    /// The problem is absent.
-    Over,
+    /// The problem is absent. The value is since when, if the results say so.
+    Over(Option<u64>),
     /// The results do not tell, so the alert stays as it is.
     Unknown,
     /// The alert must end at once, without a recovery.
@@ -162,7 +162,12 @@ impl Assessment {
                 let rule = ConditionRule { subject, since_ms: Some(*since_ms), ..rule };
                 condition.evaluate(true, now_ms, &rule.suppressed(*is_suppressed), context);
             }
-            Self::Over => condition.evaluate(false, now_ms, &rule, context),
+            Self::Over(ended_ms) => condition.evaluate(
+                false,
+                now_ms,
+                &ConditionRule { ended_ms: *ended_ms, ..rule },
+                context,
+            ),
             Self::Unknown => condition.mark_unknown(now_ms),
             Self::End(reason) => condition.end(rule.subject, *reason, context),
         }
@@ -206,21 +211,25 @@ fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
 fn assess_votes(name: &str, tally: Tally<'_>, graph: Graph<'_>) -> Assessment {
     match tally.is_down() {
         None => return Assessment::Unknown,
-        Some(false) => return Assessment::Over,
+        Some(false) => return Assessment::Over(tally.passed_ms()),
         Some(true) => {}
     }
     let since_ms = tally.failed_ms().unwrap_or(graph.now_ms);
     let note = notes::describe_votes(&tally, graph.rules);
     let is_raised = tally.check.down.alert.is_raised();
     let needs_more_failures = tally.clone().without(|it, _| it.is_pending).is_down() != Some(true);
-    // Failures from before a parent returned do not count against the check.
-    let parent_may_explain = || {
+    // Failures from before a parent returned, or maintenance ended, do not count against the check.
+    let may_be_explained = || {
         graph.parents_returned_ms(Node::Check(name), since_ms).is_none_or(|returned_ms| {
-            let is_old = |it: &Reading, vote| is_failure(vote) && it.read_ms < returned_ms;
+            let ended_ms = Some(graph.fleet.maintenance.end_ms(name));
+            // The next result of a check that runs rarely is not waited for.
+            let ended_ms = ended_ms.filter(|ms| graph.now_ms < ms + AFTER_MAINTENANCE_MS);
+            let excused_ms = returned_ms.max(ended_ms.unwrap_or(0));
+            let is_old = |it: &Reading, vote| is_failure(vote) && it.read_ms < excused_ms;
             tally.without(is_old).is_down() != Some(true)
         })
     };
-    let is_suppressed = !is_raised && (needs_more_failures || parent_may_explain());
+    let is_suppressed = !is_raised && (needs_more_failures || may_be_explained());
     Assessment::Met { since_ms, note, severity: 0.0, is_suppressed }
 }
 
@@ -252,7 +261,7 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
             Assessment::Met { since_ms: now_ms, note, severity, is_suppressed: false }
         }
         _ if tally.awaited > 0 || last_seen.any(|it| check.is_expiring(&it)) => Assessment::Unknown,
-        Some(_) => Assessment::Over,
+        Some(_) => Assessment::Over(None),
         // The check passes everywhere without a certificate, as after a change to `tcp://`.
         None if !tally.votes.is_empty()
             && tally.votes.iter().all(|(.., vote)| *vote == Vote::Up) =>

@@ -14,6 +14,7 @@ use resources_rules::alert_slot::AlertSlot;
 use resources_store::SteadyClock;
 use serde::{Deserialize, Serialize};
 
+use super::maintenance::Maintenance;
 use crate::defaults::DAY_MS;
 
 /// Ticks come every second. A longer pause than this means that the observer was down, and hosts
@@ -71,6 +72,11 @@ pub(in crate::alerts) struct Fleet {
     /// Since when samples can be received. Only the time since then counts towards a host being
     /// offline.
     pub(super) listening_since_ms: u64,
+    /// When the observer last found that the broker has lost its stream of samples, or 0.
+    pub(super) samples_lost_ms: u64,
+    /// If the observer's clock is wrong according to most hosts: the delay of their samples.
+    #[serde(skip)]
+    pub(super) agreed_delay_ms: Option<i64>,
     /// Since when the connection to the broker is down.
     pub(super) link_down_ms: Option<u64>,
     /// The *pipeline alert*. It is raised instead of an offline alert for each host while no
@@ -82,7 +88,10 @@ pub(in crate::alerts) struct Fleet {
     pub(super) is_pipeline_published: bool,
     /// Whether the pipeline alert is about the observer's own connection to the broker.
     pub(super) is_pipeline_of_link: bool,
-    /// The alert that no web server receives the pings of jobs.
+    /// Whether a web server has sent a heartbeat, so that the hub is known to have one.
+    pub(super) has_web_server: bool,
+    pub(super) maintenance: Maintenance,
+    /// The alert that no web server sends heartbeats, and so none receives the pings of jobs.
     #[serde(skip_serializing_if = "AlertSlot::is_empty")]
     pub(super) pings: AlertSlot,
     /// Whether the last tick was the first one after a pause of the observer.
@@ -199,6 +208,7 @@ impl Fleet {
         for time_ms in [ticked_ms, received_ms, known_until_ms, listening_since_ms] {
             *time_ms = now_ms.min(*time_ms);
         }
+        self.samples_lost_ms = self.samples_lost_ms.min(now_ms);
         self.evaluated.end = self.evaluated.end.min(now_ms);
         self.link_down_ms = self.link_down_ms.map(|since_ms| since_ms.min(now_ms));
         self.events_up_ms = self.events_up_ms.map(|since_ms| since_ms.min(now_ms));

@@ -119,6 +119,9 @@ pub(in crate::alerts) struct Host {
     timestamp_ms: u64,
     /// When the newest sample was received.
     pub(super) received_ms: u64,
+    /// How long that sample had waited in a backlog when it was received.
+    #[serde(skip_serializing_if = "is_default")]
+    backlog_ms: u64,
     /// The shortest recent delay of a sample: the observer's time at its arrival minus the host's
     /// time in it. Adding this converts a host's time to the observer's, however wrong the host's
     /// clock is.
@@ -220,7 +223,7 @@ impl Host {
     ) {
         let ReceivedSample { analysis, lists, .. } = *sample;
         let (fleet, context) = &mut step.fleet_and_context(&analysis.host);
-        let has_booted = self.detect_restart(sample, arrival, context);
+        let has_booted = self.detect_restart(sample, arrival, fleet, context);
         let was_stopped = arrival != Arrival::Next && self.stopped_ms.is_some();
         let timing = self.record_times(sample, has_booted || was_stopped, fleet, context.now_ms);
         self.record_lists(analysis, lists, Order::Newest, context.now_ms);
@@ -259,7 +262,8 @@ impl Host {
             Fields { analysis, gaps: sample.gaps, twins, run: self.run, cores: self.cores, rules };
         fields.evaluate(&mut self.problems, context);
 
-        let evaluation = Evaluation { sample: Some(worst), at_ms: analysis.timestamp_ms, rules };
+        let evaluation =
+            Evaluation { sample: Some(worst), at_ms: analysis.timestamp_ms, run: self.run, rules };
         self.lists.evaluate(evaluation, &mut self.problems, context);
         self.evaluate_trends(worst, sample, hours, context);
 
@@ -447,7 +451,12 @@ impl Host {
 
     fn evaluate_script_lists(&mut self, context: &mut AlertContext<'_>) {
         if self.has_script_lists() {
-            let evaluation = Evaluation { sample: None, at_ms: context.now_ms, rules: &self.rules };
+            let evaluation = Evaluation {
+                sample: None,
+                at_ms: context.now_ms,
+                run: self.run,
+                rules: &self.rules,
+            };
             self.lists.evaluate(evaluation, &mut self.problems, context);
         }
     }

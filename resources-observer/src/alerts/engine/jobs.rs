@@ -19,7 +19,7 @@ use resources_rules::{HostRules, JobRule, Rules};
 
 pub(in crate::alerts) use self::job::Job;
 use super::step::{CHECKS_HOST, HUB_HOST, Step};
-use crate::defaults::{JOB_CLOCK_ERROR_MS, WEB_HEARTBEAT_TIMEOUT_MS};
+use crate::defaults::{FORGET_AFTER_MS, JOB_CLOCK_ERROR_MS, WEB_HEARTBEAT_TIMEOUT_MS};
 
 /// The state of all jobs.
 #[derive(Debug, Default)]
@@ -30,8 +30,8 @@ pub(in crate::alerts) struct Jobs {
     /// Status messages for the dashboard, which wait to be stored with those changes. They are then
     /// published like alerts.
     pub(in crate::alerts) reports: Vec<JobsMessage>,
-    /// When a web server last sent a ping or a heartbeat. While all jobs are paused this follows
-    /// the current time, as no heartbeat is needed.
+    /// When a web server last sent a ping or a heartbeat. This follows the current time on a hub
+    /// that needs no web server and has none.
     heard_ms: u64,
     /// Whether the web server's last message was already old when it arrived.
     has_backlog: bool,
@@ -82,15 +82,23 @@ impl Jobs {
         is_redelivered: bool,
         step: &mut Step<'_>,
     ) {
-        let PingMessage { at_ms, receiving_since_ms, mut ping } = message;
+        let PingMessage { at_ms, receiving_since_ms, mut ping, maintenance } = message;
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
         let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
         fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);
+        fleet.has_web_server = true;
+        fleet.maintenance.record(maintenance, at_ms);
         (self.heard_ms, self.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
         for (name, rule) in rules {
             let Some(job) = self.all.get_mut(name) else { continue };
             let mut runs = Vec::new();
-            let mut has_changed = job.pass_time(at_ms, receiving_since_ms, rule, &mut runs);
+            // No run becomes overdue during maintenance.
+            let ends_ms = step.fleet.maintenance.end_ms(&[PREFIX, name].concat());
+            let mut has_changed = false;
+            if at_ms >= ends_ms {
+                has_changed |= job.wait_after_maintenance(ends_ms, &rule.runs, &mut runs);
+                has_changed |= job.pass_time(at_ms, receiving_since_ms, rule, &mut runs);
+            }
             if let Some(ping) = ping.take_if(|ping| ping.job == *name)
                 && !job.knows_ping(at_ms, is_redelivered)
             {
@@ -140,20 +148,26 @@ impl Jobs {
         }
     }
 
-    /// Raises an alert if no web server sends heartbeats. Only the web server's messages make a job
-    /// overdue, so a missed run would otherwise go unnoticed.
+    /// Raises an alert if no web server sends heartbeats, on a hub that has had one or has jobs.
+    /// Only the web server's messages make a job overdue, so a missed run would go unnoticed.
     fn evaluate_web_server(&mut self, step: &mut Step<'_>) {
         let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
         let (subject, now_ms) = (Subject::of(AlertMessage::HUB_PINGS), context.now_ms);
-        if self.all.values().all(Job::is_paused) {
-            self.heard_ms = now_ms;
-            return fleet.pings.clear(subject, EndReason::RuleRemoved, context);
+        let has_jobs = !self.all.values().all(Job::is_paused);
+        // A web server that was removed on purpose must not keep its alert open for ever.
+        let is_old = |raised_ms: u64| fleet.steady.cap(now_ms) >= raised_ms + FORGET_AFTER_MS;
+        if !has_jobs && (!fleet.has_web_server || fleet.pings.message_ms().is_some_and(is_old)) {
+            (self.heard_ms, fleet.has_web_server) = (now_ms, false);
+            return fleet.pings.clear(subject, EndReason::Gone, context);
         }
         let Some(linked_ms) = fleet.events_up_ms else { return };
         self.heard_ms = self.heard_ms.min(now_ms);
         let since_ms = linked_ms.max(self.heard_ms);
         if now_ms.saturating_sub(since_ms) >= WEB_HEARTBEAT_TIMEOUT_MS {
-            let note = Some("all jobs are unknown; start resources-web, or see its log");
+            let note = Some(match has_jobs {
+                true => "all jobs are unknown; start resources-web, or see its log",
+                false => "start resources-web, or see its log",
+            });
             fleet.pings.raise(AlertKind::Failed, Subject { note, ..subject }, since_ms, context);
         }
     }

@@ -9,6 +9,7 @@ mod events;
 mod fields;
 mod flapping;
 mod gaps;
+mod home;
 mod jobs;
 mod list_defaults;
 mod lists;
@@ -439,11 +440,11 @@ fn a_host_is_forgotten_after_a_week_unless_it_has_an_alert() {
     for (rules, cpu, alerts) in [
         ("", 1.0, one(AlertKind::Silent, true)),
         (
-            "default = { expected_offline = true, cpu.hold = '0s' }",
+            "default = { silent.enabled = false, cpu.hold = '0s' }",
             99.0,
             one(AlertKind::Level, true),
         ),
-        ("default.expected_offline = true", 1.0, Vec::new()),
+        ("default.silent.enabled = false", 1.0, Vec::new()),
     ] {
         // The same must hold if the observer was down for that week.
         for watched_s in [1, 30] {

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use resources_model::alert_subject::{AlertSubject, is_outage};
 use resources_model::contract::{
-    AlertDelivery, AlertKind, AlertMessage, AlertState, HostName, TraceParent,
+    AlertDelivery, AlertKind, AlertMessage, AlertState, HostName, Level, TraceParent,
 };
 use serde::{Deserialize, Serialize};
 
@@ -70,10 +70,13 @@ impl ListedAlert {
     }
 
     /// Whether the message says that something is wrong now. An alert about a restart does not, as
-    /// the host is back.
+    /// the host is back. Nor does a warning about a collector, which may have been uninstalled.
     pub(super) fn is_current_problem(&self) -> bool {
         let alert = &self.alert;
+        let may_be_uninstalled = alert.level == Some(Level::Medium)
+            && matches!(AlertSubject::of(alert), AlertSubject::List(_));
         alert.state == AlertState::Raised
+            && !may_be_uninstalled
             && alert.kind != AlertKind::Restarted
             && !alert.progress().is_dormant()
             && !self.is_over.get()

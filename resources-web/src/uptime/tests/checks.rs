@@ -87,3 +87,18 @@ fn results_of_a_clock_that_was_ahead_are_replaced_by_later_ones() {
     let (day, _) = stored.read(input(Subject::Check("shop".into())), Period::Day).unwrap();
     assert_eq!(day.up_ms, DAY_S * 1_000);
 }
+
+#[test]
+fn maintenance_covers_a_failure_until_the_next_result_and_no_longer() {
+    use crate::uptime::timeline::{Downtime, Segment};
+    let cases =
+        [(150_000..230_000, 230_000), (150_000..300_000, 200_000), (50_000..230_000, 200_000)];
+    for (failed, end_ms) in cases {
+        let failure = Some(Downtime { cause: "refused".into(), locations: Vec::new() });
+        let next = Segment { time: failed.end..400_000, failure: None };
+        let mut window = 100_000..200_000;
+        let segments = [Segment { time: failed, failure }, next];
+        crate::uptime::check::extend_to_next_result(std::slice::from_mut(&mut window), &segments);
+        assert_eq!(window.end, end_ms);
+    }
+}

@@ -121,7 +121,8 @@
       <LineSwatch {index} />
       <a href={link({ host: line.host }, rangeQuery(navigation.range))} dir="auto">{title}</a>
       {#if freshness !== 'fresh'}
-        {@const isOff = fleet.store.info(fleet.indexOf(line.host) ?? -1)?.expected_offline}
+        {@const info = fleet.store.info(fleet.indexOf(line.host) ?? -1)}
+        {@const isOff = info?.expected_offline && !fleet.store.paused.has(line.host)}
         <HostBadge status={freshness === 'offline' ? freshness : isOff ? 'off' : 'unknown'} />
       {/if}
       {#if remove}

@@ -70,7 +70,7 @@ export const HUB_DISK = 'hub-disk';
 /** The resource of the alert about the hub's own certificates. */
 export const HUB_CERTIFICATE = 'hub-certificate';
 
-/** The resource of the `failed` alert while no web server receives the pings of jobs. */
+/** The resource of the `failed` alert while no web server runs. */
 export const HUB_PINGS = 'hub-pings';
 
 /** The resource family of the `failed` alert about a notification channel. */

@@ -27,4 +27,9 @@ recurrence?: Recurrence,
  * Whether the alert ended because its host or job was paused. The `reason` is then
  * `rule_removed`.
  */
-paused?: boolean, };
+paused?: boolean, 
+/**
+ * Whether the alert ended because its host was marked as often switched off. The `reason` is
+ * then `rule_removed`.
+ */
+expected_offline?: boolean, };

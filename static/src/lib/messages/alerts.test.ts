@@ -12,7 +12,7 @@ describe('an alert in words', () => {
     [alertOf({ resource: 'disk:/var' }), 'Disk /var: threshold crossed'],
     [alertOf({ kind: 'failed', resource: 'check:job:backup' }), 'Job backup: down or failed'],
     [alertOf({ resource: 'check:job:duration' }), 'Check job duration: threshold crossed'],
-    [alertOf({ kind: 'failed', resource: 'hub-pings' }), 'Job pings: down or failed'],
+    [alertOf({ kind: 'failed', resource: 'hub-pings' }), 'Web server: down or failed'],
     [{ ...describeHostAlerts, kind: 'silent' as const }, 'Host offline'],
     [{ ...describeHostAlerts, kind: 'smoke' as never }, 'smoke'],
   ])('%#: names the rule', (alert, rule) => {

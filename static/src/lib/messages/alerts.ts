@@ -44,7 +44,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Duplicate host name';
   if (resource === HUB_DISK) return 'The hub’s disk';
   if (resource === HUB_CERTIFICATE) return 'The hub’s certificate';
-  if (resource === HUB_PINGS) return 'Job pings';
+  if (resource === HUB_PINGS) return 'Web server';
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
   if (family === CERTIFICATE) return `Certificate for ${checkTitle(part)}`;
@@ -82,6 +82,7 @@ export function end(
   { item, progress }: Pick<AlertEntry, 'item' | 'progress'> = {},
 ): string {
   if (reason === 'rule_removed' && progress?.paused) return 'Paused';
+  if (reason === 'rule_removed' && progress?.expected_offline) return 'Often switched off';
   // Dismissing a missing device is stored as a change of the rules.
   if (reason === 'rule_removed' && item?.missing) return 'Dismissed';
   return (ENDS as Readonly<Partial<Record<string, string>>>)[reason ?? ''] ?? ENDS.unknown;

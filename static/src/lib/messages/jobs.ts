@@ -16,7 +16,7 @@ export const JOB_FORM = {
   examples: 'Examples',
   zone: 'Time zone',
   grace: 'Grace time',
-  graceDefault: { every: '10% of the interval, at most 1h', cron: '1h' },
+  graceDefault: { every: '10% of the interval, at most 2h', cron: '1h' },
   graceHint: 'How late a ping may be. Allow for how long the job runs.',
   nextRuns: 'Next runs',
   postOnly: 'Accept only POST (curl -X POST), so that link previews cannot send a ping',

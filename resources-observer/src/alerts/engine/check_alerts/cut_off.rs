@@ -34,7 +34,7 @@ pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> 
         return assess_disconnected(name, location, readings, graph);
     }
     if readings.clone().any(|reading| reading.vote == Some(Vote::Up)) {
-        return Assessment::Over;
+        return Assessment::Over(None);
     }
     if location.reach == Some(Reach::Works) {
         // As no check passes here, `Reach::Works` means that fewer than two checks have a result,

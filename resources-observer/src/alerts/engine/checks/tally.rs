@@ -42,6 +42,14 @@ impl Tally<'_> {
         self
     }
 
+    /// Since when the check passes, if it does so at all locations and they say since when.
+    pub(crate) fn passed_ms(&self) -> Option<u64> {
+        let since = |(_, reading, vote): &(_, &Reading, Vote)| {
+            Some(reading.since_ms).filter(|ms| *vote == Vote::Up && *ms > 0)
+        };
+        self.votes.iter().try_fold(None, |latest, vote| Some(latest.max(Some(since(vote)?))))?
+    }
+
     /// Since when all of the failing locations have been failing. This is the latest of their start
     /// times, as a single location may have been failing for days.
     pub(crate) fn failed_ms(&self) -> Option<u64> {

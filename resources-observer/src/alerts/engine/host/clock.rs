@@ -50,6 +50,8 @@ impl Host {
         self.skip_gap(sampled_ms);
         let taken_ms = sampled_ms.saturating_add_signed(self.delay_ms.unwrap_or(0)).min(now_ms);
         let is_back = self.record_delay(sampled_ms, may_clock_differ, now_ms);
+        self.backlog_ms =
+            now_ms.saturating_sub(self.date(sampled_ms, has_restarted, fleet, now_ms));
         (self.timestamp_ms, self.received_ms) = (sampled_ms, now_ms);
         self.interval_ms = analysis.interval_ms.and_then(NonZeroU64::new);
         self.wait_s = sample.wait_ms.div_ceil(1_000).try_into().unwrap_or(u8::MAX);
@@ -59,6 +61,24 @@ impl Host {
             fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
         }
         Timing { is_back, taken_ms }
+    }
+
+    /// When the sample of `sampled_ms`, which follows the newest one, was taken by the observer's
+    /// clock. After a downtime of the observer the delay is not known yet, so the time is counted
+    /// on from the previous sample.
+    fn date(&self, sampled_ms: u64, has_restarted: bool, fleet: &Fleet, now_ms: u64) -> u64 {
+        let has_new_clock =
+            self.timestamp_ms == 0 || (has_restarted && fleet.has_all_samples(now_ms));
+        match (self.trusted_delay_ms(now_ms), sampled_ms.checked_sub(self.timestamp_ms)) {
+            (Some(delay_ms), _) => sampled_ms.saturating_add_signed(delay_ms),
+            (None, Some(passed_ms)) if !has_new_clock => self.seen_ms().saturating_add(passed_ms),
+            _ => now_ms,
+        }
+    }
+
+    /// When the newest sample was taken, by the observer's clock.
+    pub(super) const fn seen_ms(&self) -> u64 {
+        self.received_ms.saturating_sub(self.backlog_ms)
     }
 
     /// Updates the known delay with a sample. Returns false if the host is offline and the sample
@@ -106,9 +126,15 @@ impl Host {
         self.delay_ms.filter(|_| known_for_ms >= DELAY_TRUSTED_AFTER_MS)
     }
 
+    /// The host's delay, unless it has stopped sending.
+    pub(in super::super) fn current_delay_ms(&self, fleet: &Fleet, now_ms: u64) -> Option<i64> {
+        self.delay_ms.filter(|_| self.is_live() && !self.is_late(fleet, now_ms))
+    }
+
     /// Raises an alert if the host's clock is wrong. The error is the shortest delay of its samples
     /// minus the delay that all hosts share. The shared delay is caused by the hub, and says
-    /// nothing about this host's clock.
+    /// nothing about this host's clock. If most hosts agree on another time than the observer's,
+    /// the host is compared with them instead.
     pub(super) fn evaluate_clock(&mut self, fleet: &mut Fleet, context: &mut AlertContext<'_>) {
         let (clock, now_ms) = (&self.rules.clock, context.now_ms);
         let late_ms = now_ms.saturating_sub(self.timestamp_ms);
@@ -120,7 +146,9 @@ impl Host {
             self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
             return;
         }
-        let is_off = ahead_ms.max(behind_ms) > clock.tolerance_ms;
+        let error_ms =
+            fleet.agreed_delay_ms.map_or(ahead_ms.max(behind_ms), |it| it.abs_diff(delay_ms));
+        let is_off = error_ms > clock.tolerance_ms;
         if !is_off && self.clock.is_idle() {
             return;
         }

@@ -53,6 +53,9 @@ struct LatestList {
     may_omit_problems: bool,
     #[serde(default)]
     watched: Watched,
+    /// The tracker process that sent it, or 0 for a script.
+    #[serde(default, skip_serializing_if = "is_default")]
+    run: u64,
     /// The items that use most CPU and memory. They are not stored, as the next list has them
     /// again.
     #[serde(skip)]
@@ -127,7 +130,7 @@ impl LatestList {
     /// Adds a problem for this list if it is unknown or has unknown items. Returns false if the
     /// list has been stale for so long that it is forgotten.
     fn review(&mut self, evaluation: Evaluation<'_>, problems: &mut Problems) -> bool {
-        let Evaluation { sample, at_ms, rules } = evaluation;
+        let Evaluation { sample, at_ms, rules, .. } = evaluation;
         if let Some(sample) = sample
             && at_ms > self.stale_ms
             && unreadable::is_kind(&self.kind)
@@ -214,6 +217,7 @@ impl Lists {
             ended: list.ended,
             may_omit_problems: may_omit_problems(list),
             watched: Watched::default(),
+            run: if order == Order::Script { 0 } else { origin.run },
             shares: shares::largest(list),
         };
         if let Some(latest) = self.0.iter_mut().find(|latest| latest.kind == list.kind) {

@@ -50,6 +50,7 @@ impl Host {
         &mut self,
         sample: &ReceivedSample<'_>,
         arrival: Arrival,
+        fleet: &Fleet,
         context: &mut AlertContext<'_>,
     ) -> bool {
         let analysis = sample.analysis;
@@ -65,7 +66,16 @@ impl Host {
             }
             _ => None,
         };
-        if restarted_ms.is_some() && !sample.was_evaluated && self.rules.restarted.enabled {
+        // A host that is often switched off is expected to be switched on again.
+        let was_off = self.rules.expected_offline && (has_booted || self.is_gone(context.now_ms));
+        // The lost samples may have shown a clean stop, or a boot that was reported back then.
+        let booted_ms = analysis
+            .uptime_seconds
+            .map(|it| context.now_ms.saturating_sub(it.saturating_mul(1_000)));
+        let may_be_known =
+            self.received_ms < fleet.samples_lost_ms && booted_ms < Some(fleet.samples_lost_ms);
+        let is_news = !was_off && !may_be_known && !sample.was_evaluated;
+        if restarted_ms.is_some() && is_news && self.rules.restarted.enabled {
             let clear_after_ms = self.rules.restarted.clear_after_ms;
             self.restarted_until_ms = context.now_ms.saturating_add(clear_after_ms);
             self.evaluate_restarted(restarted_ms, EndReason::Recovered, context);
@@ -155,7 +165,7 @@ impl Host {
         let rule = ConditionRule {
             clear_hold_ms: offline.clear_hold_ms,
             repeat_ms: offline.repeat_ms,
-            since_ms: Some(self.received_ms),
+            since_ms: Some(self.seen_ms()),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
         let (is_met, rule) = match presence {
@@ -226,6 +236,7 @@ impl Host {
         }
         let rule = ConditionRule {
             repeat_ms: rule.repeat_ms.filter(|_| fleet.link_down_ms.is_none()),
+            since_ms: Some(self.seen_ms()),
             ..ConditionRule::at_once(AlertKind::Stopped, &self.rules)
         };
         let lasted_ms = self.stopped_ms.map_or(0, |since_ms| now_ms.saturating_sub(since_ms.get()));
@@ -282,7 +293,7 @@ impl Host {
     }
 
     /// Whether the host has sent nothing for so long that it is forgotten. A host stays while it
-    /// has an alert or is about to get one. A host without a tracker stays while it must send
+    /// has an alert, is about to get one, or is paused or often switched off. A host without a tracker stays while it must send
     /// events, or while it has a list, which may arrive only once a month.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
         let quiet_ms = fleet.steady.cap(now_ms).saturating_sub(self.received_ms);
@@ -291,7 +302,8 @@ impl Host {
         }
         let gets_alert = (self.is_live() && self.has_offline_rule())
             || (self.stopped_due_ms(fleet).is_some() && !self.rules.is_quiet(now_ms));
-        self.is_removed() || (fleet.has_all_samples(now_ms) && !gets_alert && !self.has_alert())
+        let stays = gets_alert || self.rules.expected_offline || self.has_alert();
+        self.is_removed() || (fleet.has_all_samples(now_ms) && !stays)
     }
 
     fn needs_no_tracker(&self) -> bool {

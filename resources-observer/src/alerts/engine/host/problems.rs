@@ -244,7 +244,8 @@ impl Problems {
             // A problem from a list is forgotten a week after `sampled_ms` if no such list arrives.
             // That week starts now, however old the alert is.
             problem.sampled_ms = if about == About::Field { raised.message_ms } else { now_ms };
-            problem.is_warning = about == About::Item && alert.level == Some(Level::Medium);
+            problem.is_warning =
+                alert.kind == AlertKind::Failed && alert.level == Some(Level::Medium);
             problem.condition.adopt(raised);
         }
     }

@@ -15,7 +15,8 @@ use resources_rules::{EventRule, JobRule, Window};
 use serde::{Deserialize, Serialize};
 
 use crate::defaults::{
-    JOB_CLOCK_ERROR_MS, KNOWN_PINGS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS, NEXT_RUN_WAIT_MS,
+    AFTER_MAINTENANCE_MS, JOB_CLOCK_ERROR_MS, KNOWN_PINGS, MAX_OPEN_RUNS, MAX_UNKNOWN_RUNS,
+    NEXT_RUN_WAIT_MS,
 };
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -44,6 +45,8 @@ pub(in crate::alerts) struct Job {
     /// The end times of the hub's outages in which a run may have gone unnoticed. The set is
     /// emptied whenever a run ends.
     outages_ms: BTreeSet<u64>,
+    /// Whether maintenance has moved the window since a run last ended.
+    was_postponed: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -178,6 +181,35 @@ impl Job {
 
     fn wait_from(&mut self, from_ms: u64, rule: &EventRule) {
         (self.window, self.planned_ms) = (rule.first_window(from_ms), from_ms);
+    }
+
+    /// Waits for the first run after maintenance that ended at `ended_ms`, if that run comes soon.
+    /// A job with a period that was due gets its whole period, but only once: nightly maintenance
+    /// must not hide that a daily job never runs. Returns whether anything changed.
+    pub(super) fn wait_after_maintenance(
+        &mut self,
+        ended_ms: u64,
+        rule: &EventRule,
+        runs: &mut Vec<JobRun>,
+    ) -> bool {
+        if ended_ms <= self.planned_ms || self.late_ms(rule).is_none() {
+            return false;
+        }
+        let (expected_ms, next_ms) =
+            (self.window.expected_ms, rule.first_window(ended_ms).expected_ms);
+        let gets_period = !rule.has_schedule() && expected_ms <= ended_ms && !self.was_postponed;
+        let waits =
+            next_ms > expected_ms && (gets_period || next_ms <= ended_ms + AFTER_MAINTENANCE_MS);
+        if waits {
+            self.wait_from(ended_ms, rule);
+            self.was_postponed = true;
+            // The maintenance may have interrupted the open runs.
+            for run in self.open.iter_mut().filter(|run| !run.is_overdue) {
+                run.is_overdue = true;
+                runs.push(JobRun::new(run.started_ms, RunOutcome::Unknown));
+            }
+        }
+        waits
     }
 
     /// Restarts the wait for the next run if the clock was set back, and returns true in that case.
@@ -343,6 +375,7 @@ impl Job {
     fn end(&mut self, run: &JobRun, lines: LogLines, at_ms: u64, rule: &EventRule) {
         (self.window, self.planned_ms) = (window_after(at_ms, self.succeeded_ms, rule), at_ms);
         self.outages_ms.clear();
+        self.was_postponed = false;
         if run.outcome == RunOutcome::Success {
             self.state.set(Verdict::Up, None, at_ms);
             (self.succeeded_ms, self.log_lines) = (Some(at_ms), LogLines::default());

@@ -310,3 +310,55 @@ fn too_many_locations_are_reported_and_the_note_stays_short() {
     assert!(world.stage.engine.take_capacity_warning());
     assert!(world.note().chars().count() < 330 && !world.note().contains('\n'), "{}", world.note());
 }
+
+/// A sample of the location `a` at the next second, whose only check `shop` has this `state`.
+fn with_result(world: &mut World, state: &str, ended: bool) -> (Analysis, Vec<List>) {
+    world.now_s += 1;
+    let item = serde_json::json!({"name": "shop", "state": state, "read_ms": world.now_ms()});
+    let list =
+        serde_json::json!({"kind": "check", "every_ms": 10_000, "items": [item], "ended": ended});
+    let analysis = sample("a", world.now_s, world.now_s * SECOND_MS, 1.0);
+    (analysis, vec![serde_json::from_value(list).unwrap()])
+}
+
+#[test]
+fn a_failure_that_is_over_within_one_message_raises_no_alert() {
+    for (last, alerts) in [("ok", 0), ("failed", 1)] {
+        let mut world = World::new("", &["a:shop"]);
+        for (state, is_earlier) in [("failed", true), (last, false)] {
+            let ((analysis, lists), now_ms) =
+                (with_result(&mut world, state, false), world.now_ms());
+            let sample = ReceivedSample { is_earlier, ..ReceivedSample::alone(&analysis, &lists) };
+            world.stage.engine.evaluate_sample(&sample, now_ms, &mut world.stage.alerts);
+        }
+        assert_eq!(world.take().len(), alerts);
+    }
+}
+
+#[test]
+fn a_location_that_no_longer_runs_checks_is_forgotten() {
+    let mut world = World::new("", &["a:shop"]);
+    let last = with_result(&mut world, "ok", true);
+    world.receive([last]);
+    assert!(world.stage.engine.checks.locations.is_empty());
+}
+
+#[test]
+fn a_summary_lists_a_certificate_whose_renewal_is_overdue() {
+    for (percent_left, count) in [(20.0, 1), (32.0, 0)] {
+        let mut world = World::new("", &["a:shop"]);
+        world.at("a").certificate = Some(percent_left);
+        world.run(20);
+        assert_eq!(world.stage.engine.summary_input().certificates.len(), count);
+    }
+}
+
+#[test]
+fn a_pass_within_a_second_of_a_failure_is_not_taken_for_a_later_one() {
+    let mut world = World::new("check.shop.places = 1", &["a:shop", "b:shop"]);
+    (world.at("a").phase_s, world.at("b").phase_s) = (1, 2);
+    world.fail("a", "shop", "status 503");
+    world.run(5);
+    let mut notes = world.published.iter().filter_map(|it| it.note.as_deref());
+    assert!(notes.next_back().unwrap().ends_with("not yet rechecked from b"));
+}

@@ -245,3 +245,28 @@ fn a_chain_of_thousands_of_hosts_does_not_overflow_the_stack() {
     world.set_away(&names[..3_200].join(" "), true);
     assert_eq!(world.run(20), NONE);
 }
+
+#[test]
+fn an_event_raises_no_alert_about_another_one_that_a_parent_explains() {
+    let rules = "[host.web]\ndepends_on = { host = 'gw' }\nevents.one.every = '1h'\nevents.two.every = '100s'";
+    let mut world = World::new(rules, &["hub", "gw"]);
+    world.stage.engine.set_events_link(true, START_MS);
+    world.set_away("gw", true);
+    assert_eq!(world.run(100).len(), 1);
+    let (web, now_ms) = (HostName::new("web").unwrap(), world.now_ms());
+    assert!(world.stage.engine.receive_event(&web, "one", now_ms, now_ms, &mut world.stage.alerts));
+    assert_eq!(world.take(), [""; 0]);
+}
+
+#[test]
+fn only_a_late_host_without_an_alert_waits_for_its_parents() {
+    let mut world = World::new("", &["hub", "web"]);
+    world.set_away("web", true);
+    let is_waiting = [0, 10, 30].map(|seconds| {
+        world.run(seconds);
+        let Engine { hosts, fleet, .. } = &world.stage.engine;
+        let web = hosts.get(&HostName::new("web").unwrap()).unwrap();
+        web.failed_ms(fleet, world.now_ms()).is_some()
+    });
+    assert_eq!(is_waiting, [false, true, false]);
+}

@@ -175,10 +175,8 @@ fn a_restart_has_not_recovered_when_its_host_died_without_an_alert() {
         stage.alerts.retain(|alert| alert.kind == AlertKind::Restarted);
         stage.take_ends()
     };
-    for rules in ["default.expected_offline = true", "default.silent.enabled = false"] {
-        let expected = episode(AlertKind::Restarted, EndReason::Forgotten);
-        assert_eq!(ends(died(rules, true)), expected, "{rules}");
-    }
+    let expected = episode(AlertKind::Restarted, EndReason::Forgotten);
+    assert_eq!(ends(died("default.silent.enabled = false", true)), expected);
     for (is_back, reason) in [(true, EndReason::Recovered), (false, EndReason::Replaced)] {
         let mut stage = died("", false);
         assert!(stage.alerts.iter().all(|alert| alert.state == AlertState::Raised));

@@ -14,6 +14,7 @@ struct Hub {
     now_s: u64,
     /// `None` while the web server is down.
     receiving_since_s: Option<u64>,
+    maintenance: Vec<Range<u64>>,
 }
 
 const fn ms(seconds: u64) -> u64 {
@@ -27,7 +28,13 @@ fn rules(keys: &str) -> Rules {
 impl Hub {
     fn new(keys: &str) -> Self {
         let engine = Engine::new(Rules::default());
-        let mut hub = Self { engine, alerts: Vec::new(), now_s: 0, receiving_since_s: Some(0) };
+        let mut hub = Self {
+            engine,
+            alerts: Vec::new(),
+            now_s: 0,
+            receiving_since_s: Some(0),
+            maintenance: Vec::new(),
+        };
         hub.engine.set_events_link(true, START_MS);
         hub.reload(rules(keys));
         hub
@@ -40,7 +47,9 @@ impl Hub {
 
     fn deliver(&mut self, at_ms: u64, ping: Option<Ping>, may_repeat: bool) {
         let Some(since_s) = self.receiving_since_s else { return };
-        let message = PingMessage { at_ms, receiving_since_ms: ms(since_s), ping };
+        let maintenance = self.maintenance.iter().filter(|it| it.contains(&self.now_s));
+        let maintenance = maintenance.map(|it| ("check:job:a".into(), ms(it.end))).collect();
+        let message = PingMessage { at_ms, receiving_since_ms: ms(since_s), ping, maintenance };
         self.engine.receive_ping(message, may_repeat, ms(self.now_s), &mut self.alerts);
     }
 
@@ -283,4 +292,51 @@ fn a_web_server_that_stays_down_has_an_alert_of_its_own() {
     assert_eq!(hub.alerts[0].resource.as_deref(), Some(AlertMessage::HUB_PINGS));
     hub.until(402);
     assert_eq!(hub.notified()[1..], ["Recovered"]);
+}
+
+#[test]
+fn a_dead_web_server_is_reported_without_jobs_only_if_there_was_one() {
+    for had_one in [true, false] {
+        let mut hub = Hub::new(EVERY);
+        hub.reload(Rules::default());
+        hub.web_is_down(u64::from(had_one), 400);
+        assert_eq!(hub.alerts.len(), usize::from(had_one));
+        hub.now_s += WEEK_MS / SECOND_MS;
+        hub.engine.evaluate_time(ms(hub.now_s), &mut hub.alerts);
+        assert_eq!(hub.alerts.last().and_then(|it| it.reason), had_one.then_some(EndReason::Gone));
+    }
+}
+
+#[test]
+fn a_job_gets_its_period_from_the_end_of_maintenance() {
+    let mut hub = Hub::new(EVERY);
+    hub.maintenance.push(10..300);
+    hub.ping(Signal::Success, "", "");
+    hub.ping(Signal::Start, "", "");
+    hub.until(420);
+    assert_eq!((hub.notified().len(), hub.status().verdict), (0, Verdict::Up));
+    hub.until(425);
+    assert_eq!(hub.notified().len(), 1);
+}
+
+#[test]
+fn repeated_maintenance_does_not_hide_a_job_that_never_runs() {
+    const DAY_S: u64 = 86_400;
+    for (keys, days) in [("every = '24h'", 2), ("cron = '0 8 * * *'", 1)] {
+        let mut hub = Hub::new(keys);
+        hub.maintenance = (1..4).map(|day| day * DAY_S - 600..day * DAY_S + 3 * 3_600).collect();
+        hub.ping(Signal::Success, "", "");
+        hub.until(days * DAY_S + 3 * 3_600 - 1);
+        assert_eq!(hub.notified().len(), 0, "{keys}");
+        hub.until(days * DAY_S + 5 * 3_600 + 5);
+        assert_eq!(hub.notified().len(), 1, "{keys}");
+    }
+}
+
+#[test]
+fn a_daily_job_with_the_default_grace_time_survives_a_day_of_25_hours() {
+    let mut hub = Hub::new("every = '24h'");
+    hub.ping(Signal::Success, "", "");
+    hub.until(25 * 3_600 + 600);
+    assert_eq!(hub.notified().len(), 0);
 }

@@ -136,3 +136,14 @@ fn the_spool_of_an_ended_run_is_not_evaluated_after_an_outage() {
         assert!(stage.take().iter().all(|(_, kind, _)| *kind != AlertKind::Level));
     }
 }
+
+#[test]
+fn a_tracker_that_has_long_been_running_is_not_the_restart_of_one_that_sent_once() {
+    for (sequence, alerts) in [(100, Vec::new()), (0, one(AlertKind::Restarted, true))] {
+        let mut stage = Stage::new("");
+        stage.observe(&sample("web", 0, 0, 1.0), 0);
+        let other = Analysis { run: Some("other".into()), ..sample("web", sequence, 1_500, 1.0) };
+        stage.observe(&other, 1_500);
+        assert_eq!(stage.take(), alerts);
+    }
+}

@@ -431,3 +431,11 @@ fn an_end_for_which_pagerduty_is_not_called_does_not_show_that_it_works() {
     assert_eq!(stage.calls(), ["duty b refused", "duty a Gone"]);
     assert!(stage.notifier.receivers.statuses()[0].failing_since_ms.is_some());
 }
+
+#[test]
+fn the_first_channel_gets_the_open_alerts_even_if_it_takes_no_ends() {
+    let mut stage = Stage::new("");
+    stage.raise("a");
+    stage.restart(&channel("once", "webhook", "state=raised"));
+    assert_eq!(stage.calls(), ["once a"]);
+}

@@ -3,7 +3,7 @@
 //!
 //! The *clear hold* is how long a problem must be absent before its alert is cleared.
 
-use resources_model::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState};
+use resources_model::contract::{AlertKind, Analysis, EndReason, FailedService, ItemState, List};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::defaults::OUTAGE_MS;
@@ -14,6 +14,7 @@ use crate::alerts::engine::host::problems::{About, Explanation, Observation, Pro
 use crate::defaults::{BOOT_WAIT_MS, FORGET_AFTER_MS, is_urgent};
 
 const STALE: &str = "no data has arrived for three intervals";
+const NOT_STARTED: &str = "no data has arrived since the tracker started";
 
 /// The moment at which the lists of a host are evaluated.
 #[derive(Debug, Clone, Copy)]
@@ -22,6 +23,8 @@ pub(in super::super) struct Evaluation<'a> {
     pub(in super::super) sample: Option<&'a Analysis>,
     /// The time of that sample, or else the observer's time.
     pub(in super::super) at_ms: u64,
+    /// Identifies the host's current tracker process.
+    pub(in super::super) run: u64,
     pub(in super::super) rules: &'a HostRules,
 }
 
@@ -92,8 +95,11 @@ impl Evaluation<'_> {
             (About::List, Status::Known, _) => {
                 latest.map_or(Observation::Unknown, |latest| latest.watched.observation())
             }
-            (About::List, Status::Error(error), _) => unknown_list(error),
-            (About::List, Status::Stale, _) => unknown_list(STALE),
+            (About::List, Status::Error(error), _) => unknown_list(ItemState::Failed, error),
+            (About::List, Status::Stale, _) if self.may_be_uninstalled(problem, latest) => {
+                unknown_list(ItemState::Warning, NOT_STARTED)
+            }
+            (About::List, Status::Stale, _) => unknown_list(ItemState::Failed, STALE),
             (_, _, Some(Observation::Gone)) => Observation::Gone,
             (_, Status::Known, Some(observation)) => observation.clone(),
             // The alert was taken over from an earlier process, and no list of its kind has arrived
@@ -101,6 +107,14 @@ impl Evaluation<'_> {
             (_, Status::Absent, _) if unseen_ms >= FORGET_AFTER_MS => Observation::Gone,
             _ => Observation::Unknown,
         }
+    }
+
+    /// Whether only an earlier tracker has sent the `latest` list, as when the host was reinstalled
+    /// without its container engine. Its alert is then a warning, unless it was raised before. A
+    /// missing checker is always a failure, as its checks are no longer run.
+    fn may_be_uninstalled(self, problem: &Problem, latest: Option<&LatestList>) -> bool {
+        latest.is_some_and(|it| it.run != 0 && it.run != self.run && &*it.kind != List::CHECKS)
+            && (problem.is_warning || !problem.condition.alert.is_raised())
     }
 
     /// Merges the two sources of a systemd unit's state: its list, and the field `failed_services`
@@ -169,7 +183,9 @@ impl Evaluation<'_> {
         if problem.is_dismissed(item.as_deref(), self.rules) {
             return problem.end(EndReason::RuleRemoved, context);
         }
-        let (is_met, is_warning) = (rule.is_exceeded_by_state(state), state == ItemState::Warning);
+        let is_warning = state == ItemState::Warning;
+        let is_met =
+            rule.is_exceeded_by_state(state) || (is_warning && problem.about == About::List);
         if is_met {
             self.switch_warning_and_failure(problem, is_warning, rule, context);
             problem.item = item;
@@ -223,12 +239,7 @@ impl Evaluation<'_> {
 
 /// The observation for a whole list that is unknown. That is more severe than any number of unknown
 /// items.
-fn unknown_list(cause: &str) -> Observation {
+fn unknown_list(state: ItemState, cause: &str) -> Observation {
     let explanation = Explanation { severity: u32::MAX, ..Explanation::default() };
-    Observation::State {
-        state: ItemState::Failed,
-        text: Some(cause.into()),
-        since_ms: None,
-        explanation,
-    }
+    Observation::State { state, text: Some(cause.into()), since_ms: None, explanation }
 }

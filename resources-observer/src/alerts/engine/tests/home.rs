@@ -1,0 +1,155 @@
+//! Tests of what happens in an ordinary home: power cuts, desktops, nightly updates and maintenance.
+
+use resources_model::contract::{Item, ItemState};
+use resources_model::jobs::PingMessage;
+
+use super::lists::list;
+use super::world::World;
+use super::*;
+
+const HOUR_S: u64 = 3_600;
+const COMPARES_CLOCKS: &str = "[[group]]\nhosts = ['*']\nrules.clock.enabled = true";
+
+/// A sample of the tracker process `run`, on a host that booted `uptime_s` before.
+fn after_boot(run: &str, uptime_s: u64, at_s: u64) -> Analysis {
+    let analysis = sample("web", at_s, at_s * SECOND_MS, 1.0);
+    Analysis { run: Some(run.into()), uptime_seconds: Some(uptime_s), ..analysis }
+}
+
+#[test]
+fn a_host_was_last_seen_when_its_waiting_samples_were_taken() {
+    for (is_stopping, kind) in [(false, AlertKind::Silent), (true, AlertKind::Stopped)] {
+        let mut stage = Stage::new("");
+        stage.send(0..100, &[]);
+        stage.tick(3 * HOUR_S * SECOND_MS);
+        for second in 100..=110 {
+            let stopping = is_stopping && second == 110;
+            let waiting = Analysis { stopping, ..sample("web", second, second * SECOND_MS, 1.0) };
+            stage.observe(&waiting, 3 * HOUR_S * SECOND_MS);
+        }
+        stage.wait(3 * HOUR_S, 3 * HOUR_S + 70);
+        let alerts: Vec<_> = stage.alerts.iter().map(|it| (it.kind, it.since_ms)).collect();
+        assert_eq!(alerts, [(kind, START_MS + 110 * SECOND_MS)]);
+    }
+}
+
+#[test]
+fn the_clock_that_differs_from_most_hosts_is_the_wrong_one() {
+    let hour_ms = (HOUR_S * SECOND_MS).cast_signed();
+    for (wrong, by_ms, blamed) in
+        [("a b", hour_ms, "hub"), ("a b", -hour_ms, "hub"), ("a", hour_ms, "a")]
+    {
+        let mut world = World::at_start(COMPARES_CLOCKS, &["hub", "a", "b"]);
+        wrong.split(' ').for_each(|host| world.at(host).clock_ms = by_ms);
+        world.run(200);
+        let alerts: Vec<_> = world.published.iter().map(|it| (it.host.as_str(), it.kind)).collect();
+        assert_eq!(alerts, [(blamed, AlertKind::Clock)], "{wrong} {by_ms}");
+    }
+}
+
+#[test]
+fn a_host_that_is_often_off_is_remembered_and_boots_without_an_alert() {
+    let mut stage = Stage::new("host.web.expected_offline = true");
+    (0..3).for_each(|second| {
+        stage.observe(&after_boot("a", 900 + second, second), second * SECOND_MS);
+    });
+    let later_s = 2 * WEEK_MS / SECOND_MS;
+    stage.wait(later_s, later_s + 60);
+    assert_eq!(stage.engine.host_count(), 1);
+    stage.observe(&after_boot("b", 20, later_s + 61), (later_s + 61) * SECOND_MS);
+    assert_eq!(stage.take(), []);
+
+    // A tracker that crashes while the host runs is still reported.
+    stage.observe(&after_boot("c", 22, later_s + 63), (later_s + 63) * SECOND_MS);
+    (64..72).for_each(|it| {
+        stage.observe(&after_boot("c", it - 41, later_s + it), (later_s + it) * SECOND_MS);
+    });
+    assert_eq!(stage.take(), one(AlertKind::Restarted, true));
+}
+
+#[test]
+fn marking_an_offline_host_as_often_off_says_so() {
+    let mut stage = Stage::new("");
+    stage.send(0..10, &[]);
+    stage.wait(10, 60);
+    stage.engine.set_rules(Rules::parse("r.toml", "host.web.expected_offline = true").unwrap());
+    stage.wait(60, 62);
+    let mut end = stage.alerts.pop().unwrap();
+    stage.engine.annotate(&mut end);
+    assert_eq!(
+        resources_model::alert_text::one_line(&end, |_| "08:01".into()),
+        "web is marked as often switched off. The alert \"Offline\" ended at 08:01, after 52 s."
+    );
+}
+
+#[test]
+fn after_lost_samples_only_a_later_boot_is_a_restart() {
+    for (uptime_s, expected) in
+        [(100, Vec::new()), (5_000, Vec::new()), (5, one(AlertKind::Restarted, true))]
+    {
+        let mut stage = Stage::new("");
+        (0..3).for_each(|second| {
+            stage.observe(&after_boot("a", 900 + second, second), second * SECOND_MS);
+        });
+        stage.engine.record_lost_samples(START_MS + HOUR_S * SECOND_MS);
+        stage.observe(&after_boot("b", uptime_s, HOUR_S + 10), (HOUR_S + 10) * SECOND_MS);
+        assert_eq!(stage.take(), expected, "{uptime_s}");
+    }
+}
+
+#[test]
+fn a_collector_that_only_an_earlier_tracker_had_is_a_warning() {
+    let mut stage = Stage::new("default.restarted.enabled = false");
+    stage.send(0..10, &[list("raid", [Item::new("md0").with_state(ItemState::Ok)])]);
+    (30..900)
+        .for_each(|second| stage.observe(&after_boot("new", second, second), second * SECOND_MS));
+    let alerts: Vec<_> = stage.alerts.iter().map(|it| (it.resource.as_deref(), it.level)).collect();
+    assert_eq!(alerts, [(Some("list:raid"), Some(Level::Medium))]);
+}
+
+#[test]
+fn an_outage_of_a_check_that_fails_briefly_each_night_notifies_early() {
+    let mut world = World::new("", &["a:shop"]);
+    let mut fail_for = |seconds| {
+        world.fail("a", "shop", "status 502");
+        let notified = world.run(seconds).len();
+        world.fail("a", "shop", "");
+        world.run(3 * HOUR_S);
+        notified
+    };
+    let notified = [40, 40, 40, 40, 100].map(&mut fail_for);
+    assert_eq!(notified, [1, 1, 1, 0, 1]);
+}
+
+#[test]
+fn only_a_failure_after_maintenance_raises_an_alert() {
+    for is_back in [true, false] {
+        let mut world = World::new("", &["a:shop"]);
+        let at_ms = world.now_ms();
+        let maintenance = [("check:shop".into(), at_ms + 105 * SECOND_MS)].into();
+        let heartbeat = PingMessage { at_ms, receiving_since_ms: at_ms, ping: None, maintenance };
+        world.stage.engine.receive_ping(heartbeat, false, at_ms, &mut Vec::new());
+        world.fail("a", "shop", "status 502");
+        assert_eq!(world.run(104), [""; 0]);
+        world.fail("a", "shop", if is_back { "" } else { "status 502" });
+        assert_eq!(world.run(20).len(), usize::from(!is_back));
+    }
+}
+
+#[test]
+fn hosts_that_were_first_with_a_wrong_clock_lose_to_a_later_majority() {
+    let mut world = World::at_start(COMPARES_CLOCKS, &["a", "b", "c", "d", "e"]);
+    ["a", "b"].into_iter().for_each(|host| world.at(host).clock_ms = 3_600_000);
+    world.set_away("c d e", true);
+    world.run(30);
+    world.set_away("c d e", false);
+    world.run(200);
+    let mut blamed: Vec<_> = world
+        .published
+        .iter()
+        .filter(|it| it.kind == AlertKind::Clock)
+        .map(|it| it.host.as_str())
+        .collect();
+    blamed.sort_unstable();
+    assert_eq!(blamed, ["a", "b"]);
+}
