@@ -34,7 +34,7 @@ LOWEST_PRIORITY = ["nice", "-n19"]
 DURATION = "On two cores this takes about 18 minutes in a clean clone, and 9 once everything is compiled."
 
 SECOND_TIER = (
-    "Left to `make test-slow`: chaos over RabbitMQ, the browser tests beyond the journeys, rustdoc, "
+    "Left to `make test-slow`: chaos over RabbitMQ, the simulation's search, the other browser tests, rustdoc, "
     "documentation tests, the build of the benchmarks, and that of the dashboard as in `cargo install`."
 )
 
@@ -107,6 +107,7 @@ class Suite:
         if self.crates:
             jobs.append(self.check_and_test_documentation)
         in_parallel(jobs, 2)
+        in_parallel(self.rust_tests("search"), 1)
         if self.wants("dashboard"):
             self.test_script("dashboard: build as in `cargo install`", "test_fresh_build")
         self.test_in_browser("others")

@@ -19,6 +19,7 @@ NEEDS_BROKER = "real_broker"
 
 CHAOS = f"{CLI} chaos"
 SHORT_CHAOS = "a_short_run_over_nats"
+SEARCH = "a_minute_of_search_finds_no_violation"
 
 # Where lint-and-compile.sh leaves the command that checks the documentation of each crate.
 RUSTDOC_SCRIPTS = TARGET / "debug/rustdoc"
@@ -34,6 +35,8 @@ class TestProgram:
     def kind_of(self, test: str) -> str:
         if self.name == CHAOS:
             return "short chaos" if test.startswith(SHORT_CHAOS) else "chaos"
+        if test == SEARCH:
+            return "search"
         return "unit" if self.is_unit and NEEDS_BROKER not in test else "integration"
 
     def tests(self, kind: str, name_part: str) -> list[str]:

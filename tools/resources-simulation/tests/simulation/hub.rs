@@ -6,23 +6,24 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Message};
 use resources_model::contract::{
-    Acknowledgement, Alert, AlertMessage, Removal, Silence, TraceParent,
+    Acknowledgement, Alert, AlertMessage, Removal, SilenceMessage, TraceParent,
 };
 use resources_model::jobs::{PING_KEY, Ping, Signal};
-use resources_observer::test_support::{SimulatedObserver, Time};
+use resources_observer::test_support::{ChannelFault, SimulatedObserver, Time};
 use resources_store::test_support::{DiskFault, set_disk_fault};
 use resources_store::{Chunk, Disk, copy_database};
 use resources_web::test_support::SimulatedWeb;
 use serde::Serialize;
+use serde_json::json;
 use tempfile::TempDir;
 
 use crate::bus::{Bus, Cursor};
 use crate::rules::parse_rules;
-use crate::story::{Channel, Component, Event, EventKind, Host, Job, MINUTE};
+use crate::story::{Channel, Component, DAY, Event, EventKind, HOUR, Host, Job, MINUTE};
 use crate::tracker::{Sampling, Tracker};
 use crate::transcript::{Notification, Transcript};
 use crate::world::{State, World};
@@ -36,6 +37,8 @@ const BUSY_PERIOD: u64 = 2 * MINUTE;
 const HOLD_PERIOD: u64 = 10 * MINUTE;
 pub(crate) const MAX_INTERVAL: u64 = 60 * MINUTE;
 
+/// A reminder needs a sample, so with reminders hosts sample at this interval for two hours.
+pub(crate) const REMINDER_INTERVAL: u64 = 3 * MINUTE;
 /// The observer counts a longer pause between two of its ticks as downtime.
 const MAX_TICK: u64 = 10;
 /// The observer counts a longer pause between the web server's heartbeats as a failure of pings.
@@ -85,9 +88,13 @@ struct Hub<'a> {
     /// When the current state began.
     changed_at: u64,
     next_sample: u64,
+    /// Until when the observer may still retry an alert that a channel has not accepted.
+    retrying_until: u64,
     next_heartbeat: u64,
     /// The time of the next ping of each job.
-    next_pings: [u64; 2],
+    next_pings: [u64; 3],
+    /// The monotonic clock at the story's time 0.
+    origin: Instant,
     trackers: [Tracker; 4],
     bus: Bus,
     observer: Option<Observer>,
@@ -109,8 +116,10 @@ impl<'a> Hub<'a> {
             next_state: 0,
             changed_at: now,
             next_sample: now,
+            retrying_until: 0,
             next_heartbeat: now,
-            next_pings: Job::ALL.map(|job| job.next_run(now)),
+            next_pings: Job::ALL.map(|job| job.next_run(now, world.setup.zone)),
+            origin: Instant::now(),
             trackers: Host::ALL.map(|host| Tracker::new(host, &world.setup)),
             bus: Bus::new(),
             observer: None,
@@ -144,7 +153,12 @@ impl<'a> Hub<'a> {
         let has_messages = self.publish();
         self.run_web();
         let is_busy = self.now < self.changed_at + BUSY_PERIOD;
-        let is_idle = self.run_observer(is_sampling || has_messages || self.now == self.changed_at);
+        if !Channel::ALL.iter().all(|channel| self.state.works(*channel)) {
+            self.retrying_until = self.now + 20 * MINUTE;
+        }
+        let may_retry = self.now < self.retrying_until && self.now % (3 * MAX_TICK) < MAX_TICK;
+        let is_idle = self
+            .run_observer(is_sampling || has_messages || may_retry || self.now == self.changed_at);
         let tick = if is_busy && !is_idle { 2 } else { MAX_TICK };
         let due = [self.now + tick, self.next_sample, self.next_change()]
             .into_iter()
@@ -166,7 +180,17 @@ impl<'a> Hub<'a> {
         self.web.take_if(|_| !self.state.runs(Component::Web));
         world.events.iter().filter(|event| event.end() == now).for_each(|event| self.finish(event));
         self.start_services(before);
+        self.read_clock();
         starting().for_each(|event| self.begin(event));
+        let is_planned =
+            |it: &&Event| matches!(it.kind, EventKind::Maintenance | EventKind::NightlyMaintenance);
+        let planned = world.events.iter().filter(|it| it.at == now + Event::PLANNING);
+        planned.filter(is_planned).for_each(|event| self.silence(Alert::CHECKS, event));
+    }
+
+    fn read_clock(&mut self) {
+        let Time { wall_ms, elapsed } = self.time();
+        self.web.iter_mut().for_each(|web| web.server.read_clock(wall_ms, self.origin + elapsed));
     }
 
     /// Sends the last sample before a clean shutdown, or commits the observer's state before a stop
@@ -177,6 +201,7 @@ impl<'a> Hub<'a> {
             EventKind::Reboot(host) | EventKind::Rename(host) => {
                 self.sample_host(host, MIN_INTERVAL, true);
             }
+            EventKind::Reinstall => self.sample_host(Host::Nas, MIN_INTERVAL, true),
             EventKind::StopServices | EventKind::Restore => {
                 let just_before = Time { wall_ms: time.wall_ms - 1, ..time };
                 self.observer.iter_mut().for_each(|it| _ = it.service.commit(just_before));
@@ -212,10 +237,11 @@ impl<'a> Hub<'a> {
 
     fn finish(&mut self, event: &Event) {
         let now_ms = self.time().wall_ms;
+        if let Some(host) = event.kind.booting_host() {
+            self.trackers[host as usize].boot();
+        }
         match event.kind {
-            EventKind::Reboot(host) | EventKind::Crash(host) | EventKind::Remove(host) => {
-                self.trackers[host as usize].restart();
-            }
+            EventKind::Remove(host) => self.trackers[host as usize].restart(),
             EventKind::Rename(host) => {
                 let former = host.name(self.state.host(host).renames - 1);
                 self.bus
@@ -276,17 +302,25 @@ impl<'a> Hub<'a> {
 
     fn silence(&mut self, host: &str, event: &Event) {
         let now_ms = self.time().wall_ms;
-        let silence = Silence {
-            id: format!("{host}-{}-{}", event.at, event.length).into(),
-            host: host.parse().expect("a host name"),
-            resource: None,
-            kind: None,
-            from_ms: now_ms,
-            until_ms: now_ms + event.length * 1_000,
-            by: "operator".into(),
-            reason: None,
-            timestamp_ms: now_ms,
-        };
+        let from_ms = now_ms + (event.at - self.now) * 1_000;
+        let repeat = (event.kind == EventKind::NightlyMaintenance).then(|| {
+            json!({
+                "days": ["mon", "tue", "wed", "thu", "fri", "sat", "sun"],
+                "zone": self.world.setup.zone.name(),
+                "until_ms": from_ms + (Event::NIGHTS * DAY - 2 * HOUR) * 1_000,
+            })
+        });
+        let silence = json!({
+            "id": format!("{host}-{}-{}", event.at, event.length),
+            "host": host,
+            "from_ms": from_ms,
+            "until_ms": from_ms + event.length * 1_000,
+            "by": "operator",
+            "timestamp_ms": now_ms,
+            "maintenance": event.kind.is_maintenance(),
+            "repeat": repeat,
+        });
+        let silence: SilenceMessage = serde_json::from_value(silence).expect("a silence");
         self.bus.alerts.publish(&message(&format!("{host}.silence"), &silence, now_ms), now_ms);
     }
 
@@ -294,6 +328,7 @@ impl<'a> Hub<'a> {
         let wanted = match self.now - self.changed_at {
             ..BUSY_PERIOD => MIN_INTERVAL,
             BUSY_PERIOD..HOLD_PERIOD => MINUTE,
+            calm if calm < 2 * HOUR && self.world.setup.reminder.is_some() => REMINDER_INTERVAL,
             _ => MAX_INTERVAL,
         };
         // The last samples before an event announce a short interval, so that the observer soon
@@ -335,11 +370,14 @@ impl<'a> Hub<'a> {
             if self.now != self.next_pings[job as usize] {
                 continue;
             }
-            let run = job.next_run(self.now - Job::RUN);
+            let zone = self.world.setup.zone;
+            let run = job.next_run(self.now - Job::RUN, zone);
             let is_start = self.now == run;
-            self.next_pings[job as usize] = run + if is_start { Job::RUN } else { job.period() };
+            self.next_pings[job as usize] =
+                if is_start { run + Job::RUN } else { job.next_run(self.now, zone) };
             let signal = match self.world.failure_of(job, run) {
                 Some(EventKind::JobDoesNotRun(_)) => continue,
+                _ if is_start && job == Job::Photos => continue,
                 _ if is_start => Signal::Start,
                 Some(EventKind::JobHangs(_)) => continue,
                 Some(_) => Signal::Failure(Some(1)),
@@ -471,6 +509,10 @@ impl<'a> Hub<'a> {
         }
         let free_bytes = if self.state.disk_fault == Some(DiskFault::Full) { 0 } else { 20 << 30 };
         service.work(link_is_up, Disk { total_bytes: 40 << 30, free_bytes, broker_limit: 0 }, time);
+        let (beats, is_beating) = (&mut self.transcript.heartbeats, service.can_notify());
+        if beats.last().is_none_or(|(_, was_beating)| *was_beating != is_beating) {
+            beats.push((self.now, is_beating));
+        }
         service.is_idle(time)
     }
 
@@ -478,9 +520,11 @@ impl<'a> Hub<'a> {
     fn deliver(&mut self, seconds: u64) {
         let (time, state) = (self.time(), self.state);
         let Some(observer) = &mut self.observer else { return };
-        let failing: Vec<&str> =
-            Channel::ALL.into_iter().filter(|it| !state.works(*it)).map(Channel::name).collect();
-        let requests = observer.service.deliver(Duration::from_secs(seconds), &failing, time);
+        let faults: Vec<(&str, ChannelFault)> = Channel::ALL
+            .into_iter()
+            .filter_map(|it| Some((it.name(), state.fault_of(it)?)))
+            .collect();
+        let requests = observer.service.deliver(Duration::from_secs(seconds), &faults, time);
         self.transcript
             .notifications
             .extend(requests.into_iter().map(|it| Notification::new(self.now, it)));

@@ -2,6 +2,7 @@
 //! The crate's README is a guide.
 
 mod bus;
+mod coverage;
 mod hub;
 mod oracle;
 mod random;
@@ -12,17 +13,23 @@ mod story;
 mod tracker;
 mod transcript;
 mod world;
+mod zone;
 
 use std::env;
+use std::time::{Duration, Instant};
 
 use search::{run, search};
 
-/// Seeds whose stories have many pairs of overlapping events, and are short enough for `make test`.
-const FIXED_SEEDS: [u64; 12] = [714, 1380, 1726, 264, 956, 2718, 2245, 2949, 1746, 2834, 1547, 384];
+/// Seeds whose stories together make every rule of the oracle binding, and are short enough for
+/// `make test`.
+const FIXED_SEEDS: [u64; 12] = [4, 5, 11, 13, 14, 21, 24, 30, 45, 58, 80, 112];
+
+/// The search of `make test-slow` ends with this seed, so that it never plays an untried story.
+const SEARCHED_SEEDS: usize = 120;
 
 #[test]
 fn the_guarantees_hold_for_the_fixed_seeds() {
-    if let Some((seed, found)) = search(&FIXED_SEEDS, random::day) {
+    if let Err((seed, found)) = search(&FIXED_SEEDS, random::day) {
         panic!("Seed {seed}\n{found}");
     }
 }
@@ -41,6 +48,17 @@ fn a_printed_story_is_parsed_back_unchanged() {
     }
 }
 
+/// `make test-slow` runs this. Every machine plays the same stories, but a faster one plays more.
+#[test]
+fn a_minute_of_search_finds_no_violation() {
+    let end = Instant::now() + Duration::from_secs(60);
+    for first in (1..).step_by(4).take_while(|_| Instant::now() < end).take(SEARCHED_SEEDS / 4) {
+        if let Err((seed, found)) = search(&Vec::from_iter(first..first + 4), random::day) {
+            panic!("Seed {seed}\n{found}");
+        }
+    }
+}
+
 /// `make simulation` runs this.
 #[test]
 #[ignore = "it searches for minutes"]
@@ -52,9 +70,14 @@ fn search_for_violations() {
     let (first, runs) = (number("SIMULATION_SEED"), number("SIMULATION_RUNS"));
     println!("Playing {runs} stories of four weeks, from seed {first}.");
     let seeds: Vec<u64> = (0..runs).map(|run| first.wrapping_add(run)).collect();
-    if let Some((seed, found)) = search(&seeds, random::weeks) {
+    let coverage = search(&seeds, random::weeks).unwrap_or_else(|(seed, found)| {
         println!("Seed {seed}\n{found}");
-        std::process::exit(1);
+        std::process::exit(1)
+    });
+    println!("{coverage}\nThe guarantees held for {:.1} hub-years.", runs as f64 * 28.0 / 365.0);
+    // Fewer stories vary too much for these shares to mean anything.
+    if runs >= 100 {
+        assert!(coverage.percentage(oracle::DELIVERED) >= 90, "too many problems are excused");
+        assert!(coverage.percentage(oracle::TRUE_TIME) >= 60, "too many times are excused");
     }
-    println!("The guarantees held for {:.1} hub-years.", runs as f64 * 28.0 / 365.0);
 }

@@ -1,5 +1,5 @@
-//! Writes and parses the rules file of the simulated hub. Thresholds and hold times keep their
-//! defaults.
+//! Writes and parses the rules file of the simulated hub. Thresholds, hold times and
+//! intervals keep their defaults.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -7,17 +7,20 @@ use std::sync::Mutex;
 use resources_observer::alerts::Rules;
 use resources_observer::notifications::Channels;
 
-use crate::story::{Host, Job, Setup};
+use crate::story::{HOUR, Host, Job, MINUTE, Setup};
 use crate::world::Settings;
+use crate::zone::Zone;
 
 /// Parses the rules for `setup` and `settings`. The channels are cached, because creating them
 /// loads the system's certificates, which takes longer than simulating a day.
 pub(crate) fn parse_rules(setup: &Setup, settings: &Settings) -> (Rules, Channels) {
     /// The cache key: the settings on which the routes depend.
-    type Routes = (Option<u64>, u64, bool);
+    type Routes = (Option<u64>, u64, bool, Zone, Option<u64>);
     static CHANNELS: Mutex<BTreeMap<Routes, Channels>> = Mutex::new(BTreeMap::new());
-    let (text, key) =
-        (rules_file(setup, settings), (setup.group, setup.escalation, settings.lacks_route));
+    let (text, key) = (
+        rules_file(setup, settings),
+        (setup.group, setup.escalation, settings.lacks_route, setup.zone, setup.summary),
+    );
     let parse = || Channels::parse("rules.toml", &text).expect("valid channels");
     let channels = CHANNELS.lock().expect("no panic").entry(key).or_insert_with(parse).clone();
     (Rules::parse("rules.toml", &text).expect("valid rules"), channels)
@@ -30,8 +33,15 @@ fn rules_file(setup: &Setup, settings: &Settings) -> String {
     let (escalation, grace, period) = (setup.escalation, Job::GRACE, Job::Sync.period());
     let pager_route = if settings.lacks_route { "" } else { "[[route]]\nto = ['pager']" };
     let name = |host: Host| host.name(settings.renames[host as usize]);
+    let clock = |time: u64| format!("'{:02}:{:02}'", time / HOUR, time % HOUR / MINUTE);
+    let summary = setup.summary.map(|at| format!("summary = 'daily'\nsummary_at = {}", clock(at)));
+    let (summary, zone) = (summary.unwrap_or_default(), setup.zone.name());
     let hosts = Host::ALL.map(|host| {
+        let quiet = settings.quiet[host as usize];
+        let [from, to] = quiet.unwrap_or_default().map(|it| clock(setup.zone.time_of_day(it)));
         let keys = [
+            (quiet.is_some(), format!("quiet = [{{ from = {from}, to = {to} }}]")),
+            (settings.is_often_off[host as usize], "expected_offline = true".to_owned()),
             (settings.is_paused[host as usize], "paused = true".to_owned()),
             (
                 settings.has_high_threshold[host as usize],
@@ -50,8 +60,9 @@ fn rules_file(setup: &Setup, settings: &Settings) -> String {
     let hosts = hosts.concat();
     format!(
         "page_url = 'https://hub.example/'
+         time_zone = '{zone}'
+         heartbeat.url = 'https://heartbeat.example/hub'
          [default]
-         silent.intervals = 4
          {reminder}
          {hosts}
          [job.backup]
@@ -63,7 +74,11 @@ fn rules_file(setup: &Setup, settings: &Settings) -> String {
          every = '{period}s'
          grace = '{grace}s'
 
+         [job.photos]
+         token = 'token-of-photos'
+         every = '24h'
          [reaction.phone]
+         {summary}
          type = 'ntfy'
          url = 'https://ntfy.example/phone'
          [reaction.on-call]

@@ -7,8 +7,8 @@ use crate::transcript::Transcript;
 
 #[track_caller]
 fn assert_holds(story: &str) -> Transcript {
-    let (transcript, violations) = run(&story.parse().expect("a story"));
-    if let Some(violation) = violations.first() {
+    let (transcript, findings) = run(&story.parse().expect("a story"));
+    if let Some(violation) = findings.violations.first() {
         panic!("Expected: {violation}\n\nWhat people saw:\n{transcript}");
     }
     transcript
@@ -417,5 +417,102 @@ fn a_restore_repeats_no_alert_that_was_delivered_before_it_was_published() {
          day 14 23:22:01 for 8 s: gw is renamed
          day 14 23:23:06 for 5043 s: check 1 fails
          day 14 23:59:20 for 693 s: a backup is made, and then restored",
+    );
+}
+
+#[test]
+fn a_host_has_been_offline_since_the_power_cut() {
+    let transcript = assert_holds(
+        "day 1 12:00:00 for 20 s: the observer is killed
+         day 1 12:00:20 for 10800 s: the hub loses power
+         day 1 12:00:20 for 12000 s: gw crashes",
+    );
+    assert!(transcript.to_string().contains("It was offline for 3 h 20 min."), "{transcript}");
+}
+
+#[test]
+fn a_hub_that_boots_with_a_wrong_clock_blames_itself_and_keeps_a_silence() {
+    assert_holds(
+        "day 1 11:55:00 for 3600 s: nas is silenced
+         day 1 11:56:00 for 4000 s: the disk of nas is at 92 %
+         day 1 12:00:00 for 600 s: the hub loses power
+         day 1 12:09:59 for 600 s: the hub's clock is off by -5400 s",
+    );
+}
+
+#[test]
+fn a_silence_keeps_its_length_when_the_clock_is_corrected() {
+    assert_holds(
+        "day 1 12:00:00 for 600 s: the hub's clock is off by -5400 s
+         day 1 12:04:00 for 1800 s: gw is silenced
+         day 1 12:05:00 for 2400 s: the disk of gw is at 92 %",
+    );
+}
+
+#[test]
+fn a_desktop_that_is_often_off_does_not_keep_restarting() {
+    assert_holds(
+        "day 1 21:00:00 for 36000 s: pi reboots
+         day 1 22:00:00 for 172800 s: pi is marked as often switched off
+         day 2 21:00:00 for 36000 s: pi reboots",
+    );
+}
+
+#[test]
+fn a_check_and_a_job_have_time_after_maintenance() {
+    let transcript = assert_holds(
+        "day 1 10:50:00 for 2400 s: checks and jobs have nightly maintenance
+         day 1 10:51:00 for 2339 s: check 0 fails
+         day 1 11:00:00 for 300 s: the job sync does not run",
+    );
+    assert!(transcript.notifications.is_empty(), "{transcript}");
+}
+
+#[test]
+fn a_restore_onto_an_empty_broker_keeps_an_acknowledgement_and_repeats_no_restart() {
+    assert_holds(
+        "day 1 12:00:00 for 3600 s: the disk of nas is at 92 %
+         day 1 12:04:00 for 0 s: somebody acknowledges all alerts
+         day 1 12:10:00 for 900 s: a backup is made, and then restored
+         day 1 12:10:05 for 20 s: gw reboots
+         day 1 12:24:59 for 30 s: the broker is down and loses its data",
+    );
+}
+
+#[test]
+fn a_host_without_its_former_containers_is_not_loud() {
+    let transcript =
+        assert_holds("day 1 12:00:00 for 50 s: nas is reinstalled without its containers");
+    assert!(
+        transcript.to_string().contains("no data has arrived since the tracker started"),
+        "{transcript}"
+    );
+}
+
+#[test]
+fn a_nightly_update_does_not_delay_a_real_outage() {
+    assert_holds(
+        "day 1 04:00:00 for 50 s: check 1 fails
+         day 2 04:00:00 for 50 s: check 1 fails
+         day 3 04:00:00 for 50 s: check 1 fails
+         day 3 15:00:00 for 1200 s: check 1 fails",
+    );
+}
+
+#[test]
+fn a_daily_job_survives_the_end_of_daylight_saving_time() {
+    let transcript = assert_holds(
+        "zone = Europe/Berlin
+         day 23 12:00:00 for 0 s: somebody acknowledges all alerts
+         day 24 15:00:00 for 0 s: somebody acknowledges all alerts",
+    );
+    assert!(transcript.notifications.is_empty(), "{transcript}");
+}
+
+#[test]
+fn the_end_of_a_check_is_its_own_and_not_that_of_a_backlog() {
+    assert_holds(
+        "day 1 12:00:00 for 600 s: check 0 fails
+         day 1 12:05:00 for 1800 s: the observer is killed",
     );
 }

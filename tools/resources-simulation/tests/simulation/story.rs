@@ -5,12 +5,14 @@ use std::fmt;
 use std::ops::Range;
 use std::str::FromStr;
 
+use crate::zone::Zone;
+
 /// Durations are in seconds, and times in seconds since the start of day 0, in UTC.
 pub(crate) const MINUTE: u64 = 60;
 pub(crate) const HOUR: u64 = 60 * MINUTE;
 pub(crate) const DAY: u64 = 24 * HOUR;
 
-/// The four hosts of every story. The hub runs the checks and is never offline itself. `nas` has
+/// The four hosts of every story. The hub runs the checks, and is only off in a power cut. `nas` has
 /// the containers, and is the target of all checks but the first. `pi` depends on `gw`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Host {
@@ -46,32 +48,42 @@ impl Channel {
     }
 }
 
-/// The monitored jobs. `backup` has a cron schedule, and `sync` a period.
+/// The monitored jobs. `backup` has a cron schedule, and `sync` a period. `photos` runs at a local
+/// time of day, but has a period and the default grace time. It never fails, and reports no start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Job {
     Backup,
     Sync,
+    Photos,
 }
 
 impl Job {
-    pub(crate) const ALL: [Self; 2] = [Self::Backup, Self::Sync];
-    /// The time of day of the first run.
-    pub(crate) const FIRST_RUN: u64 = 3 * HOUR;
+    pub(crate) const ALL: [Self; 3] = [Self::Backup, Self::Sync, Self::Photos];
     /// The time from the start of a run to its end.
     pub(crate) const RUN: u64 = 5 * MINUTE;
     pub(crate) const GRACE: u64 = 20 * MINUTE;
 
     pub(crate) const fn name(self) -> &'static str {
-        ["backup", "sync"][self as usize]
+        ["backup", "sync", "photos"][self as usize]
     }
 
     pub(crate) const fn period(self) -> u64 {
-        [DAY, 8 * HOUR][self as usize]
+        [DAY, 8 * HOUR, DAY][self as usize]
     }
 
     /// The start of the job's first run at or after `time`.
-    pub(crate) const fn next_run(self, time: u64) -> u64 {
-        Self::FIRST_RUN + time.saturating_sub(Self::FIRST_RUN).next_multiple_of(self.period())
+    pub(crate) fn next_run(self, time: u64, zone: Zone) -> u64 {
+        match self {
+            Self::Backup => zone.next(3 * HOUR, time),
+            Self::Sync => 3 * HOUR + time.saturating_sub(3 * HOUR).next_multiple_of(self.period()),
+            Self::Photos => {
+                // Every other day it is ten minutes later.
+                let runs =
+                    [10 * MINUTE, 0].map(|delay| zone.next(14 * HOUR + 30 * MINUTE, time - delay));
+                let runs = runs.map(|run| run + (run / DAY + 1) % 2 * 10 * MINUTE);
+                if runs[0] >= time { runs[0] } else { runs[1] }
+            }
+        }
     }
 }
 
@@ -100,6 +112,9 @@ pub(crate) enum EventKind {
     SiteGoesDark,
     Reboot(Host),
     Crash(Host),
+    Sleep(Host),
+    /// `nas` is off for the event's length, and then lacks its containers for an hour.
+    Reinstall,
     JobFails(Job),
     JobHangs(Job),
     JobDoesNotRun(Job),
@@ -107,6 +122,14 @@ pub(crate) enum EventKind {
     Acknowledge,
     Silence(Host),
     SilenceChecks,
+    /// A maintenance window of all checks and jobs, which is planned `Event::PLANNING` ahead.
+    Maintenance,
+    /// Like `Maintenance`, but repeated on the next days at the same local time.
+    NightlyMaintenance,
+    /// A later window of `NightlyMaintenance`. Only [`Story::all_events`] has these.
+    RepeatedMaintenance,
+    QuietHours(Host),
+    MarkOftenOff(Host),
     Pause(Host),
     Rename(Host),
     Remove(Host),
@@ -115,12 +138,15 @@ pub(crate) enum EventKind {
 
     Kill(Component),
     StopServices,
+    KillAll,
+    /// The hub's host is off. Other hosts lose power in events of their own.
     PowerCut,
     BrokerLosesData,
     Restore,
     HubDiskIsFull,
     HubDiskIsReadOnly,
     ChannelFails(Channel),
+    ChannelRefuses(Channel),
     ClockIsOff(i64),
 }
 
@@ -136,20 +162,29 @@ impl EventKind {
             [all(Self::NearlyFullDisk), all(Self::FullDisk)].concat(),
             [0, 1].map(Self::ContainerFails).into(),
             [0, 1].map(Self::CheckFails).into(),
-            [remote(Self::Dropout), vec![Self::SiteGoesDark]].concat(),
-            [remote(Self::Reboot), remote(Self::Crash)].concat(),
-            jobs.iter().flat_map(|kind| Job::ALL.map(kind)).collect(),
+            [remote(Self::Dropout), remote(Self::Sleep), vec![Self::SiteGoesDark]].concat(),
+            [remote(Self::Reboot), remote(Self::Crash), vec![Self::Reinstall]].concat(),
+            jobs.iter().flat_map(|kind| [Job::Backup, Job::Sync].map(kind)).collect(),
             vec![Self::Acknowledge],
             [all(Self::Silence), vec![Self::SilenceChecks]].concat(),
-            [remote(Self::Pause), remote(Self::Remove)].concat(),
+            [remote(Self::QuietHours), vec![Self::Maintenance, Self::NightlyMaintenance]].concat(),
+            [remote(Self::Pause), remote(Self::Remove), remote(Self::MarkOftenOff)].concat(),
             all(Self::Rename),
             [all(Self::RaiseThreshold), vec![Self::RemoveRoute]].concat(),
             Component::ALL.map(Self::Kill).into(),
-            vec![Self::Kill(Component::Observer), Self::StopServices, Self::PowerCut],
+            vec![
+                Self::Kill(Component::Observer),
+                Self::StopServices,
+                Self::KillAll,
+                Self::PowerCut,
+            ],
             vec![Self::BrokerLosesData],
             vec![Self::Restore],
             vec![Self::HubDiskIsFull, Self::HubDiskIsReadOnly],
-            Channel::ALL.map(Self::ChannelFails).into(),
+            [Self::ChannelFails, Self::ChannelRefuses]
+                .iter()
+                .flat_map(|it| Channel::ALL.map(it))
+                .collect(),
             [-5_400, -120, 120, 5_400].map(Self::ClockIsOff).into(),
         ]
     }
@@ -163,14 +198,34 @@ impl EventKind {
             | Self::Dropout(host)
             | Self::Reboot(host)
             | Self::Crash(host)
+            | Self::Sleep(host)
+            | Self::QuietHours(host)
+            | Self::MarkOftenOff(host)
             | Self::Silence(host)
             | Self::Pause(host)
             | Self::Rename(host)
             | Self::Remove(host)
             | Self::RaiseThreshold(host) => Some(host),
-            Self::ContainerFails(_) => Some(Host::Nas),
+            Self::ContainerFails(_) | Self::Reinstall => Some(Host::Nas),
+            Self::PowerCut => Some(Host::Hub),
             _ => None,
         }
+    }
+
+    /// The host that is off during the event, and boots at its end.
+    pub(crate) const fn booting_host(self) -> Option<Host> {
+        match self {
+            Self::Reboot(_) | Self::Crash(_) | Self::Reinstall | Self::PowerCut => self.host(),
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn is_maintenance(self) -> bool {
+        matches!(self, Self::Maintenance | Self::NightlyMaintenance | Self::RepeatedMaintenance)
+    }
+
+    pub(crate) const fn is_silence(self) -> bool {
+        matches!(self, Self::Silence(_) | Self::SilenceChecks) || self.is_maintenance()
     }
 
     /// Whether the observer's file can be out of date afterwards.
@@ -196,6 +251,10 @@ pub(crate) struct Event {
 impl Event {
     /// How long the services are down while a backup is restored.
     pub(crate) const RESTORING: u64 = 30;
+    /// How long before its start maintenance is planned, or quiet hours are added to the rules.
+    pub(crate) const PLANNING: u64 = 5 * MINUTE;
+    /// How many windows nightly maintenance has.
+    pub(crate) const NIGHTS: u64 = 3;
 
     pub(crate) const fn end(&self) -> u64 {
         self.at + self.length
@@ -212,7 +271,7 @@ impl Event {
             EventKind::Kill(killed) if killed == component => Some(self.span()),
             EventKind::StopServices if component != Component::Broker => Some(self.span()),
             EventKind::BrokerLosesData if component == Component::Broker => Some(self.span()),
-            EventKind::PowerCut => Some(self.span()),
+            EventKind::KillAll | EventKind::PowerCut => Some(self.span()),
             EventKind::Restore if has_state => Some(self.end()..self.end() + Self::RESTORING),
             _ => None,
         }
@@ -230,11 +289,22 @@ pub(crate) struct Setup {
     pub(crate) escalation: u64,
     /// The `repeat` of all rules.
     pub(crate) reminder: Option<u64>,
+    pub(crate) zone: Zone,
+    /// The local time of day at which the phone gets a daily summary.
+    pub(crate) summary: Option<u64>,
 }
 
 impl Default for Setup {
     fn default() -> Self {
-        Self { containers: 2, checks: 2, group: None, escalation: 10 * MINUTE, reminder: None }
+        Self {
+            containers: 2,
+            checks: 2,
+            group: None,
+            escalation: 10 * MINUTE,
+            reminder: None,
+            zone: Zone::Utc,
+            summary: None,
+        }
     }
 }
 
@@ -263,6 +333,13 @@ impl fmt::Display for EventKind {
             Self::SiteGoesDark => f.write_str("gw and pi drop off the network"),
             Self::Reboot(host) => write!(f, "{host} reboots"),
             Self::Crash(host) => write!(f, "{host} crashes"),
+            Self::Sleep(host) => write!(f, "{host} sleeps"),
+            Self::Reinstall => f.write_str("nas is reinstalled without its containers"),
+            Self::Maintenance => f.write_str("checks and jobs have planned maintenance"),
+            Self::NightlyMaintenance => f.write_str("checks and jobs have nightly maintenance"),
+            Self::RepeatedMaintenance => f.write_str("the maintenance is repeated"),
+            Self::QuietHours(host) => write!(f, "{host} has quiet hours"),
+            Self::MarkOftenOff(host) => write!(f, "{host} is marked as often switched off"),
             Self::JobFails(job) => write!(f, "the job {} fails", job.name()),
             Self::JobHangs(job) => write!(f, "the job {} hangs", job.name()),
             Self::JobDoesNotRun(job) => write!(f, "the job {} does not run", job.name()),
@@ -279,12 +356,14 @@ impl fmt::Display for EventKind {
             Self::Kill(Component::Analyzer) => f.write_str("the analyzer is killed"),
             Self::Kill(Component::Broker) => f.write_str("the broker is killed"),
             Self::StopServices => f.write_str("the services are stopped"),
-            Self::PowerCut => f.write_str("the services and the broker are killed"),
+            Self::KillAll => f.write_str("the services and the broker are killed"),
+            Self::PowerCut => f.write_str("the hub loses power"),
             Self::BrokerLosesData => f.write_str("the broker is down and loses its data"),
             Self::Restore => f.write_str("a backup is made, and then restored"),
             Self::HubDiskIsFull => f.write_str("the observer's disk is full"),
             Self::HubDiskIsReadOnly => f.write_str("the observer's disk is read-only"),
             Self::ChannelFails(channel) => write!(f, "the channel {} fails", channel.name()),
+            Self::ChannelRefuses(channel) => write!(f, "the channel {} refuses", channel.name()),
             Self::ClockIsOff(by) => write!(f, "the hub's clock is off by {by:+} s"),
         }
     }
@@ -306,13 +385,14 @@ impl fmt::Display for Event {
 impl fmt::Display for Story {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let settings = |setup: Setup| {
-            let Setup { containers, checks, group, escalation, reminder } = setup;
+            let Setup { containers, checks, group, escalation, reminder, zone: _, summary } = setup;
             [
                 ("containers", Some(containers as u64)),
                 ("checks", Some(checks as u64)),
                 ("group", group),
                 ("escalation", Some(escalation)),
                 ("reminder", reminder),
+                ("summary", summary),
             ]
         };
         for (setting, default) in settings(self.setup).into_iter().zip(settings(Setup::default())) {
@@ -322,11 +402,28 @@ impl fmt::Display for Story {
                 writeln!(f, "{name} = {value}")?;
             }
         }
+        if self.setup.zone != Zone::Utc {
+            writeln!(f, "zone = {}", self.setup.zone.name())?;
+        }
         self.events.iter().try_for_each(|event| writeln!(f, "{event}"))
     }
 }
 
 impl Story {
+    /// The events, with the later windows of nightly maintenance, sorted by time.
+    pub(crate) fn all_events(&self) -> Vec<Event> {
+        let (mut events, zone) = (self.events.clone(), self.setup.zone);
+        for first in self.events.iter().filter(|it| it.kind == EventKind::NightlyMaintenance) {
+            events.extend((1..Event::NIGHTS).map(|night| Event {
+                at: zone.next(zone.time_of_day(first.at), first.at + night * DAY - HOUR),
+                kind: EventKind::RepeatedMaintenance,
+                ..*first
+            }));
+        }
+        events.sort();
+        events
+    }
+
     fn read_line(&mut self, line: &str) -> Option<()> {
         if let Some((name, value)) = line.split_once(" = ") {
             let setup = &mut self.setup;
@@ -336,6 +433,8 @@ impl Story {
                 "group" => setup.group = Some(value.parse().ok()?),
                 "escalation" => setup.escalation = value.parse().ok()?,
                 "reminder" => setup.reminder = Some(value.parse().ok()?),
+                "summary" => setup.summary = Some(value.parse().ok()?),
+                "zone" => setup.zone = Zone::ALL.into_iter().find(|it| it.name() == value)?,
                 _ => return None,
             }
             return Some(());

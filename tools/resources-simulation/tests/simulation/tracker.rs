@@ -52,6 +52,12 @@ impl Tracker {
         self.unsent.clear();
     }
 
+    /// Like [`restart`](Self::restart), but the checker starts again too.
+    pub(crate) fn boot(&mut self) {
+        self.restart();
+        self.checks.fill(CheckResult::default());
+    }
+
     pub(crate) fn sample(&mut self, sampling: Sampling, state: &State, setup: &Setup) {
         let Sampling { time, interval, is_last } = sampling;
         let (host_state, name) = (state.host(self.host), state.name(self.host));
@@ -70,7 +76,9 @@ impl Tracker {
         );
         let list = match self.host {
             Host::Hub => Some(("check", self.check_items(sampling, clock_ms, state))),
-            Host::Nas => Some(("container", container_items(time, state, setup))),
+            Host::Nas if !host_state.lacks_containers => {
+                Some(("container", container_items(time, state, setup)))
+            }
             _ => None,
         };
         if let Some((kind, items)) = list {

@@ -18,6 +18,8 @@ pub(crate) struct Transcript {
     pub(crate) acknowledgements: Vec<(u64, AlertEntry)>,
     /// Each message on the broker that raised or cleared an alert, as a subscriber gets it.
     pub(crate) published: Vec<(u64, AlertMessage)>,
+    /// Whether the hub would call its heartbeat URL, whenever that changes.
+    pub(crate) heartbeats: Vec<(u64, bool)>,
     /// The cleared alerts that the API lists at the end of the story.
     pub(crate) cleared: Vec<AlertEntry>,
     /// The directory of the hub's files. It differs between runs and occurs in alerts, so it is
@@ -37,6 +39,15 @@ pub(crate) struct Notification {
     /// Whether the notification has alarm priority.
     pub(crate) is_loud: bool,
     pub(crate) body: String,
+    pub(crate) summary: Option<Summary>,
+}
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct Summary {
+    pub(crate) title: String,
+    pub(crate) lines: Vec<String>,
+    pub(crate) from_ms: u64,
+    pub(crate) to_ms: u64,
 }
 
 /// An alert as a notification lists it.
@@ -57,8 +68,9 @@ impl Notification {
             #[serde(rename = "reaction")]
             channel_name: String,
             alerts: Vec<Listed>,
+            summary: Option<Summary>,
         }
-        let Fields { id, channel_name, alerts } =
+        let Fields { id, channel_name, alerts, summary } =
             serde_json::from_value(request.notification).expect("a notification");
         let (headers, body) = request.http.unwrap_or_default();
         let header = |name| {
@@ -80,6 +92,7 @@ impl Notification {
             link: header("click"),
             is_loud,
             body,
+            summary,
         }
     }
 }

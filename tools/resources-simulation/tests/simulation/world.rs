@@ -3,12 +3,13 @@
 
 use std::ops::Range;
 
+use resources_observer::test_support::ChannelFault;
 use resources_store::test_support::DiskFault;
 
 use crate::story::{Channel, Component, Event, EventKind, HOUR, Host, Job, MINUTE, Setup, Story};
 
 /// The Unix time of the story's time 0, in milliseconds.
-pub(crate) const EPOCH_MS: u64 = 1_799_971_200_000;
+pub(crate) const EPOCH_MS: u64 = 1_790_812_800_000;
 
 /// After a boot, containers and their checks fail for up to this long.
 pub(crate) const STARTING: u64 = 70;
@@ -25,6 +26,8 @@ const STORE_DELAY: u64 = 10;
 /// A host that is back online sends its first sample within this time.
 pub(crate) const FIRST_SAMPLE: u64 = 15;
 
+/// How long a reinstalled host lacks its containers.
+const WITHOUT_CONTAINERS: u64 = HOUR;
 /// How long the dashboard takes to move the settings of a renamed host.
 const MOVING_SETTINGS: u64 = 6;
 
@@ -32,6 +35,7 @@ const MOVING_SETTINGS: u64 = 6;
 pub(crate) struct HostState {
     pub(crate) has_full_cpu: bool,
     pub(crate) disk_percentage: u8,
+    /// Whether it is switched off or asleep.
     pub(crate) is_off: bool,
     pub(crate) is_cut_off: bool,
     pub(crate) is_removed: bool,
@@ -41,6 +45,8 @@ pub(crate) struct HostState {
     pub(crate) is_settling: bool,
     pub(crate) renames: u8,
     pub(crate) is_silenced: bool,
+    pub(crate) is_quiet: bool,
+    pub(crate) lacks_containers: bool,
 }
 
 impl HostState {
@@ -54,6 +60,9 @@ impl HostState {
 pub(crate) struct Settings {
     pub(crate) renames: [u8; 4],
     pub(crate) is_paused: [bool; 4],
+    pub(crate) is_often_off: [bool; 4],
+    /// The start and the end of each host's quiet hours.
+    pub(crate) quiet: [Option<[u64; 2]>; 4],
     pub(crate) has_high_threshold: [bool; 4],
     pub(crate) lacks_route: bool,
 }
@@ -62,8 +71,7 @@ pub(crate) struct Settings {
 pub(crate) enum JobState {
     #[default]
     Up,
-    /// The job's current run will fail, or the hub may have missed its ping. An alert is allowed,
-    /// but not required.
+    /// The hub may have missed the job's ping. An alert is allowed, but not required.
     Unclear,
     /// The run that was due at this time has failed, or its ping was lost.
     Down(u64),
@@ -74,12 +82,14 @@ pub(crate) struct State {
     pub(crate) hosts: [HostState; 4],
     pub(crate) container_fails: [bool; 2],
     pub(crate) check_fails: [bool; 2],
-    pub(crate) jobs: [JobState; 2],
+    pub(crate) jobs: [JobState; 3],
     pub(crate) are_checks_silenced: bool,
+    pub(crate) is_maintenance: bool,
     pub(crate) settings: Settings,
     is_down: [bool; 4],
     pub(crate) disk_fault: Option<DiskFault>,
     channel_fails: [bool; 3],
+    pub(crate) channel_refuses: [bool; 3],
     pub(crate) clock_offset: i64,
     /// Whether the hub's clock has jumped in the last minute.
     pub(crate) has_stepped: bool,
@@ -102,7 +112,22 @@ impl State {
     }
 
     pub(crate) const fn works(&self, channel: Channel) -> bool {
-        !self.channel_fails[channel as usize]
+        self.fault_of(channel).is_none()
+    }
+
+    pub(crate) const fn fault_of(&self, channel: Channel) -> Option<ChannelFault> {
+        match (self.channel_fails[channel as usize], self.channel_refuses[channel as usize]) {
+            (true, _) => Some(ChannelFault::Unreachable),
+            (_, true) => Some(ChannelFault::BadRequest),
+            _ => None,
+        }
+    }
+
+    /// Whether the rules let `host` be offline without an alert.
+    pub(crate) const fn may_be_off(&self, host: Host) -> bool {
+        self.settings.is_paused[host as usize]
+            || self.settings.is_often_off[host as usize]
+            || self.host(host).is_quiet
     }
 
     /// The Unix time, in milliseconds, that the hub's clock shows at `time`.
@@ -114,8 +139,15 @@ impl State {
 
     fn at(time: u64, events: &[Event]) -> Self {
         let mut state = Self::default();
-        for event in events.iter().take_while(|event| event.at <= time) {
-            state.apply_lasting(event, time);
+        for event in events.iter().take_while(|event| event.at <= time + Event::PLANNING) {
+            if let EventKind::QuietHours(host) = event.kind
+                && time < event.end() + Event::PLANNING
+            {
+                state.settings.quiet[host as usize] = Some([event.at, event.end()]);
+            }
+            if event.at <= time {
+                state.apply_lasting(event, time);
+            }
             if event.span().contains(&time) {
                 state.apply(event.kind);
             }
@@ -130,12 +162,14 @@ impl State {
             self.is_down[component as usize] |=
                 event.downtime(component).is_some_and(|it| it.contains(&time));
         }
+        if let Some((host, uptime)) = event.kind.booting_host().zip(since_end) {
+            let host = &mut self.hosts[host as usize];
+            host.booted = Some(event.end());
+            (host.is_starting, host.is_settling) = (uptime < STARTING, uptime < SETTLING);
+            host.lacks_containers |=
+                event.kind == EventKind::Reinstall && uptime < WITHOUT_CONTAINERS;
+        }
         match (event.kind, since_end) {
-            (EventKind::Reboot(host) | EventKind::Crash(host), Some(uptime)) => {
-                let host = &mut self.hosts[host as usize];
-                host.booted = Some(event.end());
-                (host.is_starting, host.is_settling) = (uptime < STARTING, uptime < SETTLING);
-            }
             (EventKind::Rename(host), _) => {
                 self.hosts[host as usize].renames += 1;
                 self.settings.renames[host as usize] +=
@@ -166,7 +200,13 @@ impl State {
                     .iter()
                     .for_each(|it| self.hosts[*it as usize].is_cut_off = true);
             }
-            EventKind::Reboot(_) | EventKind::Crash(_) => host.is_off = true,
+            EventKind::Sleep(_) => host.is_off = true,
+            _ if kind.booting_host().is_some() => host.is_off = true,
+            _ if kind.is_maintenance() => {
+                (self.are_checks_silenced, self.is_maintenance) = (true, true);
+            }
+            EventKind::QuietHours(_) => host.is_quiet = true,
+            EventKind::MarkOftenOff(host) => self.settings.is_often_off[host as usize] = true,
             EventKind::Silence(_) => host.is_silenced = true,
             EventKind::SilenceChecks => self.are_checks_silenced = true,
             EventKind::Pause(host) => self.settings.is_paused[host as usize] = true,
@@ -178,6 +218,7 @@ impl State {
             EventKind::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),
             EventKind::HubDiskIsReadOnly => self.disk_fault = Some(DiskFault::ReadOnly),
             EventKind::ChannelFails(channel) => self.channel_fails[channel as usize] = true,
+            EventKind::ChannelRefuses(channel) => self.channel_refuses[channel as usize] = true,
             EventKind::ClockIsOff(by) => self.clock_offset = by,
             _ => {}
         }
@@ -197,7 +238,7 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) fn new(story: &Story) -> Self {
-        let events = story.events.clone();
+        let events = story.all_events();
         let first = events.first().map_or(24 * HOUR, |event| event.at);
         let last = events.iter().map(Event::end).max().unwrap_or(first);
         let span = first - 9 * HOUR..last + HOUR;
@@ -230,10 +271,11 @@ impl World {
             stalled_since =
                 stalled_since.or(Some(*time)).filter(|_| !state.runs(Component::Analyzer));
             // The hub expects samples from a returning host only if one arrived before the stall.
-            let is_expected = |(since, is_paused): &(&Option<u64>, bool)| {
-                !is_paused && since.is_some_and(|since| Some(since + FIRST_SAMPLE) <= stalled_since)
+            let is_expected = |(since, host): &(&Option<u64>, Host)| {
+                !state.may_be_off(*host)
+                    && since.is_some_and(|since| Some(since + FIRST_SAMPLE) <= stalled_since)
             };
-            let expected = online_since.iter().zip(state.settings.is_paused).filter(is_expected);
+            let expected = online_since.iter().zip(Host::ALL).filter(is_expected);
             is_ambiguous = stalled_since.is_some() && (is_ambiguous || expected.count() <= 1);
             state.is_stall_ambiguous = is_ambiguous;
         }
@@ -247,22 +289,30 @@ impl World {
     /// The changes of the state of `job`, each with its time.
     fn states_of(&self, job: Job) -> Vec<(u64, JobState)> {
         let mut changes: Vec<(u64, JobState)> = Vec::new();
-        let mut run = job.next_run(self.span.start);
+        let zone = self.setup.zone;
+        let mut run = job.next_run(self.span.start, zone);
         while run < self.span.end + 3 * HOUR {
             let end = run + Job::RUN;
             let is_blurred = self.events.iter().any(|event| match event.kind {
                 EventKind::ClockIsOff(_) => {
-                    event.at < run + 3 * HOUR && run < event.end() + 11 * HOUR
+                    event.at < run + 3 * HOUR
+                        && run < event.end() + job.period().max(8 * HOUR) + 3 * HOUR
                 }
                 // The ping may still be waiting in the broker when the data is lost.
                 EventKind::BrokerLosesData => (run..run + 3 * HOUR).contains(&event.at),
                 _ => false,
             });
-            let is_lost = self.events.iter().any(|event| {
-                [Component::Web, Component::Broker]
-                    .iter()
-                    .filter_map(|it| event.downtime(*it))
-                    .any(|it| it.contains(&end))
+            let is_deaf = |time: Range<u64>| {
+                let components = [Component::Web, Component::Broker];
+                let mut downtimes =
+                    self.events.iter().flat_map(|it| components.map(|of| it.downtime(of)));
+                downtimes
+                    .any(|down| down.is_some_and(|it| it.start <= time.end && time.start < it.end))
+            };
+            let (failure, due) = (self.failure_of(job, run), end + Job::GRACE);
+            let was_up = changes.last().is_none_or(|(_, state)| *state == JobState::Up);
+            let maintenance = self.events.iter().find(|it| {
+                it.kind.is_maintenance() && it.at <= due + MINUTE && run < it.end() + job.period()
             });
             if is_blurred || self.may_forget(end) {
                 // The hub may take the run for a success, so a later alert counts as a new one.
@@ -273,18 +323,35 @@ impl World {
                     (end, JobState::Up),
                     (end + 1, unclear),
                 ]);
-            } else if is_lost || self.failure_of(job, run).is_some() {
-                changes.extend([(run, JobState::Unclear), (end + Job::GRACE, JobState::Down(run))]);
-            } else if changes.last().is_some_and(|(_, state)| *state != JobState::Up) {
-                changes.extend([(run, JobState::Unclear), (end, JobState::Up)]);
+            } else if failure.is_none() && !is_deaf(end..end) {
+                changes.extend((!was_up).then_some((end, JobState::Up)));
+            } else if job == Job::Photos {
+                changes.push((run, JobState::Unclear));
+            } else if let Some(window) = maintenance.filter(|it| run < it.end() || job == Job::Sync)
+            {
+                // A job with a period gets that period from the end of the maintenance.
+                let is_postponed = failure == Some(EventKind::JobDoesNotRun(Job::Sync))
+                    && was_up
+                    && (window.at < run && end < window.end())
+                    && !is_deaf(window.at - job.period()..due);
+                changes.extend((!is_postponed).then_some((run, JobState::Unclear)));
+            } else if is_deaf(run - job.period()..due) {
+                changes.extend([(run, JobState::Unclear), (due, JobState::Down(run))]);
+            } else {
+                let failed = match failure {
+                    Some(EventKind::JobFails(_)) => end,
+                    Some(EventKind::JobDoesNotRun(Job::Sync)) => due,
+                    _ => run + Job::GRACE,
+                };
+                changes.push((failed, JobState::Down(run)));
             }
-            run += job.period();
+            run = job.next_run(run + 1, zone);
         }
         changes
     }
 
     /// Whether the observer may lose what it did at `time`: its file will be outdated, and it stops
-    /// before the broker has the result.
+    /// before the broker has the result, or the broker loses it.
     pub(crate) fn may_forget(&self, time: u64) -> bool {
         let downtimes =
             |component| self.events.iter().filter_map(move |event| event.downtime(component));
@@ -294,8 +361,14 @@ impl World {
         {
             recorded = down.end + PUBLISH_DELAY;
         }
-        self.events.iter().any(|event| event.kind.sets_state_back() && event.span().contains(&time))
-            && downtimes(Component::Observer).any(|down| (time..recorded).contains(&down.start))
+        let is_lost = |event: &Event| {
+            let mut losses = self.events.iter().filter(|it| it.kind == EventKind::BrokerLosesData);
+            losses.any(|loss| (time..=event.end()).contains(&loss.at))
+                || downtimes(Component::Observer).any(|down| (time..recorded).contains(&down.start))
+        };
+        self.events
+            .iter()
+            .any(|it| it.kind.sets_state_back() && it.span().contains(&time) && is_lost(it))
     }
 
     /// Whether the observer stops before it has stored a delivery at `time`, and cannot repeat the
@@ -349,9 +422,14 @@ impl World {
 /// The times at which `event` changes the state.
 fn edges(event: &Event) -> Vec<u64> {
     let later = match event.kind {
-        EventKind::Reboot(_) | EventKind::Crash(_) => {
+        EventKind::Reinstall => {
+            [STARTING, SETTLING, WITHOUT_CONTAINERS].map(|it| event.end() + it).into()
+        }
+        kind if kind.booting_host().is_some() => {
             vec![event.end() + STARTING, event.end() + SETTLING]
         }
+        EventKind::Maintenance | EventKind::NightlyMaintenance => vec![event.at - Event::PLANNING],
+        EventKind::QuietHours(_) => vec![event.at - Event::PLANNING, event.end() + Event::PLANNING],
         EventKind::Rename(_) => vec![event.end() + MOVING_SETTINGS],
         EventKind::Restore => vec![event.end() + Event::RESTORING],
         EventKind::ClockIsOff(_) => vec![event.at + MINUTE, event.end() + MINUTE],

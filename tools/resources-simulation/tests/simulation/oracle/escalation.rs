@@ -5,13 +5,13 @@ use resources_model::contract::AlertState;
 
 use super::subject::Subject;
 use super::truth::{covers, touches};
-use super::{Notified, Oracle, Violations};
+use super::{Findings, Notified, Oracle};
 use crate::story::{Channel, Component, EventKind};
 
 /// Allows for the steps of the simulation, and for the time a silence takes to reach the observer.
 const TOLERANCE: u64 = 15;
 
-pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
+pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     let (world, mut escalated) = (oracle.world, Vec::new());
     for Notified { at, subject, listed, .. } in oracle.notified(Channel::OnCall) {
         let alert = &listed.alert;
@@ -32,9 +32,8 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
             recent.contains(&step)
                 && [step - 1, step].iter().any(|it| !world.at(*it).runs(Component::Observer))
         };
-        if steps.flat_map(|it| [it.at, it.end()]).any(is_unseen) {
-            continue;
-        }
+        let is_unseen = steps.flat_map(|it| [it.at, it.end()]).any(is_unseen);
+        let excuse = is_unseen.then_some("the clock jumps while the observer is down");
         let muted = world.spans(|state| subject.is_muted(state));
         let has_waited = |until: u64| {
             let wait = until - world.setup.escalation + TOLERANCE..until - TOLERANCE;
@@ -49,12 +48,7 @@ pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
                 .iter()
                 .any(|it| (it.start..it.end.min(at)).step_by(10).any(has_waited)),
         };
-        if !has_waited {
-            violations.add(
-                "an escalation waits while the problem is present and not muted",
-                at,
-                subject,
-            );
-        }
+        let rule = "5: an escalation waits while the problem is present and not muted";
+        findings.require_unless(excuse, rule, has_waited, at, subject);
     }
 }

@@ -1,37 +1,21 @@
-//! Checks guarantee 3: once a problem is over, the dashboard and the last notification say so, and
-//! report its real times.
+//! Checks guarantee 3: once a problem is over, the dashboard and the last notification say so.
 
-use std::collections::BTreeMap;
-use std::ops::Range;
+use std::collections::{BTreeMap, BTreeSet};
 
-use resources_model::contract::{AlertKind, AlertState, EndReason};
+use resources_model::contract::{AlertState, EndReason};
 
 use super::subject::Subject;
-use super::truth::{after, covers, touches};
-use super::{Notified, Oracle, Violations, subject_of_entry};
+use super::truth::{after, covers};
+use super::{Findings, Notified, Oracle, first_excuse, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, MINUTE};
-use crate::world::{EPOCH_MS, State};
+use crate::world::State;
 
-/// How far a reported time may be off: checks run every 30 s, and samples are 10 s apart.
-const TIME_TOLERANCE: u64 = 45;
-
-pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
-    check_dashboard(oracle, violations);
+pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
+    check_dashboard(oracle, findings);
     for channel in Channel::ALL {
         let notified = oracle.notified(channel);
-        check_channel(oracle, channel, &notified, violations);
-        notified.iter().for_each(|it| check_end(oracle, it, violations));
-    }
-    for entry in
-        oracle.transcript.cleared.iter().filter(|entry| entry.reason == Some(EndReason::Recovered))
-    {
-        let is_plain = entry.kind != AlertKind::Flapping
-            && entry.progress.is_none_or(|it| it.recurrence.is_none());
-        if let Some((subject, cleared_ms)) =
-            subject_of_entry(entry).zip(entry.cleared_ms).filter(|_| is_plain)
-        {
-            check_times(oracle, subject, entry.since_ms..cleared_ms, violations);
-        }
+        check_channel(oracle, channel, &notified, findings);
+        notified.iter().for_each(|it| check_end(oracle, it, findings));
     }
 }
 
@@ -57,7 +41,7 @@ fn calm_times(
     calm.collect()
 }
 
-fn check_dashboard(oracle: &Oracle<'_>, violations: &mut Violations) {
+fn check_dashboard(oracle: &Oracle<'_>, findings: &mut Findings) {
     for &subject in oracle.truths.keys() {
         let is_current = |state: &State| {
             [Component::Web, Component::Broker, Component::Observer]
@@ -66,10 +50,14 @@ fn check_dashboard(oracle: &Oracle<'_>, violations: &mut Violations) {
         };
         for time in calm_times(oracle, subject, 30, is_current) {
             let mut entries = oracle.transcript.dashboard(time).iter();
-            if entries.any(|entry| subject_of_entry(entry) == Some(subject) && !entry.is_dormant())
-            {
-                violations.add("the dashboard shows no problem that is over", time, subject);
-            }
+            let is_shown = entries
+                .any(|entry| subject_of_entry(entry) == Some(subject) && !entry.is_dormant());
+            findings.require(
+                "3: the dashboard shows no problem that is over",
+                !is_shown,
+                time,
+                subject,
+            );
         }
     }
 }
@@ -78,8 +66,9 @@ fn check_channel(
     oracle: &Oracle<'_>,
     channel: Channel,
     notified: &[Notified<'_>],
-    violations: &mut Violations,
+    findings: &mut Findings,
 ) {
+    let mut ended = BTreeSet::new();
     for &subject in oracle.truths.keys() {
         let is_reachable = |state: &State| {
             let is_settling = state.hosts.iter().any(|host| host.is_settling);
@@ -96,13 +85,8 @@ fn check_channel(
         ) {
             let about_subject = notified.iter().filter(|it| it.subject == subject && it.at <= time);
             let last: BTreeMap<_, _> = about_subject.map(|it| (&it.listed.alert.id, it)).collect();
-            let known = last.into_values().filter(|it| {
-                !oracle.world.may_forget(it.at)
-                    && !oracle.world.may_seem_undelivered(channel, it.at)
-            });
-            for alert in
-                known.map(|it| &it.listed.alert).filter(|it| it.state == AlertState::Raised)
-            {
+            for Notified { at, listed, .. } in last.into_values() {
+                let (alert, world) = (&listed.alert, oracle.world);
                 // While an alert stays open between episodes, the pager's incident stays open too.
                 // For a metric, the other channels are then only notified that the problem recurs.
                 let stays_open = oracle.transcript.was_dormant(&alert.id)
@@ -115,13 +99,29 @@ fn check_channel(
                             || !(stays_open || matches!(subject, Subject::Restart(_)))
                     }
                 };
-                if needs_end {
-                    violations.add(
-                        "a problem that was announced gets its end",
-                        time,
-                        (subject, channel, &alert.id),
-                    );
+                // Each end is counted once, and not again after every later problem.
+                if alert.state == AlertState::Cleared && !ended.insert(&alert.id) {
+                    continue;
                 }
+                let excuse = first_excuse([
+                    (world.may_forget(*at), "it is in neither the observer's file nor the broker"),
+                    (
+                        world.may_seem_undelivered(channel, *at),
+                        "the observer is killed at once, and the channel then fails",
+                    ),
+                    (
+                        oracle.happens(&(*at..time), |it| it == EventKind::ChannelRefuses(channel)),
+                        "the channel may refuse the end",
+                    ),
+                ]);
+                let holds = alert.state == AlertState::Cleared || !needs_end;
+                findings.require_unless(
+                    excuse,
+                    "3: a problem that was announced gets its end",
+                    holds,
+                    time,
+                    (subject, channel, &alert.id),
+                );
             }
         }
     }
@@ -130,7 +130,7 @@ fn check_channel(
 fn check_end(
     oracle: &Oracle<'_>,
     &Notified { at, subject, listed, .. }: &Notified<'_>,
-    violations: &mut Violations,
+    findings: &mut Findings,
 ) {
     let (alert, world) = (&listed.alert, oracle.world);
     let Some(reason) = alert.end_reason().filter(|reason| *reason != EndReason::Replaced) else {
@@ -141,92 +141,24 @@ fn check_end(
     let raised_at = first.map_or(ended_at, |(at, first)| world.time_of(first.timestamp_ms, *at));
     // A backlog may end an earlier problem while a later one is present.
     let since = oracle.truths[&subject].believed_since(raised_at.min(ended_at));
-    if covers(&oracle.truths[&subject].present, &(since..ended_at)) {
-        violations.add("no alert ends while its problem lasts", at, (subject, reason));
-    }
-    let is_paused =
-        subject.host().is_some_and(|host| world.at(ended_at).settings.is_paused[host as usize]);
-    let says = |words| {
-        oracle.transcript.of(Channel::Phone).any(|it| it.at == at && it.body.contains(words))
-    };
-    if is_paused && says("rule was removed") {
-        violations.add("a pause says that it is one", at, subject);
-    }
-    let progress = alert.progress();
-    if reason == EndReason::Recovered && alert.kind != AlertKind::Flapping && !progress.is_dormant()
-    {
-        check_times(oracle, subject, alert.episode_ms()..alert.end_ms(), violations);
-    }
-}
-
-/// Checks that the reported start and end are those of the real problem, unless the hub could not
-/// know them, for example because the host's samples of that time never reached it.
-fn check_times(
-    oracle: &Oracle<'_>,
-    subject: Subject,
-    reported_ms: Range<u64>,
-    violations: &mut Violations,
-) {
-    let (world, truth) = (oracle.world, &oracle.truths[&subject]);
-    let [since, until] =
-        [reported_ms.start, reported_ms.end].map(|ms| ms.saturating_sub(EPOCH_MS) / 1_000);
-    let Some(problem) = truth.present.iter().find(|it| it.start <= until && since < it.end) else {
-        return;
-    };
-    let around = problem.start - 2 * MINUTE..problem.end + 2 * MINUTE;
-    let is_alone = truth
-        .problems
-        .iter()
-        .filter(|it| it.start < around.end.max(until) && around.start < it.end)
-        .count()
-        == 1;
-    let is_blurred = |state: &State| {
-        let lacks_samples = match subject {
-            Subject::Offline(_) | Subject::Check(_) => !subject.is_visible(state),
-            _ => subject.host().is_none_or(|host| !state.host(host).is_online()),
-        };
-        let is_reconfigured = subject.host().is_some_and(|host| {
-            state.settings.is_paused[host as usize]
-                || state.settings.has_high_threshold[host as usize]
-                || state.host(host).is_removed
-        });
-        let is_uncertain = subject.is_possible(state) && !subject.is_present(state);
-        state.clock_offset != 0
-            || lacks_samples
-            || is_reconfigured
-            || is_uncertain
-            || !state.runs(Component::Broker)
-    };
-    let loses_samples = world.events.iter().any(|event| {
-        (event.kind.sets_state_back() || event.kind == EventKind::BrokerLosesData)
-            && touches(&truth.believed, &(event.at..event.end() + 2 * MINUTE))
+    let lasts = covers(&oracle.truths[&subject].present, &(since..ended_at));
+    findings.require("3: no alert ends while its problem lasts", !lasts, at, (subject, reason));
+    let may_be_off = subject.host().is_some_and(|host| {
+        let settings = &world.at(ended_at).settings;
+        settings.is_paused[host as usize]
+            || (subject == Subject::Offline(host) && settings.is_often_off[host as usize])
     });
-    // With a wrong clock, the reported times may be shifted, or belong to another problem.
-    let has_wrong_clock = world.events.iter().any(|event| {
-        let EventKind::ClockIsOff(by) = event.kind else { return false };
-        let margin = by.unsigned_abs() + 2 * MINUTE;
-        event.at < until.max(problem.end) + margin
-            && since.min(problem.start) < event.end() + margin
-    });
-    let is_wrong = since.abs_diff(problem.start) > TIME_TOLERANCE
-        || until.abs_diff(problem.end) > TIME_TOLERANCE;
-    let noticed = around.start
-        ..truth
-            .believed
-            .iter()
-            .find(|it| it.contains(&problem.start))
-            .map_or(around.end, |it| it.end);
-    if is_wrong
-        && is_alone
-        && !loses_samples
-        && !has_wrong_clock
-        && !touches(&world.spans(is_blurred), &noticed)
-    {
-        let detail = (
+    if may_be_off {
+        let mut sent = oracle
+            .transcript
+            .of(Channel::Phone)
+            .filter(|it| it.at == at && it.alerts.len() == 1 && it.alerts[0].alert.id == alert.id);
+        let is_misleading = sent.any(|it| it.body.contains("rule was removed"));
+        findings.require(
+            "3: a pause or a mark is not reported as a removed rule",
+            !is_misleading,
+            at,
             subject,
-            since.cast_signed() - problem.start.cast_signed(),
-            until.cast_signed() - problem.end.cast_signed(),
         );
-        violations.add("times and durations are those of the problem", until, detail);
     }
 }

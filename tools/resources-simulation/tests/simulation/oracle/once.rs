@@ -5,17 +5,18 @@ use std::collections::BTreeMap;
 use resources_model::contract::{AlertMessage, EndReason};
 
 use super::subject::Subject;
-use super::truth::after;
-use super::{Oracle, Violations, subject_of};
+use super::truth::{after, touches};
+use super::{Findings, Oracle, first_excuse, subject_of};
 use crate::story::{Channel, Component, Host, MINUTE};
+use crate::world::State;
 
-pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
-    check_ids(oracle, violations);
-    Channel::ALL.into_iter().for_each(|channel| check_messages(oracle, channel, violations));
+pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
+    check_ids(oracle, findings);
+    Channel::ALL.into_iter().for_each(|channel| check_messages(oracle, channel, findings));
 }
 
 /// Checks that each alert id corresponds to a different real problem.
-fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
+fn check_ids(oracle: &Oracle<'_>, findings: &mut Findings) {
     let transcript = oracle.transcript;
     let notified = transcript
         .notifications
@@ -49,10 +50,9 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
         let describe = (&alert.host, alert.kind, &alert.resource, &alert.id);
         let is_true =
             |it: &Subject| oracle.truths[it].believed.iter().any(|span| span.contains(&at));
-        let Some(subject) = subject_of(alert).filter(is_true) else {
-            violations.add("an alert has a problem", at, describe);
-            continue;
-        };
+        let subject = subject_of(alert).filter(is_true);
+        findings.require("2: an alert has a problem", subject.is_some(), at, describe);
+        let Some(subject) = subject else { continue };
         // An alert may replace one of another kind, as when a metric begins to flap, or an offline
         // host turns out to have been shut down.
         let succeeds_other_kind = messages.iter().any(|(ended_at, other)| {
@@ -63,21 +63,41 @@ fn check_ids(oracle: &Oracle<'_>, violations: &mut Violations) {
                 && at < ended_at + MINUTE
         });
         let problems = unused.get_mut(&subject).expect("it is true");
-        match problems.iter().position(|problem| problem.contains(&at)) {
-            _ if succeeds_other_kind || oracle.world.may_forget(at) => {}
-            Some(index) => drop(problems.remove(index)),
-            None => violations.add("one problem has one id", at, describe),
+        let excuse = first_excuse([
+            (succeeds_other_kind, "its problem has changed"),
+            (
+                matches!(subject, Subject::Clock(_)) && is_disturbed(oracle, subject, at),
+                "the hub cannot compare the clocks all the time",
+            ),
+            (oracle.world.may_forget(at), "it is in neither the observer's file nor the broker"),
+        ]);
+        let index = problems.iter().position(|problem| problem.contains(&at));
+        findings.require_unless(excuse, "2: one problem has one id", index.is_some(), at, describe);
+        if let Some(index) = index.filter(|_| excuse.is_none()) {
+            problems.remove(index);
         }
     }
-    let entries = transcript.cleared.iter().chain(transcript.dashboard(u64::MAX));
-    for entry in entries.filter(|entry| alerts.iter().all(|(_, alert)| alert.id != entry.id)) {
-        violations.add("each entry is an alert", oracle.world.span.end, entry);
+    for entry in transcript.cleared.iter().chain(transcript.dashboard(u64::MAX)) {
+        let is_known = alerts.iter().any(|(_, alert)| alert.id == entry.id);
+        findings.require("2: each entry is an alert", is_known, oracle.world.span.end, entry);
     }
+}
+
+/// Whether a host or a part of the hub has been down since the problem of `subject` began.
+pub(super) fn is_disturbed(oracle: &Oracle<'_>, subject: Subject, time: u64) -> bool {
+    let is_down = |state: &State| {
+        state.hosts.iter().any(|it| !it.is_online())
+            || Component::ALL.iter().any(|it| *it != Component::Web && !state.runs(*it))
+    };
+    touches(
+        &oracle.world.spans(is_down),
+        &(oracle.truths[&subject].believed_since(time) - MINUTE..time),
+    )
 }
 
 /// Checks that `channel` gets a message twice only if the observer was killed before it could store
 /// the delivery.
-fn check_messages(oracle: &Oracle<'_>, channel: Channel, violations: &mut Violations) {
+fn check_messages(oracle: &Oracle<'_>, channel: Channel, findings: &mut Findings) {
     let recording = oracle
         .world
         .spans(|state| state.runs(Component::Observer) && state.runs(Component::Broker));
@@ -89,15 +109,21 @@ fn check_messages(oracle: &Oracle<'_>, channel: Channel, violations: &mut Violat
             let episode = listed.stays_open.then(|| alert.episode_ms());
             let reason = alert.end_reason().map(|reason| reason == EndReason::Replaced);
             let key = (&alert.id, reason, alert.repeat, episode, listed.unacknowledged_ms);
-            let Some((first_at, first_id)) = sent.insert(key, (at, &notification.id)) else {
-                continue;
-            };
-            let recorded_at = after(&recording, first_at, 30).unwrap_or(u64::MAX);
-            let is_restarted =
-                |until: u64| downtimes.iter().any(|down| (first_at..=until).contains(&down.start));
-            if !is_restarted(if *first_id == notification.id { at } else { recorded_at.min(at) }) {
-                violations.add("a channel gets each message once", at, (channel, key));
-            }
+            let first = sent.insert(key, (at, &notification.id));
+            let is_restarted = first.is_some_and(|(first_at, first_id)| {
+                let recorded_at = after(&recording, first_at, 30).unwrap_or(u64::MAX);
+                let until = if *first_id == notification.id { at } else { recorded_at.min(at) };
+                downtimes.iter().any(|down| (first_at..=until).contains(&down.start))
+            });
+            let excuse =
+                is_restarted.then_some("the observer is killed before it has noted the delivery");
+            findings.require_unless(
+                excuse,
+                "2: a channel gets each message once",
+                first.is_none(),
+                at,
+                (channel, key),
+            );
         }
     }
 }

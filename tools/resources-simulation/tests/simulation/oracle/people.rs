@@ -2,24 +2,22 @@
 
 use resources_model::contract::AlertState;
 
+use super::subject::Subject;
 use super::truth::{covers, touches};
-use super::{Notified, Oracle, Violations, subject_of_entry};
+use super::{Findings, Notified, Oracle, first_excuse, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, Host, MINUTE};
+use crate::world::State;
 
 /// The time that an acknowledgement or a silence takes to reach all running services.
 const PROPAGATION_DELAY: u64 = 30;
 
-pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
+pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     let notified = Channel::ALL.map(|channel| oracle.notified(channel)).concat();
-    check_acknowledgements(oracle, &notified, violations);
-    check_silences(oracle, &notified, violations);
+    check_acknowledgements(oracle, &notified, findings);
+    check_silences(oracle, &notified, findings);
 }
 
-fn check_acknowledgements(
-    oracle: &Oracle<'_>,
-    notified: &[Notified<'_>],
-    violations: &mut Violations,
-) {
+fn check_acknowledgements(oracle: &Oracle<'_>, notified: &[Notified<'_>], findings: &mut Findings) {
     let (world, transcript) = (oracle.world, oracle.transcript);
     let shown = world.spans(|state| state.runs(Component::Web) && state.runs(Component::Broker));
     for (at, entry) in &transcript.acknowledgements {
@@ -46,9 +44,15 @@ fn check_acknowledgements(
             });
             if (at + PROPAGATION_DELAY..same.end).contains(&time)
                 && covers(&shown, &(time - PROPAGATION_DELAY..time))
-                && !is_kept
             {
-                violations.add("an acknowledgement stays", time, (subject, &entry.id));
+                let excuse = is_lost(oracle, *at, time).then_some(LOST);
+                findings.require_unless(
+                    excuse,
+                    "4: an acknowledgement stays",
+                    is_kept,
+                    time,
+                    (subject, &entry.id),
+                );
             }
         }
         for Notified { at: time, listed, .. } in
@@ -58,12 +62,13 @@ fn check_acknowledgements(
             let is_reminder = listed.unacknowledged_ms.is_some()
                 || (alert.state == AlertState::Raised && alert.repeat > entry.repeat);
             let made_at = world.time_of(alert.timestamp_ms, *time);
-            if is_reminder
-                && (at + PROPAGATION_DELAY..same.end).contains(&made_at)
-                && !is_long(alert.progress().lasted_ms)
-            {
-                violations.add(
-                    "an acknowledged alert sends no reminder",
+            if (at + PROPAGATION_DELAY..same.end).contains(&made_at) {
+                let excuse = is_lost(oracle, *at, made_at).then_some(LOST);
+                let holds = !is_reminder || is_long(alert.progress().lasted_ms);
+                findings.require_unless(
+                    excuse,
+                    "4: an acknowledged alert sends no reminder",
+                    holds,
                     *time,
                     (subject, &entry.id),
                 );
@@ -72,7 +77,20 @@ fn check_acknowledgements(
     }
 }
 
-fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &mut Violations) {
+const LOST: &str = "it is in no backup, and the broker has lost it";
+
+/// Whether what somebody did at `done_at` is gone from all copies by `time`.
+fn is_lost(oracle: &Oracle<'_>, done_at: u64, time: u64) -> bool {
+    let mut restores = oracle.world.events.iter().filter(|it| it.kind == EventKind::Restore);
+    restores.any(|it| {
+        it.at < done_at + PROPAGATION_DELAY
+            && done_at <= it.end()
+            && it.end() <= time
+            && oracle.happens(&it.span(), |it| it == EventKind::BrokerLosesData)
+    })
+}
+
+fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], findings: &mut Findings) {
     for (&subject, truth) in &oracle.truths {
         let about_subject = notified
             .iter()
@@ -85,9 +103,22 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
         {
             for Notified { at, channel, listed, .. } in about_subject.clone() {
                 let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
-                // A problem that outlasts its silence notifies when the silence ends.
-                let is_released =
-                    *at >= silence.end && touches(&truth.believed, &(silence.end - MINUTE..*at));
+                // A problem that outlasts its silence notifies when the silence ends. After
+                // maintenance, a check has time for a new result.
+                let was_raised = oracle.transcript.published.iter().any(|(published_at, alert)| {
+                    *published_at < silence.start + PROPAGATION_DELAY && alert.id == listed.alert.id
+                });
+                let is_watched = |state: &State| {
+                    state.is_maintenance && Component::ALL.iter().all(|it| state.runs(*it))
+                };
+                let has_new_result = matches!(subject, Subject::Check(_))
+                    && !was_raised
+                    && covers(&oracle.world.spans(is_watched), &(silence.start..silence.end - 1));
+                let is_released = *at >= silence.end
+                    && match has_new_result {
+                        true => touches(&truth.possible, &(silence.end..*at)),
+                        false => touches(&truth.believed, &(silence.end - MINUTE..*at)),
+                    };
                 // A notification from before the silence that has waited for a failing channel is
                 // updated before it is sent.
                 let has_waited = *at >= silence.end
@@ -104,15 +135,27 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], violations: &m
                     earlier
                         .any(|it| host.name(it) == listed.alert.host.as_str() && !was_silenced(it))
                 };
-                if !subject.host().is_some_and(is_former)
-                    && (silence.start + PROPAGATION_DELAY
-                        ..silence.end - PROPAGATION_DELAY.min(silence.end))
-                        .contains(&made_at)
-                    && !is_released
-                    && !has_waited
-                    && !is_silence_lost(oracle, silence.start, made_at)
-                {
-                    violations.add("a silence holds notifications back", *at, subject);
+                let end =
+                    silence.end.saturating_sub(if has_new_result { 0 } else { PROPAGATION_DELAY });
+                if (silence.start + PROPAGATION_DELAY..end).contains(&made_at) {
+                    let excuse = first_excuse([
+                        (
+                            subject.host().is_some_and(is_former),
+                            "the observer does not know the host's new name yet",
+                        ),
+                        (
+                            is_silence_lost(oracle, silence.start, made_at),
+                            "the broker has lost it before it was read",
+                        ),
+                    ]);
+                    let holds = is_released || has_waited;
+                    findings.require_unless(
+                        excuse,
+                        "4: a silence holds notifications back",
+                        holds,
+                        *at,
+                        subject,
+                    );
                 }
             }
         }

@@ -7,105 +7,229 @@ use std::ops::Range;
 use resources_model::contract::{AlertState, EndReason};
 
 use super::subject::Subject;
-use super::truth::{Truth, touches};
-use super::{Notified, Oracle, Violations, subject_of_entry};
-use crate::hub::MAX_INTERVAL;
-use crate::story::{Channel, Component, HOUR, MINUTE};
+use super::truth::{Spans, after, covers, touches};
+use super::{Excuse, Findings, Notified, Oracle, first_excuse, subject_of_entry};
+use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
 use crate::world::State;
 
-/// Allows for the samples around the end of a hold time being up to a minute apart.
-const SAMPLING: u64 = 80;
+pub(crate) const DELIVERED: &str = "1: a lasting, unmuted problem reaches the phone";
 
 /// The extra time allowed after an outage of the hub or of a channel: the hub may wait for hosts to
 /// reconnect, and a channel for its next attempt.
-const RECOVERY: u64 = 150;
+const RECOVERY: u64 = 70;
+/// The longest wait until an alert that a channel has refused is sent again.
+const REFUSED_RETRY: u64 = 15 * MINUTE + RECOVERY;
 
-pub(super) fn check(oracle: &Oracle<'_>, violations: &mut Violations) {
+pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     let notified = Channel::ALL.map(|channel| oracle.notified(channel));
-    for (&subject, truth) in oracle.truths.iter().filter(|(_, truth)| !truth.present.is_empty()) {
+    for (&subject, _) in oracle.truths.iter().filter(|(_, truth)| !truth.present.is_empty()) {
         for channel in Channel::ALL {
-            let about_subject: Vec<Notified<'_>> = notified[channel as usize]
-                .iter()
-                .filter(|it| it.subject == subject)
-                .copied()
-                .collect();
-            check_channel(oracle, (subject, truth), channel, &about_subject, violations);
+            let about_subject =
+                notified[channel as usize].iter().filter(|it| it.subject == subject);
+            check_channel(
+                oracle,
+                subject,
+                channel,
+                &about_subject.copied().collect::<Vec<_>>(),
+                findings,
+            );
         }
-        let is_shown = |state: &State| state.runs(Component::Web) && state.runs(Component::Broker);
-        for window in windows(oracle, subject, is_shown) {
-            for time in [window.start + subject.hold() + SAMPLING, window.end - 1] {
-                let name = subject.host().map(|host| oracle.world.at(time).name(host));
-                let is_renamed =
-                    |since| name != subject.host().map(|host| oracle.world.at(since).name(host));
-                let is_there = oracle.transcript.dashboard(time).iter().any(|entry| {
-                    subject_of_entry(entry) == Some(subject)
-                        && !entry.is_dormant()
-                        && (is_renamed(time - MINUTE)
-                            || name.as_ref().is_none_or(|it| it == entry.host.as_str()))
-                });
-                if window.start + subject.hold() + SAMPLING < window.end && !is_there {
-                    violations.add("the dashboard shows a problem that lasts", time, subject);
-                }
-            }
-        }
+        check_dashboard(oracle, subject, findings);
     }
+    check_restarts(oracle, findings);
+    check_heartbeat(oracle, findings);
 }
 
-/// Returns the spans in which `subject` must be reported: it has a problem, and for at least
-/// `RECOVERY` the hub has been able to see it and `is_clear` has held.
-fn windows(
-    oracle: &Oracle<'_>,
-    subject: Subject,
-    is_clear: impl Fn(&State) -> bool,
-) -> Vec<Range<u64>> {
-    let clear = oracle
-        .world
-        .spans(|state| subject.is_visible(state) && !subject.may_wait(state) && is_clear(state));
-    let ambiguous =
-        oracle.world.spans(|state| subject == Subject::Pipeline && state.is_stall_ambiguous);
-    let present = oracle.truths[&subject].present.iter().filter(|it| !touches(&ambiguous, it));
-    let both = present.flat_map(|present| {
-        clear
-            .iter()
-            .map(|clear| present.start.max(clear.start + RECOVERY)..present.end.min(clear.end))
+/// The longest time from the start of a problem to its alert. Samples are further apart once two
+/// minutes have passed.
+pub(super) const fn raising_time(subject: Subject) -> u64 {
+    subject.hold() + if subject.hold() > 100 { 80 } else { 20 + subject.resolution() }
+}
+
+/// The spans in which `subject` must be reported: it has a problem, the hub has been able to see it
+/// for `RECOVERY`, and no rule holds it back.
+pub(super) fn windows(oracle: &Oracle<'_>, subject: Subject) -> Spans {
+    let world = oracle.world;
+    let ambiguous = world.spans(|state| subject == Subject::Pipeline && state.is_stall_ambiguous);
+    let mut present = oracle.truths[&subject].present.clone();
+    present.retain(|it| !touches(&ambiguous, it));
+    let visible = within(&present, &world.spans(|state| subject.is_visible(state)), RECOVERY);
+    let reconnecting = if subject == Subject::Offline(Host::Pi) { 2 * MINUTE } else { 0 };
+    let is_free = |state: &State| !subject.may_wait(state) && !subject.is_suspended(state);
+    within(&visible, &world.spans(is_free), reconnecting)
+}
+
+/// The parts of `spans` in which one of `others` has lasted for `delay`.
+pub(super) fn within(spans: &[Range<u64>], others: &[Range<u64>], delay: u64) -> Spans {
+    let both = spans.iter().flat_map(|span| {
+        others.iter().map(move |other| span.start.max(other.start + delay)..span.end.min(other.end))
     });
-    both.filter(|window| !window.is_empty()).collect()
+    both.filter(|span| !span.is_empty()).collect()
+}
+
+/// The parts of `spans` in which `channel` can be told about `subject`.
+pub(super) fn reachable(
+    oracle: &Oracle<'_>,
+    spans: &[Range<u64>],
+    subject: Subject,
+    channel: Channel,
+) -> Spans {
+    let world = oracle.world;
+    let is_routed = |state: &State| {
+        let lacks_route = channel == Channel::Pager && state.settings.lacks_route;
+        !subject.is_muted(state) && !lacks_route
+    };
+    let spans = within(spans, &world.spans(is_routed), 0);
+    let spans = within(&spans, &world.spans(|state| state.works(channel)), RECOVERY);
+    within(&spans, &world.spans(|state| !state.channel_refuses[channel as usize]), REFUSED_RETRY)
+}
+
+/// The parts of `windows` in which the alert about `subject` must be open.
+pub(super) fn raised(subject: Subject, windows: &[Range<u64>]) -> Spans {
+    within(windows, windows, raising_time(subject))
+}
+
+fn check_dashboard(oracle: &Oracle<'_>, subject: Subject, findings: &mut Findings) {
+    let is_shown = |state: &State| state.runs(Component::Web) && state.runs(Component::Broker);
+    let raised = raised(subject, &windows(oracle, subject));
+    for window in within(&raised, &oracle.world.spans(is_shown), 30) {
+        for time in [window.start, window.end - 1] {
+            let name_at = |time| subject.host().map(|host| oracle.world.at(time).name(host));
+            let is_there = oracle.transcript.dashboard(time).iter().any(|entry| {
+                subject_of_entry(entry) == Some(subject)
+                    && !entry.is_dormant()
+                    && (name_at(time) != name_at(time - MINUTE)
+                        || name_at(time).is_none_or(|it| it == entry.host.as_str()))
+            });
+            findings.require(
+                "1: the dashboard shows a problem that lasts",
+                is_there,
+                time,
+                subject,
+            );
+        }
+    }
 }
 
 fn check_channel(
     oracle: &Oracle<'_>,
-    (subject, truth): (Subject, &Truth),
+    subject: Subject,
     channel: Channel,
     notified: &[Notified<'_>],
-    violations: &mut Violations,
+    findings: &mut Findings,
 ) {
-    let is_reachable = |state: &State| {
-        state.works(channel)
-            && !subject.is_muted(state)
-            && !(channel == Channel::Pager && state.settings.lacks_route)
-    };
-    let is_acknowledged = |until: u64| {
+    let delivery = oracle.delivery_time(channel);
+    let reachable =
+        reachable(oracle, &raised(subject, &windows(oracle, subject)), subject, channel);
+    let dues = within(&reachable, &reachable, delivery);
+    let is_acknowledged = |since: u64, until: u64| {
         let mut all = oracle.transcript.acknowledgements.iter();
-        all.any(|(at, entry)| *at <= until && subject_of_entry(entry) == Some(subject))
+        all.any(|(at, entry)| {
+            (since..=until).contains(at) && subject_of_entry(entry) == Some(subject)
+        })
     };
-    for window in windows(oracle, subject, is_reachable) {
-        let due = window.start + subject.hold() + SAMPLING + oracle.delivery_time(channel);
-        if due >= window.end || (channel == Channel::OnCall && is_acknowledged(due)) {
-            continue;
-        }
-        if open_ids(notified, due).is_empty() {
-            violations.add("a problem that lasts reaches its channel", due, (subject, channel));
-        }
-        // An alert that stays open between episodes notifies again when an episode becomes long.
-        let Some(long) = long_episode(subject, truth, &window) else { continue };
-        let (since, due) = (truth.believed_since(window.start), due + long);
-        let is_notified = |it: &Notified<'_>| {
-            (since..=due).contains(&it.at) && it.listed.alert.state == AlertState::Raised
-        };
-        if channel == Channel::Phone && due < window.end && !notified.iter().any(is_notified) {
-            violations.add("a long episode of a recurring problem notifies", due, subject);
-        }
+    for due in dues.iter().map(|it| it.start) {
+        // An acknowledgement also covers the later episodes of a recurring problem.
+        let episodes = oracle.truths[&subject].episodes(due, super::claims::memory(subject));
+        let since = episodes.last().map_or(0, |first| first.start);
+        let excuse = (channel == Channel::OnCall && is_acknowledged(since, due))
+            .then_some("it was acknowledged");
+        let is_open = !open_ids(notified, due).is_empty();
+        findings.require_unless(
+            excuse,
+            "1: each channel knows of a problem while it lasts",
+            is_open,
+            due,
+            (subject, channel),
+        );
     }
+    if channel != Channel::Phone {
+        return;
+    }
+    for problem in lasting(oracle, subject, raising_time(subject) + delivery) {
+        let due = dues.iter().map(|it| it.start).find(|due| problem.contains(due));
+        let late = || due_after_backlog(oracle, subject, &problem);
+        let (due, excuse) = due.map_or_else(late, |due| (due, None));
+        let is_told = |it: &Notified<'_>| {
+            (problem.start..=due).contains(&it.at) && it.listed.alert.state == AlertState::Raised
+        };
+        let is_known = notified.iter().any(is_told)
+            || [problem.start, due].iter().any(|it| !open_ids(notified, *it).is_empty());
+        findings.require_unless(excuse, DELIVERED, is_known, due, subject);
+    }
+}
+
+/// The problems of `subject` that last for `length` while nobody has muted them. Nothing on a host
+/// has a problem while that host is off. That the hub itself is off is left to its heartbeat.
+fn lasting(oracle: &Oracle<'_>, subject: Subject, length: u64) -> Spans {
+    let host = match subject {
+        Subject::Offline(Host::Hub) | Subject::Pipeline | Subject::Pings | Subject::HubDisk => {
+            Some(Host::Hub)
+        }
+        Subject::Offline(_) => None,
+        _ => subject.host(),
+    };
+    let counts = |state: &State| {
+        let is_off = host.is_some_and(|host| state.host(host).is_off);
+        !subject.is_muted(state) && !subject.is_suspended(state) && !is_off
+    };
+    let (counted, mut present) =
+        (oracle.world.spans(counts), oracle.truths[&subject].present.clone());
+    present.retain(|it| after(&within(std::slice::from_ref(it), &counted, 0), 0, length).is_some());
+    present
+}
+
+/// For a `problem` that need not be delivered while it lasts: when it must be delivered afterwards,
+/// and the excuse if it need not be at all. Samples wait for the observer and the analyzer, and
+/// notifications wait for a channel.
+fn due_after_backlog(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>) -> (u64, Excuse) {
+    let world = oracle.world;
+    let is_working = |state: &State| {
+        Component::ALL.iter().all(|it| *it == Component::Web || state.runs(*it))
+            && state.works(Channel::Phone)
+    };
+    let wait = RECOVERY + oracle.delivery_time(Channel::Phone) + subject.resolution();
+    let due = after(&world.spans(is_working), problem.end, wait).unwrap_or(world.span.end);
+    let (until_due, around) = (problem.start..due, problem.start - RECOVERY..problem.end - 1);
+    let during =
+        |time: &Range<u64>, holds: &dyn Fn(&State) -> bool| touches(&world.spans(holds), time);
+    let has_samples = matches!(subject, Subject::Cpu(_) | Subject::Disk(_) | Subject::Container(_));
+    let cannot_send = |state: &State| {
+        let is_offline =
+            has_samples && subject.host().is_some_and(|host| !state.host(host).is_online());
+        is_offline || (subject != Subject::Pipeline && !state.runs(Component::Broker))
+    };
+    let is_blind = |state: &State| !subject.is_visible(state) || state.is_stall_ambiguous;
+    let is_held = |state: &State| {
+        subject.is_muted(state) || subject.is_suspended(state) || !subject.is_watched(state)
+    };
+    let is_lossy = |kind: EventKind| kind.sets_state_back() || kind == EventKind::BrokerLosesData;
+    let lacks_list = |state: &State| {
+        matches!(subject, Subject::Container(_)) && state.host(Host::Nas).lacks_containers
+    };
+    let excuse = first_excuse([
+        (during(&around, &cannot_send), "the broker is down, or the host cannot send"),
+        (
+            during(&around, &|state| subject.may_wait(state) || lacks_list(state)),
+            "its parent is down, or a host has just booted",
+        ),
+        (during(&around, &|state| state.has_stepped), "the hub's clock has just jumped"),
+        (
+            !has_samples && during(&around, &is_blind),
+            "it has no samples that could wait for the hub",
+        ),
+        (during(&until_due, &is_held), "it is muted before it can be delivered"),
+        (
+            during(&(problem.start - REFUSED_RETRY..due), &|state| state.channel_refuses[0]),
+            "the phone refuses it",
+        ),
+        (
+            due > problem.start + HOUR && during(&until_due, &|state| !state.works(Channel::Phone)),
+            "the phone fails for longer than retry_for",
+        ),
+        (oracle.happens(&until_due, is_lossy), "the hub loses data before it can be delivered"),
+    ]);
+    (due, excuse)
 }
 
 /// The ids of the alerts that a channel knows to be open at `time`, including those that are
@@ -125,16 +249,89 @@ fn open_ids<'a>(notified: &[Notified<'a>], time: u64) -> BTreeSet<&'a str> {
     open
 }
 
-/// The length after which an episode must notify, however often its problem has occurred.
-fn long_episode(subject: Subject, truth: &Truth, window: &Range<u64>) -> Option<u64> {
-    if subject.is_outage() {
-        return Some(10 * MINUTE);
+/// Checks that the dashboard shows a boot that the hub can see.
+fn check_restarts(oracle: &Oracle<'_>, findings: &mut Findings) {
+    let world = oracle.world;
+    for (boot, host) in world.events.iter().filter_map(|it| Some((it, it.kind.booting_host()?))) {
+        let (subject, time) = (Subject::Restart(host), boot.end() + MINUTE);
+        let is_seen = |state: &State| {
+            Component::ALL.iter().all(|it| state.runs(*it))
+                && !state.may_be_off(host)
+                && state.host(host).is_online()
+        };
+        let loses_data =
+            |kind: EventKind| kind.sets_state_back() || kind == EventKind::BrokerLosesData;
+        let before = boot.at - 3 * MINUTE..boot.at - 1;
+        let is_known = |state: &State| {
+            subject.is_visible(state)
+                && state.host(host).is_online()
+                && !state.host(host).is_starting
+        };
+        let excuse = first_excuse([
+            (
+                !covers(&world.spans(is_seen), &(boot.end()..time)),
+                "the host is muted, or the hub cannot see it",
+            ),
+            (!covers(&world.spans(is_known), &before), "the hub has not seen it run before"),
+            (oracle.happens(&(before.start..time), loses_data), "the hub loses data"),
+            (oracle.has_wrong_clock(&(boot.end()..time)), super::WRONG_CLOCK),
+            (
+                oracle.happens(&(before.start..time), |it| it == EventKind::Rename(host)),
+                "it is renamed",
+            ),
+        ]);
+        let is_there = oracle
+            .transcript
+            .dashboard(time)
+            .iter()
+            .any(|it| subject_of_entry(it) == Some(subject) && !it.is_dormant());
+        findings.require_unless(
+            excuse,
+            "1: the dashboard shows a restart",
+            is_there,
+            time,
+            subject,
+        );
     }
-    let earlier = truth.believed.iter().filter(|span| span.end <= window.start);
-    let mut lengths: Vec<u64> = earlier.map(|span| span.end - span.start).collect();
-    lengths.sort_unstable();
-    // Use the second longest episode, as a single long one does not show what is normal.
-    let usual = lengths.iter().rev().nth(1).or(lengths.last())?;
-    matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
-        .then(|| (8 * usual).min(26 * HOUR) + MAX_INTERVAL)
+}
+
+/// Checks that the heartbeat stops while a problem can reach no channel, and only then.
+fn check_heartbeat(oracle: &Oracle<'_>, findings: &mut Findings) {
+    let (world, beats) = (oracle.world, &oracle.transcript.heartbeats);
+    for (at, _) in beats.iter().filter(|(_, is_beating)| !is_beating) {
+        let has_failed = |channel| touches(&world.spans(|state| !state.works(channel)), &(0..*at));
+        findings.require(
+            "1: the heartbeat stops only if channels have failed",
+            has_failed(Channel::Phone),
+            *at,
+            (),
+        );
+    }
+    let is_mute = |state: &State| {
+        Channel::ALL.iter().all(|it| !state.works(*it)) && state.runs(Component::Observer)
+    };
+    let mute = world.spans(is_mute);
+    for subject in Host::ALL.map(Subject::Cpu) {
+        let unmuted =
+            within(&windows(oracle, subject), &world.spans(|state| !subject.is_muted(state)), 0);
+        let is_first = |it: &&Range<u64>| {
+            oracle.truths[&subject].episodes(it.start, super::claims::memory(subject)).len() == 1
+                && oracle.truths[&subject].believed_since(it.start) == it.start
+        };
+        for window in unmuted.iter().filter(is_first) {
+            let time = window.start
+                + raising_time(subject)
+                + oracle.delivery_time(Channel::OnCall)
+                + 3 * MINUTE;
+            if time < window.end && covers(&mute, &(window.start..time)) {
+                let is_beating = beats.iter().rfind(|(at, _)| *at <= time).is_none_or(|it| it.1);
+                findings.require(
+                    "1: the heartbeat stops while nobody can be told",
+                    !is_beating,
+                    time,
+                    subject,
+                );
+            }
+        }
+    }
 }

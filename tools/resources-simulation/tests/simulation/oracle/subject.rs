@@ -15,6 +15,8 @@ pub(crate) enum Subject {
     Restart(Host),
     Clock(Host),
     Container(usize),
+    /// The list of all containers.
+    Containers,
     Check(usize),
     Job(Job),
     Pipeline,
@@ -32,7 +34,7 @@ impl Subject {
             (0..setup.containers).map(Self::Container).chain((0..setup.checks).map(Self::Check)),
         );
         all.extend(Job::ALL.map(Self::Job).into_iter().chain(Channel::ALL.map(Self::Channel)));
-        all.extend([Self::Pipeline, Self::HubDisk, Self::Pings]);
+        all.extend([Self::Containers, Self::Pipeline, Self::HubDisk, Self::Pings]);
         all
     }
 
@@ -49,6 +51,7 @@ impl Subject {
             (AlertSubject::Host, AlertKind::Restarted) => Self::Restart(story_host()?),
             (AlertSubject::Host, AlertKind::Clock) => Self::Clock(story_host()?),
             (AlertSubject::Item("container", name), _) => Self::Container(number(name)?),
+            (AlertSubject::List("container"), _) => Self::Containers,
             (AlertSubject::Check(name), _) => match name.strip_prefix("job:") {
                 Some(name) => Self::Job(Job::ALL.into_iter().find(|job| job.name() == name)?),
                 None => Self::Check(number(name)?),
@@ -70,7 +73,7 @@ impl Subject {
             | Self::Offline(host)
             | Self::Restart(host)
             | Self::Clock(host) => Some(host),
-            Self::Container(_) => Some(Host::Nas),
+            Self::Container(_) | Self::Containers => Some(Host::Nas),
             _ => None,
         }
     }
@@ -89,17 +92,21 @@ impl Subject {
     pub(crate) fn is_ended_by(self, kind: EventKind) -> bool {
         match kind {
             EventKind::Pause(host) => self.host() == Some(host),
+            EventKind::MarkOftenOff(host) => self == Self::Offline(host),
             EventKind::RaiseThreshold(host) => self == Self::Cpu(host),
             EventKind::RemoveRoute => self == Self::Channel(Channel::Pager),
             _ => false,
         }
     }
 
-    fn is_watched(self, state: &State) -> bool {
+    pub(crate) fn is_watched(self, state: &State) -> bool {
         self.host().is_none_or(|host| {
             let has_threshold =
                 self != Self::Cpu(host) || !state.settings.has_high_threshold[host as usize];
+            let is_often_off =
+                self == Self::Offline(host) && state.settings.is_often_off[host as usize];
             has_threshold
+                && !is_often_off
                 && !state.host(host).is_removed
                 && !state.settings.is_paused[host as usize]
         })
@@ -132,7 +139,10 @@ impl Subject {
             Self::Pipeline => !state.runs(Component::Broker) || !state.runs(Component::Analyzer),
             Self::HubDisk => state.disk_fault.is_some(),
             Self::Pings => !state.runs(Component::Web),
-            Self::Restart(_) | Self::Clock(_) | Self::Channel(_) => false,
+            Self::Clock(host) => {
+                host == Host::Hub && state.clock_offset != 0 && has_witnesses(state)
+            }
+            Self::Restart(_) | Self::Channel(_) | Self::Containers => false,
         };
         has_problem.then_some(0)
     }
@@ -154,10 +164,16 @@ impl Subject {
             || self.is_watched(state)
                 && match self {
                     Self::Offline(_) => state.is_stall_ambiguous,
-                    Self::Restart(host) => state.host(host).is_starting && !state.host(host).is_off,
-                    Self::Clock(_) => state.clock_offset != 0,
+                    Self::Restart(host) => {
+                        let is_expected = state.settings.is_often_off[host as usize];
+                        state.host(host).is_starting && !state.host(host).is_off && !is_expected
+                    }
+                    Self::Clock(host) => {
+                        state.clock_offset != 0 && (host == Host::Hub || !has_witnesses(state))
+                    }
                     _ if self.is_served() => state.host(Host::Nas).is_starting,
                     Self::Job(job) => state.jobs[job as usize] == JobState::Unclear,
+                    Self::Containers => state.host(Host::Nas).lacks_containers,
                     Self::Channel(channel) => !state.works(channel),
                     _ => false,
                 }
@@ -173,8 +189,17 @@ impl Subject {
                 Self::Pings => state.runs(Component::Broker),
                 Self::Job(_) => state.runs(Component::Broker) && state.runs(Component::Web),
                 Self::Offline(_) | Self::Check(_) => has_samples,
+                Self::Container(_) if state.host(Host::Nas).lacks_containers => false,
                 _ => has_samples && self.host().is_some_and(|host| state.host(host).is_online()),
             }
+    }
+
+    /// Whether quiet hours or maintenance keep the subject from raising an alert.
+    pub(crate) fn is_suspended(self, state: &State) -> bool {
+        match self {
+            Self::Check(_) | Self::Job(_) => state.is_maintenance,
+            _ => self.host().is_some_and(|host| state.host(host).is_quiet),
+        }
     }
 
     /// Whether the subject's alert may be delayed, because the host that it depends on is offline
@@ -198,18 +223,46 @@ impl Subject {
     /// How long the subject's problem must last to raise an alert, according to the manual.
     pub(crate) const fn hold(self) -> u64 {
         match self {
-            Self::Cpu(_) | Self::Pings | Self::Job(_) => 5 * MINUTE,
-            Self::Disk(_) | Self::Offline(_) => MINUTE,
-            _ => 30,
+            Self::Containers => 10 * MINUTE,
+            Self::Cpu(_) | Self::Pings => 5 * MINUTE,
+            // Ten intervals.
+            Self::Offline(_) => 100,
+            Self::Disk(_) | Self::Clock(_) => MINUTE,
+            Self::Container(_) | Self::Pipeline => 15,
+            Self::Channel(_) | Self::Check(_) | Self::Job(_) | Self::Restart(_) | Self::HubDisk => {
+                0
+            }
         }
     }
 
-    /// How long the hub must see that the subject's problem is over, before it clears the alert.
+    /// How long the subject's problem must be over to clear its alert, according to the manual.
     pub(crate) const fn clear_hold(self) -> u64 {
         match self {
+            Self::Cpu(_)
+            | Self::Disk(_)
+            | Self::Container(_)
+            | Self::Containers
+            | Self::Clock(_) => MINUTE,
+            _ => 0,
+        }
+    }
+
+    /// The longest time from a change of the subject to the sample that shows it.
+    pub(crate) const fn resolution(self) -> u64 {
+        if matches!(self, Self::Check(_)) { 42 } else { 12 }
+    }
+
+    /// The longest time from the end of a problem until the hub has cleared its alert.
+    pub(crate) const fn clearing_time(self) -> u64 {
+        match self {
             Self::Restart(_) => 7 * MINUTE,
-            Self::Cpu(_) | Self::Disk(_) | Self::Container(_) | Self::Clock(_) => 90,
+            _ if self.clear_hold() > 0 => self.clear_hold() + 30,
             _ => 50,
         }
     }
+}
+
+/// Whether enough other hosts are online to show that the hub's clock is the wrong one.
+fn has_witnesses(state: &State) -> bool {
+    state.hosts[1..].iter().filter(|host| host.is_online()).count() >= 2
 }

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::subject::Subject;
-use crate::story::{Component, MINUTE};
+use crate::story::{Component, HOUR, MINUTE};
 use crate::world::{FIRST_SAMPLE, World};
 
 pub(crate) type Spans = Vec<Range<u64>>;
@@ -27,7 +27,7 @@ pub(crate) fn touches(spans: &[Range<u64>], time: &Range<u64>) -> bool {
     spans.iter().any(|span| span.start <= time.end && time.start < span.end)
 }
 
-fn length_within(spans: &[Range<u64>], time: &Range<u64>) -> u64 {
+pub(crate) fn length_within(spans: &[Range<u64>], time: &Range<u64>) -> u64 {
     spans.iter().map(|span| span.end.min(time.end).saturating_sub(span.start.max(time.start))).sum()
 }
 
@@ -35,6 +35,12 @@ fn length_within(spans: &[Range<u64>], time: &Range<u64>) -> u64 {
 pub(crate) struct Truth {
     /// The spans in which the subject certainly has a problem.
     pub(crate) present: Spans,
+    /// The spans in which it may have one.
+    pub(crate) possible: Spans,
+    /// The spans of `possible`, joined where the hub cannot have seen a break between them.
+    pub(crate) unbroken: Spans,
+    /// The spans of `problems` in which the subject changes so often that it may count as flapping.
+    pub(crate) flapping: Spans,
     /// One span for each problem that the subject may have. It lasts until the hub must have seen
     /// the problem's end.
     pub(crate) problems: Spans,
@@ -48,7 +54,7 @@ impl Truth {
         let mut possible = world.spans(|state| subject.is_possible(state));
         // A pause may end between the return of a host and its first sample.
         if let Subject::Offline(host) = subject {
-            let paused = world.spans(|state| state.settings.is_paused[host as usize]);
+            let paused = world.spans(|state| state.may_be_off(host));
             let is_just_back = |end: &u64| {
                 !world.at(end - FIRST_SAMPLE).host(host).is_online()
                     && !touches(&possible, &(*end..*end))
@@ -62,21 +68,22 @@ impl Truth {
                 && state.runs(Component::Broker)
                 && !subject.is_possible(state)
         });
-        let until_noticed = |span: &Range<u64>| {
+        let is_flapping = |span: &Range<u64>| {
             // Time in which the hub cannot see the subject does not count as calm.
             let is_recent = |other: &&Range<u64>| {
                 other.start <= span.start
                     && length_within(&visible, &(other.end..span.start)) < 20 * MINUTE
             };
-            let is_flapping = matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
-                && possible.iter().filter(is_recent).count() >= 3;
+            possible.iter().filter(is_recent).count() >= 3
+        };
+        let until_noticed = |span: &Range<u64>| {
             let noticed = match subject {
                 // The hub learns that a channel works again only from its next notification.
                 Subject::Channel(_) => None,
-                _ if is_flapping => {
+                Subject::Cpu(_) | Subject::Disk(_) if is_flapping(span) => {
                     after(&visible, span.end, 11 * MINUTE + crate::hub::MAX_INTERVAL)
                 }
-                _ => after(&visible, span.end, subject.clear_hold()),
+                _ => after(&visible, span.end, subject.clearing_time()),
             };
             span.start..noticed.unwrap_or(u64::MAX / 2)
         };
@@ -88,7 +95,43 @@ impl Truth {
                 None => believed.push(problem.clone()),
             }
         }
-        Self { present: world.spans(|state| subject.is_present(state)), problems, believed }
+        let mut unbroken = Spans::new();
+        // A hold time also runs while the rule is turned off, or the wrong clock is not known yet.
+        let mut timed = possible.clone();
+        timed.extend(world.spans(|state| match subject {
+            Subject::Offline(host) => !state.host(host).is_online(),
+            Subject::Clock(_) => state.clock_offset != 0,
+            _ => false,
+        }));
+        timed.sort_by_key(|span| span.start);
+        for span in &timed {
+            let is_unseen = |last: &&mut Range<u64>| {
+                last.end >= span.start
+                    || after(&visible, last.end, subject.resolution())
+                        .is_none_or(|seen| seen >= span.start)
+            };
+            match unbroken.last_mut().filter(is_unseen) {
+                Some(last) => last.end = span.end.max(last.end),
+                None => unbroken.push(span.clone()),
+            }
+        }
+        let flapping = problems.iter().filter(|it| is_flapping(it)).cloned().collect();
+        let present = world.spans(|state| subject.is_present(state));
+        Self { present, possible, unbroken, flapping, problems, believed }
+    }
+
+    /// The problems up to `time` that may count as episodes of one recurring problem, if each is
+    /// remembered for `memory`. The newest comes first.
+    pub(crate) fn episodes(&self, time: u64, memory: u64) -> Spans {
+        let mut episodes = Spans::new();
+        for problem in self.problems.iter().rev().filter(|it| it.start <= time) {
+            // An alert is raised some time after its problem began.
+            if episodes.last().is_some_and(|next| next.start > problem.end + memory + 2 * HOUR) {
+                break;
+            }
+            episodes.push(problem.clone());
+        }
+        episodes
     }
 
     /// The start of the span in `believed` that contains `time`, or else `time` itself.

@@ -1,0 +1,192 @@
+//! Checks the lower bounds: no alert is raised, repeated or ended earlier than the rules say. The
+//! module `escalation` does that for escalations.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use resources_model::contract::{AlertKind, AlertState, EndReason};
+
+use super::subject::Subject;
+use super::truth::{covers, length_within, touches};
+use super::{Findings, Message, Oracle, WRONG_CLOCK};
+use crate::story::{DAY, EventKind, HOUR, Host, MINUTE};
+
+pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
+    let mut previous: BTreeMap<&str, Message<'_>> = BTreeMap::new();
+    for message in oracle.messages() {
+        let before = previous.insert(&message.alert.id, message);
+        match (message.alert.state, before) {
+            (AlertState::Raised, None) if message.alert.repeat.is_none() => {
+                check_raise(oracle, message, findings);
+            }
+            (AlertState::Raised, Some(before)) => check_repeat(oracle, message, before, findings),
+            (AlertState::Cleared, Some(before)) => check_end(oracle, message, before, findings),
+            _ => {}
+        }
+    }
+}
+
+fn check_raise(oracle: &Oracle<'_>, message: Message<'_>, findings: &mut Findings) {
+    let Message { at, made_at, subject, alert } = message;
+    let (world, truth) = (oracle.world, &oracle.truths[&subject]);
+    let hold = match (subject, alert.kind) {
+        // A host that is offline needs no further hold time once it turns out to be stopped.
+        (_, AlertKind::Stopped) => MINUTE - 2,
+        // The wait begins with the last sample or heartbeat, and ends with the first one afterwards.
+        (Subject::Offline(_) | Subject::Pipeline | Subject::Pings, _) => {
+            subject.hold().saturating_sub(2 * subject.resolution())
+        }
+        _ => subject.hold().saturating_sub(2),
+    };
+    let since = truth.believed_since(made_at);
+    let has_lasted =
+        |span: &Range<u64>| span.end >= since && span.start + hold <= made_at.min(span.end);
+    // The peaks of a flapping subject add up.
+    let adds_up = touches(&truth.flapping, &(made_at..made_at))
+        && length_within(&truth.unbroken, &(made_at.saturating_sub(DAY)..made_at)) >= hold;
+    let excuse = oracle
+        .has_wrong_clock(&(made_at..at))
+        .then_some(WRONG_CLOCK)
+        .filter(|_| made_at != at && at > made_at + 30);
+    let holds = truth.unbroken.iter().any(has_lasted) || adds_up;
+    findings.require_unless(
+        excuse,
+        "1: no alert is raised before its hold time",
+        holds,
+        made_at,
+        subject,
+    );
+
+    let is_quiet = covers(
+        &world.spans(|state| subject.host().is_some_and(|it| state.host(it).is_quiet)),
+        &(made_at - 2..made_at + 2),
+    );
+    let is_renamed = oracle.happens(&(made_at - 3 * HOUR..made_at), |it| {
+        Some(it) == subject.host().map(EventKind::Rename)
+    });
+    findings.require_unless(
+        is_renamed.then_some("the host has a new name"),
+        "4: quiet hours raise no alert",
+        !is_quiet,
+        made_at,
+        subject,
+    );
+
+    if subject == Subject::Offline(Host::Pi) {
+        let is_explained = |state: &crate::world::State| {
+            let gw = state.host(Host::Gw);
+            gw.is_cut_off && !gw.is_removed && !state.may_be_off(Host::Gw)
+        };
+        let parent_is_down = covers(&world.spans(is_explained), &(since..made_at));
+        let is_renamed = oracle.happens(&(made_at - 3 * HOUR..made_at), |it| {
+            matches!(it, EventKind::Rename(_) | EventKind::Remove(_))
+        });
+        findings.require_unless(
+            is_renamed.then_some("a host has a new name"),
+            "2: a parent's alert stands in for its dependents",
+            !parent_is_down,
+            made_at,
+            subject,
+        );
+    }
+}
+
+fn check_repeat(
+    oracle: &Oracle<'_>,
+    message: Message<'_>,
+    before: Message<'_>,
+    findings: &mut Findings,
+) {
+    let Message { made_at, subject, alert, .. } = message;
+    let (world, truth, progress) = (oracle.world, &oracle.truths[&subject], alert.progress());
+    let since = truth.believed_since(made_at);
+    let excuse =
+        oracle.has_wrong_clock(&(before.made_at.min(since)..message.at)).then_some(WRONG_CLOCK);
+    if !progress.is_worse() {
+        // The alert about the pipeline is repeated when its cause changes.
+        let is_due = world.setup.reminder.is_some_and(|it| before.made_at + it <= made_at + 1);
+        let excuse =
+            excuse.or((subject == Subject::Pipeline).then_some("its cause may have changed"));
+        findings.require_unless(excuse, "2: no reminder is sent early", is_due, made_at, subject);
+    } else if let Some(lasted_ms) = progress.lasted_ms {
+        let shortest = if subject.is_outage() { MINUTE } else { 9 * MINUTE };
+        let is_long =
+            (shortest..=made_at - since + 2 * subject.resolution()).contains(&(lasted_ms / 1_000));
+        findings.require_unless(
+            excuse,
+            "2: only a long episode notifies of its length",
+            is_long,
+            made_at,
+            (subject, lasted_ms),
+        );
+    } else {
+        let is_worse = match subject {
+            Subject::Disk(host) => {
+                let full = world.spans(|state| state.host(host).disk_percentage == 100);
+                length_within(&full, &(since..made_at)) + 2 >= subject.hold()
+            }
+            // A late run is worse than an unconfirmed one, and a failed run is worse still.
+            Subject::Job(job) => {
+                oracle.happens(&(since..made_at), |it| it.job() == Some(job))
+                    || truth.present.iter().any(|it| it.start <= made_at && since < it.end)
+            }
+            _ => false,
+        };
+        let is_flapping = touches(&truth.flapping, &(made_at..made_at));
+        findings.require_unless(
+            is_flapping.then_some("a flapping value now stays high"),
+            "2: only a problem that is worse is reported as worse",
+            is_worse,
+            made_at,
+            subject,
+        );
+    }
+}
+
+fn check_end(
+    oracle: &Oracle<'_>,
+    message: Message<'_>,
+    before: Message<'_>,
+    findings: &mut Findings,
+) {
+    let Message { made_at, subject, alert, .. } = message;
+    if alert.end_reason() != Some(EndReason::Recovered) {
+        return;
+    }
+    let (world, truth) = (oracle.world, &oracle.truths[&subject]);
+    let recurrence =
+        alert.progress().recurrence.filter(|it| it.episodes >= 3 && it.ended_ms.is_some());
+    let clear_hold = if recurrence.is_some() { 2 * HOUR } else { subject.clear_hold() };
+    // The simulated checks run rarely while nothing happens, which ends a recurring alert early.
+    if clear_hold == 0 || truth.present.is_empty() || matches!(subject, Subject::Check(_)) {
+        return;
+    }
+    // A problem does not restart the clear hold unless the hub sees it. Between the episodes of a
+    // recurring problem, it must also raise the alert again.
+    let mut seen = world.spans(|state| subject.is_present(state) && subject.is_visible(state));
+    seen.retain(|it| it.end - it.start > subject.resolution());
+    if recurrence.is_some() {
+        seen = super::reported::raised(subject, &super::reported::windows(oracle, subject));
+    }
+    let since = truth.believed_since(before.made_at);
+    let ends = truth
+        .present
+        .iter()
+        .chain(&truth.possible)
+        .map(|it| it.end)
+        .chain(seen.iter().map(|it| it.end));
+    let is_calm = |end: u64| {
+        end >= since
+            && end + clear_hold <= made_at + 2
+            && !touches(&seen, &(end..end + clear_hold - subject.resolution()))
+    };
+    let excuse = oracle.has_wrong_clock(&(since..message.at)).then_some(WRONG_CLOCK);
+    let holds = ends.into_iter().any(is_calm);
+    findings.require_unless(
+        excuse,
+        "3: no alert ends before its clear hold",
+        holds,
+        made_at,
+        subject,
+    );
+}
