@@ -95,6 +95,9 @@ struct Problem {
     episodes: u32,
     /// The total duration of the episodes.
     lasted_ms: u64,
+    /// The start and the end of the latest episode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    latest_ms: Option<[u64; 2]>,
 }
 
 impl Problem {
@@ -133,7 +136,11 @@ impl Ledger {
     /// count.
     pub(super) fn count(&mut self, end: &AlertMessage, silences: &Silences) {
         let ended_ms = end.end_ms().min(end.timestamp_ms);
-        let episode = end.episode_ms().min(ended_ms).max(self.since_ms)..ended_ms;
+        // After a pause, a host that is still offline gets a new alert with the same start.
+        let latest = self.problems.iter().find(|it| it.is_of(end)).and_then(|it| it.latest_ms);
+        let counted = latest.filter(|[since_ms, _]| *since_ms == end.episode_ms());
+        let began_ms = counted.map_or(end.episode_ms(), |[_, until_ms]| until_ms);
+        let episode = began_ms.min(ended_ms).max(self.since_ms)..ended_ms;
         let Some(whole_ms) = episode.end.checked_sub(episode.start) else { return };
         let maintenance_ms = silences.maintenance_ms(end, episode);
         let lasted_ms = whole_ms - maintenance_ms;
@@ -142,7 +149,9 @@ impl Ledger {
         } else if lasted_ms > 0 || maintenance_ms == 0 {
             let mut alert = AlertMessage::from(Alert { details: None, ..end.alert.clone() });
             (alert.item, alert.display_name) = (end.item.clone(), end.display_name.clone());
-            self.add(Problem { alert, episodes: 1, lasted_ms });
+            let (episodes, latest_ms) =
+                (counted.is_none().into(), Some([end.episode_ms(), ended_ms]));
+            self.add(Problem { alert, episodes, lasted_ms, latest_ms });
         }
     }
 
@@ -151,6 +160,7 @@ impl Ledger {
             known.alert.display_name = problem.alert.display_name;
             known.episodes += problem.episodes;
             known.lasted_ms += problem.lasted_ms;
+            known.latest_ms = known.latest_ms.max(problem.latest_ms);
         } else if self.problems.len() < MAX_ENTRIES {
             self.problems.push(problem);
         } else {
