@@ -168,7 +168,10 @@ impl Hosts {
         };
 
         self.has_unreported |= !host.is_reported;
-        host.plan(step.fleet, step.now_ms);
+        match source {
+            Source::Script => host.plan_without_delay(step.fleet, step.now_ms),
+            _ => host.plan(step.fleet, step.now_ms),
+        }
         correct_end_reasons(host, &mut step.alerts[first_alert..]);
         Some(source)
     }

@@ -266,7 +266,7 @@ impl Host {
         // For a host with parents, no new alert is raised here, as only a tick can tell whether a
         // parent explains another missing event.
         self.evaluate_events(!self.rules.depends_on.is_empty(), fleet, context);
-        self.plan(fleet, context.now_ms);
+        self.plan_without_delay(fleet, context.now_ms);
     }
 
     /// Evaluates the events that rules require from the host. Returns whether their set or their
@@ -399,6 +399,14 @@ impl Host {
             at(now_ms.saturating_add(RECHECK_EVERY_MS));
         }
         self.due_ms = due_ms;
+    }
+
+    /// Like [`plan`](Self::plan), after an event or a script's sample. Those say nothing about the
+    /// tracker, so frequent ones must not keep postponing the next tick.
+    pub(in super::super) fn plan_without_delay(&mut self, fleet: &Fleet, now_ms: u64) {
+        let planned_ms = self.due_ms;
+        self.plan(fleet, now_ms);
+        self.due_ms = self.due_ms.min(planned_ms);
     }
 
     /// How long the host may send nothing before it is offline. `assumed_interval_ms` is used if
