@@ -151,7 +151,7 @@ impl Host {
         if self.stopped.forget_outdated(has_changed) || !self.stopped.is_raised() {
             self.stopped_ms = None;
         }
-        self.twins.iter_mut().for_each(|twins| _ = twins.alert.forget_outdated(has_changed));
+        self.twins.take_if(|twins| twins.alert.forget_outdated(has_changed));
         self.events.forget_outdated(has_changed);
     }
 

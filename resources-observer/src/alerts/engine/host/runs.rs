@@ -81,7 +81,8 @@ impl Host {
             return Arrival::Next;
         }
         let may_be_twin = run != UNNAMED && (run != self.run || self.twins.is_some());
-        if may_be_twin && !sample.is_earlier && self.is_new(run, sequence) {
+        if may_be_twin && !sample.is_earlier && !sample.was_evaluated && self.is_new(run, sequence)
+        {
             self.detect_twins(run, sequence, sample, &mut step.context(&analysis.host));
         }
         if run == self.run {

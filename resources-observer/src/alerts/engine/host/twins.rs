@@ -173,7 +173,9 @@ impl Twins {
         let before_ms = std::mem::replace(&mut self.received_ms, now_ms);
         let longest_ms = if before_ms == 0 { 0 } else { period_ms.saturating_mul(2) };
         let passed_ms = now_ms.saturating_sub(before_ms).min(longest_ms);
-        self.clear_in_ms = self.clear_in_ms.saturating_sub(passed_ms);
+        // An adopted alert knows no twins yet. It waits for several samples, however rare they are.
+        let counted_ms = if self.twin_runs().next().is_some() { u64::MAX } else { CLEAR_AFTER_MS };
+        self.clear_in_ms = self.clear_in_ms.saturating_sub(passed_ms.min(counted_ms));
         let mut ended_twins = Vec::new();
         self.runs.retain_mut(|other| {
             other.quiet_ms = if other.fingerprint == run { 0 } else { other.quiet_ms + passed_ms };
@@ -345,6 +347,21 @@ fn merge<T: Clone>(
             Some(ours) if is_worse(theirs, ours) => ours.clone_from(theirs),
             Some(_) => {}
             None => merged.push(theirs.clone()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn another_host_has_neither_the_same_boot_nor_a_later_one() {
+        let booted_at = |booted_ms: u64| Uptime::new(booted_ms + 500_000, Some(500)).unwrap();
+        for (booted_ms, is_excluded) in
+            [(60_000, false), (60_001, true), (439_999, true), (440_000, false)]
+        {
+            assert_eq!(booted_at(0).excludes(booted_at(booted_ms)), is_excluded, "{booted_ms}");
         }
     }
 }
