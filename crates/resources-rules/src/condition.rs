@@ -167,9 +167,11 @@ impl Condition {
         let swings = self.flapping && rule.kind == AlertKind::Level;
         let is_raised = self.alert.is_raised();
         if swings && !is_raised && adds_up() {
+            // The changes alternate, and the problem began with the first one that met the condition.
+            let is_first_an_end = self.changes.len().is_multiple_of(2) == is_met;
             let rule = ConditionRule {
                 kind: AlertKind::Flapping,
-                since_ms: self.changes.first().copied(),
+                since_ms: self.changes.get(usize::from(is_first_an_end)).copied(),
                 ..*rule
             };
             self.alert.fail(at_ms, 0, &rule, context);

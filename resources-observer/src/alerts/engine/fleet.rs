@@ -75,7 +75,7 @@ pub(in crate::alerts) struct Fleet {
     /// When the observer last found that the broker has lost its stream of samples, or 0.
     pub(super) samples_lost_ms: u64,
     /// If the observer's clock is wrong according to most hosts: the delay of their samples.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) agreed_delay_ms: Option<i64>,
     /// Since when the connection to the broker is down.
     pub(super) link_down_ms: Option<u64>,

@@ -48,7 +48,12 @@ impl Host {
         let (analysis, sampled_ms) = (sample.analysis, sample.analysis.timestamp_ms);
         let may_clock_differ = has_restarted || sampled_ms < self.timestamp_ms;
         self.skip_gap(sampled_ms);
-        let taken_ms = sampled_ms.saturating_add_signed(self.delay_ms.unwrap_or(0)).min(now_ms);
+        // The delay itself does not serve here, as it may have been measured on a backlog. Without
+        // one, our clock may have jumped since the newest sample, so the host's clock is used.
+        let offset_ms =
+            self.seen_ms().cast_signed().saturating_sub(self.timestamp_ms.cast_signed());
+        let offset_ms = if self.delay_ms.is_some() { offset_ms } else { 0 };
+        let taken_ms = sampled_ms.saturating_add_signed(offset_ms).min(now_ms);
         let is_back = self.record_delay(sampled_ms, may_clock_differ, now_ms);
         self.backlog_ms =
             now_ms.saturating_sub(self.date(sampled_ms, has_restarted, fleet, now_ms));
