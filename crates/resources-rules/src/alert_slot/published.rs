@@ -72,7 +72,9 @@ impl Published {
     pub(super) fn new(subject: Subject<'_>) -> Self {
         let text_fingerprint = Some(fingerprint_texts(subject));
         let severity = (subject.severity * 100.0).round() as i64;
-        Self { text_fingerprint, severity, notified: severity, ..Self::default() }
+        // A negative severity must not look as if it had eased from a peak of 0.
+        let peak = severity.min(0);
+        Self { text_fingerprint, severity, notified: severity, peak, ..Self::default() }
     }
 
     /// The state for an alert whose published content is unknown, such as an alert that was taken
