@@ -1,3 +1,5 @@
+mod timing;
+
 use proptest::prelude::*;
 use resources_model::contract::{AlertMessage, AlertState, HostName, Labels};
 

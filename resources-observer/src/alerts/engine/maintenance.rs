@@ -38,3 +38,18 @@ impl Maintenance {
         ends.into_iter().flatten().copied().max().unwrap_or(0)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn windows_are_limited_in_number_and_forgotten_a_day_after_their_end() {
+        let mut known = Maintenance::default();
+        known.record((0..MAX_CHECKS).map(|it| (format!("check:{it}").into(), 9)).collect(), 1);
+        known.record([("check:more".into(), 9), ("check:0".into(), 7)].into(), 5);
+        assert_eq!(["more", "0", "1"].map(|name| known.end_ms(name)), [0, 7, 5]);
+        known.record(MaintenanceEnds::new(), 5 + DAY_MS);
+        assert_eq!(["0", "1"].map(|name| known.end_ms(name)), [7, 0]);
+    }
+}

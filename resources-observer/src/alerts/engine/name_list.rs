@@ -21,3 +21,22 @@ pub(super) fn shortened(text: &str, max_chars: usize) -> String {
     }
     text.chars().take(max_chars.saturating_sub(1)).chain(['…']).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn as_many_names_as_fit_are_listed() {
+        let names = ["first host", "second host", "the third host"];
+        for (max_chars, expected) in [
+            (39, "first host, second host, the third host"),
+            (38, "first host, second host and 1 more"),
+            (34, "first host, second host and 1 more"),
+            (33, "first host and 2 more"),
+            (15, "fir… and 2 more"),
+        ] {
+            assert_eq!(join_names(&names, ", ", max_chars), expected);
+        }
+    }
+}

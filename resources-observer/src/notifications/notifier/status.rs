@@ -77,3 +77,39 @@ impl Status {
 pub(super) fn as_note(cause: &str) -> Box<str> {
     plain_line(cause).trim().chars().take(AlertMessage::MAX_NOTE).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_change_is_reported_when_a_receiver_begins_to_work_to_fail_or_to_keep_failing() {
+        let mut status = Status::default();
+        assert_eq!((status.works(), status.last_attempt_ms()), (false, None));
+        // Each attempt succeeds, or says whether its failure is lasting.
+        let attempts = [None, None, Some(false), Some(false), Some(true), Some(true), None];
+        let changes = [true, false, true, false, true, false, true];
+        for ((now_ms, failure), has_change) in (5..).zip(attempts).zip(changes) {
+            match failure {
+                None => status.record_success(now_ms),
+                Some(is_lasting) => status.record_failure("busy", is_lasting, now_ms),
+            }
+            assert_eq!(
+                (status.works(), status.last_attempt_ms()),
+                (failure.is_none(), Some(now_ms))
+            );
+            assert_eq!(status.take_change(), has_change, "{now_ms}");
+        }
+    }
+
+    #[test]
+    fn a_reported_status_works_unless_its_last_attempt_has_failed() {
+        for (failed_ms, works) in [(4, true), (5, true), (6, false)] {
+            let mut reported = ChannelStatus::new("phone", "webhook");
+            (reported.last_success_ms, reported.last_failure_ms) = (Some(5), Some(failed_ms));
+            let mut status = Status { has_change: true, ..Status::default() };
+            status.adopt(Status::from_heartbeat(&reported));
+            assert_eq!((status.works(), status.take_change()), (works, true));
+        }
+    }
+}

@@ -1,5 +1,8 @@
+mod catch_up;
 mod heartbeat;
+mod related;
 mod resend;
+mod stream;
 mod undelivered;
 mod updates;
 

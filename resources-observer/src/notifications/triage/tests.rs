@@ -454,3 +454,71 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn the_first_start_is_the_first_time_at_which_alerts_and_reminders_notify() {
+    for (at_ms, count) in [(99, 0), (100, 1)] {
+        let mut triage = Triage::new(100);
+        notified(&mut triage, raised("other", 100));
+        assert_eq!(notified_at(&mut triage, raised("a", at_ms), 100).len(), count);
+        assert!(triage.episodes.current("a").is_some());
+        assert_eq!(notified_at(&mut triage, reminder("a", 1, at_ms), 100).len(), count);
+    }
+}
+
+#[test]
+fn a_reminder_and_an_end_carry_the_message_that_raised_their_alert() {
+    let mut triage = Triage::new(0);
+    notified(&mut triage, raised("a", 1));
+    for later in [reminder("a", 1, 2), cleared("a", 3)] {
+        let [notified] = &*triage.receive_alert(later.into(), None, 3) else { panic!() };
+        assert_eq!(notified.raised, Some(raised("a", 1).into()));
+    }
+}
+
+#[test]
+fn the_end_of_a_superseded_alert_has_the_time_of_its_successor_and_no_values() {
+    let mut triage = Triage::new(0);
+    let details = Some(Box::default());
+    notified(&mut triage, Alert { percentage: Some(99.0), details, ..reminder("a", 2, 1) });
+    let successor = Alert { id: "b".into(), ..raised("a", 7) };
+    let end = triage.receive_alert(successor.into(), None, 9).remove(0).alert.alert;
+    assert_eq!((end.timestamp_ms, end.percentage, end.details, end.repeat), (7, None, None, None));
+}
+
+#[test]
+fn an_alert_that_got_worse_in_a_silence_is_a_reminder_only_if_it_was_sent_before() {
+    for (raised_ms, repeat) in [(1, Some(1)), (20, None)] {
+        let (mut triage, trace) = (Triage::new(0), Some(TraceParent::begin()));
+        triage.silences.receive(silence("s", 10, 100), 0);
+        triage.receive_alert(raised("a", raised_ms).into(), trace, raised_ms);
+        let mut worse = AlertMessage::from(reminder("a", 1, 30));
+        let progress = worse.progress.get_or_insert_default();
+        (progress.revision, progress.worse_revision) = (5, Some(5));
+        assert_eq!(triage.receive_alert(worse, None, 30), []);
+        assert_eq!(ticked(&mut triage, 99), []);
+        let released = triage.end_silences(100).remove(0);
+        assert_eq!((released.alert.repeat, released.trace), (repeat, trace));
+    }
+}
+
+#[test]
+fn a_summary_does_not_count_the_alerts_of_a_removed_host() {
+    for (reason, count) in [(EndReason::Gone, 1), (EndReason::HostRemoved, 0)] {
+        let mut triage = Triage::new(0);
+        notified(&mut triage, raised("a", 1));
+        triage.receive_alert(AlertMessage::cleared(raised("a", 2), reason), None, 2);
+        assert_eq!(triage.finished.len(), count);
+    }
+}
+
+#[test]
+fn a_silence_that_was_copied_for_a_rename_covers_only_older_alerts_of_the_former_name() {
+    let mut copy =
+        SilenceMessage::from(Silence { host: "shop".parse().unwrap(), ..silence("s", 10, 100) });
+    copy.former_host = "web".parse().ok();
+    let mut triage = Triage::new(0);
+    triage.silences.receive(copy, 10);
+    assert_eq!(notified_at(&mut triage, raised("a", 10), 20), []);
+    assert_eq!(notified_at(&mut triage, raised("b", 11), 20).len(), 1);
+}

@@ -207,3 +207,89 @@ impl Location {
         (self.received_ms, self.lost_ms, self.lag) = (0, 0, None);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::LocationStatus::{Absent, Awaited, Reporting};
+    use super::*;
+
+    const START_MS: u64 = 1_800_000_000_000;
+
+    const fn ms(second: u64) -> u64 {
+        START_MS + second * 1_000
+    }
+
+    /// Receives a list in this `second`. It was sent `delay_s` before, and is stale after 30 s.
+    fn receive(location: &mut Location, second: u64, delay_s: u64, resumed_ms: u64) {
+        let (sampled_ms, now_ms) = (ms(second) - delay_s * 1_000, ms(second));
+        let delivery =
+            Delivery { sampled_ms, waited_ms: 0, slack_ms: 0, listening_since_ms: 0, now_ms };
+        location.record(&List::new(List::CHECKS, 10_000), delivery, resumed_ms);
+    }
+
+    /// A location whose first list has arrived at the start.
+    fn reporting() -> Location {
+        let mut location = Location::default();
+        receive(&mut location, 0, 0, START_MS);
+        assert_eq!((location.returned_ms, location.stored_times()), (0, (0, 30_000)));
+        location
+    }
+
+    #[test]
+    fn a_steady_delay_is_a_new_clock_offset_and_a_shrinking_one_is_a_backlog() {
+        for (delays_s, offsets_s) in [([60; 5], [0, 0, 0, 60, 60]), ([60, 50, 40, 30, 20], [0; 5])]
+        {
+            let (mut location, mut second) = (reporting(), 0);
+            let offset_s = |delay_s| {
+                second += 5;
+                receive(&mut location, second, delay_s, START_MS);
+                location.stored_times().0
+            };
+            assert_eq!(delays_s.map(offset_s), offsets_s);
+        }
+    }
+
+    #[test]
+    fn a_small_delay_is_learned_slowly_and_follows_our_clock() {
+        let mut location = reporting();
+        receive(&mut location, 16, 4, START_MS);
+        assert_eq!(location.our_time(1_000), 1_250);
+        location.handle_clock_set_back(1_000);
+        assert_eq!(location.our_time(1_000), 250);
+    }
+
+    #[test]
+    fn failures_from_before_a_gap_a_backlog_or_an_absence_belong_to_that_outage() {
+        let has_returned = |second, resumed_ms, before: fn(&mut Location)| {
+            let mut location = reporting();
+            before(&mut location);
+            receive(&mut location, second, 0, resumed_ms);
+            location.returned_ms == ms(second)
+        };
+        assert!(!has_returned(30, START_MS, |it| it.review(None, START_MS, [0; 2], ms(5))));
+        assert!(has_returned(31, START_MS, |_| {}));
+        assert!(has_returned(10, START_MS + 1, |_| {}));
+        assert!(has_returned(10, START_MS, |it| receive(it, 5, 60, START_MS)));
+        assert!(has_returned(10, START_MS, |it| it.review(Some(ms(5)), START_MS, [0; 2], ms(5))));
+    }
+
+    #[test]
+    fn a_location_keeps_its_vote_or_is_awaited_for_a_limited_time() {
+        let statuses = |mut location: Location, absent_ms, resumed_ms, outage, until_ms: u64| {
+            [until_ms - 1, until_ms].map(|now_ms| {
+                location.review(absent_ms, resumed_ms, outage, now_ms);
+                location.status
+            })
+        };
+        let (none, same) = ([0; 2], [START_MS, ms(100)]);
+        assert_eq!(statuses(reporting(), None, START_MS, none, ms(30) + 1), [Reporting, Absent]);
+        assert_eq!(statuses(reporting(), None, ms(100), none, ms(160)), [Awaited, Absent]);
+        assert_eq!(statuses(reporting(), Some(ms(1)), ms(5), none, ms(10)), [Absent; 2]);
+        assert_eq!(statuses(reporting(), Some(ms(1)), START_MS, same, ms(130)), [Awaited, Absent]);
+        let broken = Location { has_error: true, ..reporting() };
+        assert_eq!(statuses(broken, None, START_MS, none, ms(10)), [Absent; 2]);
+        let mut lagging = reporting();
+        (1..=30).for_each(|step| receive(&mut lagging, step * 10, step * 10, START_MS));
+        assert_eq!(statuses(lagging, None, START_MS, none, ms(310)), [Awaited, Absent]);
+    }
+}

@@ -387,3 +387,20 @@ fn is_occasional(name: &str) -> bool {
         || name.starts_with("process:")
         || (name.contains(':') && metric_of(name).family().is_none())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_gap_after_a_value_with_a_known_arrival_is_skipped() {
+        for (received_ms, passed_ms, skipped_ms) in
+            [(0, 60_001, 0), (1, 60_000, 0), (1, 60_001, 60_001)]
+        {
+            let mut metric =
+                ComparedMetric { sampled_ms: 1, received_ms, ..ComparedMetric::default() };
+            assert!(metric.receive(1 + passed_ms, 60_000, 1 + passed_ms));
+            assert_eq!(metric.condition.since_ms, skipped_ms);
+        }
+    }
+}

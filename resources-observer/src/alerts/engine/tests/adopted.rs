@@ -105,3 +105,57 @@ fn an_old_adopted_alert_is_not_forgotten_at_the_start() {
     stage.observe(&offline, started_ms + 2 * SECOND_MS);
     assert_eq!(stage.take(), [("silent".to_owned(), AlertKind::Silent, false)]);
 }
+
+/// Takes over an alert of `web` that is open between two episodes, or within one.
+fn adopt_recurring(stage: &mut Stage, kind: &str, resource: Option<&str>, is_dormant: bool) {
+    let (first_ms, ended_ms) = (START_MS - WEEK_MS, is_dormant.then_some(START_MS));
+    let alert = serde_json::json!({
+        "id": "0000000000000001", "host": "web", "kind": kind, "resource": resource,
+        "state": "raised", "since_ms": first_ms, "timestamp_ms": START_MS,
+        "progress": {"revision": 1, "recurrence": {
+            "episodes": 3, "first_ms": first_ms, "latest_ms": first_ms, "ended_ms": ended_ms,
+        }},
+    });
+    stage.engine.adopt(&serde_json::from_value(alert).unwrap(), START_MS);
+}
+
+#[test]
+fn an_adopted_alert_between_two_episodes_does_not_say_that_its_problem_is_present() {
+    for is_dormant in [false, true] {
+        let mut stage = Stage::new("host.web.events.done.every = '1h'");
+        stage.engine.set_events_link(true, START_MS);
+        adopt_recurring(&mut stage, "stopped", None, is_dormant);
+        adopt_recurring(&mut stage, "missing", Some("event:done"), is_dormant);
+        stage.wait(0, 100);
+        let host = stage.engine.hosts.values().next().unwrap();
+        assert_eq!(host.absent_since_ms().is_none(), is_dormant);
+        assert!(stage.alerts.iter().all(|it| !is_dormant && it.state == AlertState::Raised));
+    }
+}
+
+#[test]
+fn an_adopted_alert_about_a_restart_lasts_for_its_five_minutes() {
+    let mut stage = Stage::new("");
+    adopt_recurring(&mut stage, "restarted", None, false);
+    stage.send(0..300, &[]);
+    assert_eq!(stage.alerts, []);
+    stage.send(300..301, &[]);
+    assert!(stage.alerts[0].progress().is_dormant());
+}
+
+#[test]
+fn the_adopted_alert_of_a_check_waits_a_week_for_any_list_and_five_minutes_for_its_own() {
+    for (hosts, wait_s) in [(["hub"], WEEK_MS / SECOND_MS), (["hub: other"], 301)] {
+        let mut lost = world::World::new("", &["hub: shop"]);
+        lost.fail("hub", "shop", "refused");
+        lost.run(10);
+        let mut world = world::World::at_start("", &hosts);
+        world.stage.engine.adopt(&lost.published[0], START_MS);
+        world.run(10);
+        let skipped_s = wait_s.saturating_sub(400);
+        world.stage.engine.fleet.ticked_ms += skipped_s * SECOND_MS;
+        world.now_s += skipped_s;
+        assert_eq!(world.run(wait_s - 1 - world.now_s), [""; 0]);
+        assert_eq!(world.run(1), ["-check:shop Gone"]);
+    }
+}

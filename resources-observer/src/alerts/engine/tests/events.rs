@@ -125,3 +125,119 @@ fn a_renamed_host_misses_its_event_on_time_whenever_its_rule_follows() {
         assert_eq!(stage.take(), [("shop".into(), AlertKind::Missing, true)]);
     }
 }
+
+#[test]
+fn an_event_is_overdue_at_its_due_time_and_ends_its_alert_only_if_the_next_is_not() {
+    for (sent_s, count) in [(90, 0), (91, 1)] {
+        let mut stage = Stage::new(RULES);
+        stage.engine.set_events_link(true, START_MS);
+        stage.wait(0, 200);
+        assert_eq!(stage.alerts.remove(0).timestamp_ms, START_MS + 110 * SECOND_MS);
+        stage.event("backup.done", sent_s, 200);
+        assert_eq!(stage.take().len(), count, "{sent_s}");
+    }
+}
+
+#[test]
+fn a_change_of_the_expected_events_is_stored() {
+    let mut stage = Stage::new(RULES);
+    let scheduled = "[host.web.events.\"backup.done\"]\nat = '03:00'";
+    let more = format!("{scheduled}\n[host.web.events.other]\nevery = '1h'");
+    let changes = [(RULES, 0), (scheduled, 1), (&more, 1), (&more, 0), (scheduled, 1)];
+    for (second, (rules, count)) in (1..).zip(changes) {
+        stage.engine.stored();
+        stage.engine.set_rules(Rules::parse("r.toml", rules).unwrap());
+        stage.tick(second * SECOND_MS);
+        assert_eq!(stage.engine.stored_hosts().count(), count, "{second}");
+    }
+}
+
+#[test]
+fn a_renamed_host_may_send_its_events_for_a_day_before_a_rule_names_it() {
+    let mut stage = Stage::new(RULES);
+    let (web, shop): (HostName, HostName) = ("web".parse().unwrap(), "shop".parse().unwrap());
+    let removal = Removal { host: web, successor: Some(shop.clone()), timestamp_ms: START_MS };
+    stage.engine.set_rules(Rules::default());
+    stage.engine.evaluate_removal(&removal, START_MS, &mut stage.alerts);
+    let mut is_expected =
+        |name, now_ms| stage.engine.receive_event(&shop, name, now_ms, now_ms, &mut Vec::new());
+    assert!(!is_expected("other", START_MS));
+    let day_ms = START_MS + WEEK_MS / 7;
+    assert_eq!(
+        [day_ms - 1, day_ms, day_ms + 1].map(|ms| is_expected("backup.done", ms)),
+        [true, true, false]
+    );
+}
+
+#[test]
+fn the_events_that_a_later_process_received_are_not_missing_after_a_restore() {
+    for (keys, last_s, missing_s) in [
+        ("", 60, 110),
+        ("", 350, 410),
+        ("", 20_000, 20_110),
+        ("\n[[host.web.quiet]]\nfrom = '08:01'\nto = '08:06'", 350, 360),
+        ("\n[[host.web.quiet]]\nfrom = '08:01'\nto = '08:02'", 350, 410),
+    ] {
+        let mut stage = Stage::new(&format!("{RULES}{keys}"));
+        let later =
+            LaterMessages { last_ms: START_MS + last_s * SECOND_MS, ..LaterMessages::default() };
+        later.apply_to(&mut stage.engine, &[], later.last_ms, &mut stage.alerts);
+        stage.engine.set_events_link(true, later.last_ms);
+        stage.wait(last_s - 1, last_s + 120);
+        assert_eq!(
+            stage.alerts[0].timestamp_ms,
+            START_MS + missing_s * SECOND_MS,
+            "{keys} {last_s}"
+        );
+    }
+}
+
+#[test]
+fn a_missing_event_stays_missing_when_its_schedule_becomes_a_period_that_has_passed() {
+    let mut stage = Stage::new("[host.web.events.\"backup.done\"]\nat = '08:01'\ngrace = '1m'");
+    stage.engine.set_events_link(true, START_MS);
+    stage.wait(0, 200);
+    stage.engine.set_rules(Rules::parse("r.toml", RULES).unwrap());
+    stage.wait(200, 210);
+    assert_eq!(stage.take_ends(), [(AlertKind::Missing, None)]);
+}
+
+#[test]
+fn an_adopted_alert_about_an_event_that_is_already_expected_ends_once() {
+    let mut lost = Stage::new(RULES);
+    lost.engine.set_events_link(true, START_MS);
+    lost.wait(0, 200);
+    let mut stage = Stage::new(RULES);
+    stage.engine.set_events_link(true, START_MS);
+    stage.adopt(&[lost.alerts.remove(0).alert], 200 * SECOND_MS);
+    stage.event("backup.done", 200, 200);
+    stage.wait(199, 300);
+    assert_eq!(stage.take(), one(AlertKind::Missing, false));
+}
+
+#[test]
+fn an_event_that_keeps_being_late_is_not_a_long_outage_at_once() {
+    let mut stage = Stage::new(RULES);
+    stage.engine.set_events_link(true, START_MS);
+    for sent_s in (120..=600).step_by(120) {
+        stage.wait(sent_s - 120, sent_s);
+        stage.event("backup.done", sent_s, sent_s);
+    }
+    assert!(stage.alerts.iter().all(|it| it.progress().lasted_ms.is_none()));
+    stage.alerts.clear();
+    stage.wait(600, 1_200);
+    assert_eq!(stage.alerts.last().unwrap().progress().lasted_ms, Some(9 * MINUTE_MS));
+}
+
+#[test]
+fn an_event_that_is_missing_under_both_names_keeps_the_alert_of_the_new_one() {
+    let mut stage = Stage::new(&format!("{RULES}\n{}", RULES.replace("web", "shop")));
+    stage.engine.set_events_link(true, START_MS);
+    stage.wait(0, 200);
+    let former = stage.alerts.drain(..).find(|it| it.host.as_str() == "web").unwrap();
+    let (successor, timestamp_ms) = ("shop".parse().ok(), START_MS + 200 * SECOND_MS);
+    let removal = Removal { host: former.host.clone(), successor, timestamp_ms };
+    stage.engine.evaluate_removal(&removal, timestamp_ms, &mut stage.alerts);
+    let ends: Vec<_> = stage.alerts.iter().map(|it| (&it.id, it.reason)).collect();
+    assert_eq!(ends, [(&former.id, Some(EndReason::Replaced))]);
+}

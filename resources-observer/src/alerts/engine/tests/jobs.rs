@@ -1,7 +1,7 @@
 //! Tests of jobs, which report their runs to a ping URL.
 
 use resources_model::checks::Verdict;
-use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, Signal};
+use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, RunOutcome, Signal};
 
 use super::*;
 
@@ -339,4 +339,216 @@ fn a_daily_job_with_the_default_grace_time_survives_a_day_of_25_hours() {
     hub.ping(Signal::Success, "", "");
     hub.until(25 * 3_600 + 600);
     assert_eq!(hub.notified().len(), 0);
+}
+
+#[test]
+fn the_alert_of_a_job_has_its_times_and_its_name_and_is_repeated() {
+    let mut hub = Hub::new(&format!("{EVERY}\nrepeat = '1m'\ndisplay_name = 'Backup'"));
+    hub.ping(Signal::Success, "", "");
+    hub.until(190);
+    hub.deliver(ms(185), Some(ping(Signal::Success, "", "")), false);
+    let [raised, reminder, end] = &*hub.alerts else { panic!("{:?}", hub.alerts) };
+    assert_eq!(
+        (raised.since_ms, reminder.timestamp_ms, end.ended_ms),
+        (ms(121), ms(182), Some(ms(185)))
+    );
+    assert_eq!(end.display_name, "Backup".parse().ok());
+}
+
+#[test]
+fn a_job_keeps_the_time_of_its_verdict_while_that_stays() {
+    let mut hub = Hub::new(EVERY);
+    let signals = [Signal::Success, Signal::Success, Signal::Failure(None), Signal::Failure(None)];
+    let since_ms = signals.map(|signal| {
+        hub.ping(signal, "", "");
+        hub.status().since_ms
+    });
+    assert_eq!(since_ms, [1, 1, 3, 3].map(ms));
+}
+
+#[test]
+fn a_run_has_its_own_duration_and_output_and_an_empty_log_is_no_run() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Log, "", "");
+    hub.deliver(
+        ms(2),
+        Some(Ping { duration_ms: Some(7_000), ..ping(Signal::Success, "", "done") }),
+        false,
+    );
+    assert_eq!(hub.runs(), "2 Success 7s");
+    let JobUpdate::Job { runs, .. } = &hub.engine.jobs.reports.last().unwrap().jobs else {
+        panic!()
+    };
+    assert_eq!(runs[0].output, Some(Output("done".into())));
+}
+
+#[test]
+fn a_second_start_leaves_the_first_run_unfinished() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Start, "", "");
+    hub.ping(Signal::Start, "", "");
+    assert_eq!(
+        (&*hub.runs(), hub.status().running_since_ms),
+        ("1 Unfinished, 2 Running", Some(ms(2)))
+    );
+    hub.until(30);
+    assert_eq!((hub.status().running_since_ms, hub.status().is_paused), (None, false));
+}
+
+#[test]
+fn a_redelivered_ping_that_is_older_than_all_remembered_ones_is_a_duplicate() {
+    for (pings, at_ms, is_redelivered, counts) in [
+        (17, ms(1), true, false),
+        (17, ms(1), false, true),
+        (16, ms(1), false, false),
+        (17, ms(2) + 1, true, true),
+        (15, ms(0), true, true),
+    ] {
+        let mut hub = Hub::new(EVERY);
+        (0..pings).for_each(|_| hub.ping(Signal::Success, "", ""));
+        hub.deliver(at_ms, Some(ping(Signal::Failure(None), "", "")), is_redelivered);
+        assert_eq!(hub.notified().len(), usize::from(counts), "{pings} {at_ms} {is_redelivered}");
+    }
+}
+
+#[test]
+fn a_job_waits_anew_when_the_clock_is_set_back_by_over_a_minute() {
+    for (now_s, next_s) in [(40, 200), (39, 139)] {
+        let mut hub = Hub::new(EVERY);
+        hub.until(99);
+        hub.ping(Signal::Success, "", "");
+        hub.engine.evaluate_time(ms(now_s), &mut hub.alerts);
+        assert_eq!(hub.status().next_ms, Some(ms(next_s)));
+    }
+}
+
+#[test]
+fn a_late_job_is_not_raised_while_old_heartbeats_keep_arriving() {
+    use resources_model::jobs::HEARTBEAT_MS;
+    for (age_s, waits) in [(60, false), (61, true)] {
+        let mut hub = Hub::new(EVERY);
+        hub.receiving_since_s = None;
+        hub.until(200);
+        hub.receiving_since_s = Some(0);
+        hub.deliver(ms(200 - age_s), None, false);
+        let until_ms = ms(200) + HEARTBEAT_MS / 2;
+        for now_ms in (ms(200)..=until_ms).step_by(100) {
+            hub.engine.evaluate_time(now_ms, &mut hub.alerts);
+        }
+        assert_eq!(hub.alerts[0].timestamp_ms, if waits { until_ms } else { ms(200) });
+    }
+}
+
+#[test]
+fn a_job_is_stored_when_its_alert_is_raised_after_quiet_hours() {
+    let mut hub = Hub::new(&format!("{EVERY}\n[[default.quiet]]\nfrom = '08:00'\nto = '08:03'"));
+    hub.until(170);
+    hub.engine.stored();
+    hub.until(179);
+    assert_eq!((hub.alerts.len(), hub.engine.jobs.to_store().count()), (0, 0));
+    hub.until(180);
+    let stored = hub.engine.jobs.to_store().map(|(name, job)| (name.to_owned(), job.unwrap()));
+    let stored = serde_json::to_string(&BTreeMap::from_iter(stored)).unwrap();
+    hub.engine = Engine::new(Rules::default());
+    hub.engine.jobs.restore(serde_json::from_str(&stored).unwrap());
+    hub.reload(rules(EVERY));
+    hub.ping(Signal::Success, "", "");
+    assert_eq!(hub.notified(), [LATE, "Recovered"]);
+}
+
+#[test]
+fn pausing_a_job_ends_its_alert_and_says_so() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Failure(None), "", "");
+    hub.reload(rules(&format!("{EVERY}\nenabled = false")));
+    assert!(hub.alerts[1].progress().paused && hub.status().is_paused);
+}
+
+#[test]
+fn a_shorter_period_that_has_already_passed_counts_from_the_change() {
+    for (every_s, next_s) in [(50, 51), (49, 99), (48, 98)] {
+        let mut hub = Hub::new(EVERY);
+        hub.ping(Signal::Success, "", "");
+        hub.until(50);
+        hub.reload(rules(&format!("every = '{every_s}s'")));
+        assert_eq!(hub.status().next_ms, Some(ms(next_s)), "{every_s}");
+    }
+}
+
+#[test]
+fn an_unconfirmed_run_keeps_its_time_and_a_late_one_after_it_is_worse() {
+    let mut hub = Hub::new("every = '20m'\ngrace = '20s'");
+    hub.web_is_down(1_190, 1_230);
+    hub.web_is_down(2_420, 2_460);
+    hub.until(2_470);
+    assert_eq!((hub.status().since_ms, hub.alerts.len()), (ms(1_200), 1));
+    let problem = hub.alerts[0].item.as_ref().unwrap().problem.as_deref();
+    assert_eq!(problem, Some("has an unconfirmed run"));
+    hub.until(3_700);
+    assert!(hub.alerts.last().unwrap().progress().worse_revision.is_some());
+}
+
+#[test]
+fn a_restored_backup_takes_the_status_of_a_job_from_the_later_process() {
+    let failed = || {
+        let mut hub = Hub::new(EVERY);
+        hub.ping(Signal::Failure(None), "", "");
+        hub
+    };
+    let (mut backup, mut later) = (failed(), failed());
+    later.until(50);
+    later.ping(Signal::Success, "", "");
+    let messages = LaterMessages {
+        ids: [backup.alerts.remove(0).alert.id].into(),
+        jobs: [("a".into(), (later.status(), None))].into(),
+        ..LaterMessages::default()
+    };
+    messages.apply_to(&mut backup.engine, &[], ms(51), &mut backup.alerts);
+    backup.until(171);
+    assert_eq!(backup.notified(), [""; 0]);
+    backup.until(172);
+    assert_eq!(backup.notified(), [LATE]);
+}
+
+#[test]
+fn a_restored_job_that_is_unconfirmed_in_the_later_status_gets_that_alert() {
+    let keys = "every = '20m'\ngrace = '20s'";
+    let (mut backup, mut later) = (Hub::new(keys), Hub::new(keys));
+    later.web_is_down(1_190, 1_230);
+    later.until(1_240);
+    let jobs = [("a".into(), (later.status(), Some(RunOutcome::Unknown)))].into();
+    let messages = LaterMessages { jobs, ..LaterMessages::default() };
+    messages.apply_to(&mut backup.engine, &[], ms(1_240), &mut backup.alerts);
+    backup.now_s = 1_240;
+    backup.until(1_260);
+    assert_eq!(backup.notified(), ["the hub could not receive pings when the last run was due"]);
+}
+
+#[test]
+fn a_job_whose_run_is_postponed_by_maintenance_reports_its_new_time() {
+    let mut hub = Hub::new("cron = '*/2 * * * *'\ngrace = '20s'");
+    hub.maintenance.push(100..200);
+    hub.until(200);
+    assert_eq!((hub.status().next_ms, hub.alerts.len()), (Some(ms(240)), 0));
+}
+
+#[test]
+fn a_run_is_unconfirmed_without_an_alert_if_the_next_one_comes_within_ten_minutes() {
+    for (every_s, count) in [(600, 0), (601, 1)] {
+        let mut hub = Hub::new(&format!("every = '{every_s}s'\ngrace = '20s'"));
+        hub.web_is_down(590, 630);
+        hub.until(640);
+        assert_eq!((hub.status().verdict, hub.alerts.len()), (Verdict::Unknown, count));
+    }
+}
+
+#[test]
+fn an_earlier_failure_does_not_make_an_unknown_run_an_alert() {
+    let mut hub = Hub::new(EVERY);
+    hub.ping(Signal::Failure(None), "", "");
+    hub.ping(Signal::Success, "", "");
+    hub.notified();
+    hub.web_is_down(90, 130);
+    hub.until(140);
+    assert_eq!((hub.status().verdict, hub.alerts.len()), (Verdict::Unknown, 0));
 }

@@ -134,3 +134,187 @@ fn a_brief_peak_does_not_pass_the_hold_while_its_average_decays() {
     assert_eq!(unusual_hours("enabled = true\nhold = '1h'", 4, peak), [0; 0]);
     assert_eq!(unusual_hours("enabled = true", 4, peak), [72]);
 }
+
+#[test]
+fn a_filling_disk_is_repeated_and_stays_raised_until_it_would_take_twice_as_long() {
+    // At 86 %, the disk is full in 14 h with the first rate, and in 20 h with the second.
+    for (rate, ends) in [(1.0, false), (0.5, true)] {
+        let mut stage = Stage::new("default = { repeat = '2h', disk.enabled = false }");
+        let used = |hours: f64| 74.0 + 4.0 * hours.min(3.0) + rate * (hours - 3.0).max(0.0);
+        fill(&mut stage, 0..6 * 60, used);
+        assert_eq!(stage.alerts[0].percentage, Some(80.0));
+        assert!(stage.alerts.iter().any(|alert| alert.repeat == Some(1)));
+        let end = stage.alerts.iter().find(|alert| alert.state == AlertState::Cleared);
+        let waited_ms = end.map(|end| end.timestamp_ms - end.end_ms());
+        assert_eq!(waited_ms, ends.then_some(30 * MINUTE_MS), "{rate}");
+    }
+}
+
+#[test]
+fn disabling_the_rule_ends_the_alert_of_a_filling_disk_without_a_sample() {
+    let mut stage = Stage::new("default.silent.enabled = false");
+    fill(&mut stage, 0..120, |hours| 74.0 + 4.0 * hours);
+    for (rules, expected) in
+        [("", None), ("default.filling.enabled = false", Some(EndReason::RuleRemoved))]
+    {
+        stage.engine.set_rules(Rules::parse("r.toml", rules).unwrap());
+        stage.tick(119 * MINUTE_MS);
+        assert_eq!(stage.take_ends(), [(AlertKind::Filling, expected)]);
+    }
+}
+
+/// Compares `metric` with the usual range `band`. There is a sample each minute, with the CPU usage
+/// and the custom metric `queue` of that minute, or none. Returns the minutes of the alerts.
+fn unusual_minutes(
+    metric: &str,
+    hold: &str,
+    band: [f64; 2],
+    minutes: u64,
+    value: impl Fn(u64) -> Option<f64>,
+) -> (Vec<u64>, Stage) {
+    let rules =
+        format!("default.unusual = {{ enabled = true, metrics = ['{metric}'], hold = '{hold}' }}");
+    let mut stage = Stage::new(&rules);
+    let blank = sample_with(
+        0,
+        &json!({"interval_ms": MINUTE_MS, "figures": [{"name": "queue", "value": 0}]}),
+    );
+    for (minute, value) in (0..minutes).filter_map(|minute| Some((minute, value(minute)?))) {
+        let (at_ms, mut analysis) = (minute * MINUTE_MS, blank.clone());
+        (analysis.sequence, analysis.timestamp_ms) = (Some(minute), START_MS + at_ms);
+        (analysis.resources[0].percentage, analysis.figures[0].value) = (value, value);
+        stage.observe(&analysis, at_ms);
+        let host = stage.engine.hosts.by_name.values_mut().next().unwrap();
+        host.set_bands(metric, [Some(band[0]..=band[1]), None]);
+    }
+    let raised = stage.alerts.iter().filter(|it| it.state == AlertState::Raised && !it.is_update);
+    (raised.map(|it| (it.timestamp_ms - START_MS) / MINUTE_MS).collect(), stage)
+}
+
+#[test]
+fn a_metric_is_unusual_at_most_once_a_day_and_its_alert_has_the_usual_range() {
+    let value =
+        |minute| Some(if matches!(minute, 10..20 | 300..310 | 1_400..) { 80.0 } else { 1.0 });
+    let (minutes, stage) = unusual_minutes("cpu", "0s", [0.0, 2.0], 1_500, value);
+    assert_eq!(minutes, [10, 1_450]);
+    assert_eq!(stage.alerts[0].details.as_ref().unwrap().usual, Some([0.0, 2.0]));
+}
+
+#[test]
+fn a_constant_metric_gets_a_longer_hold_unless_it_is_a_custom_one() {
+    for (metric, expected) in [("cpu", 25), ("figure:queue", 10)] {
+        let value = |minute| Some(if minute < 10 { 1.0 } else { 2.0 });
+        assert_eq!(unusual_minutes(metric, "0s", [1.0, 1.0], 60, value).0, [expected]);
+    }
+}
+
+#[test]
+fn a_gap_counts_towards_the_hold_of_a_custom_metric_but_not_of_a_trackers() {
+    for (metric, expected) in [("cpu", 125), ("figure:queue", 110)] {
+        let value =
+            |minute| (!(15..110).contains(&minute)).then_some(if minute < 10 { 1.0 } else { 80.0 });
+        assert_eq!(
+            unusual_minutes(metric, "20m", [0.0, 2.0], 200, value).0,
+            [expected],
+            "{metric}"
+        );
+    }
+}
+
+#[test]
+fn an_unusual_average_counts_while_raw_values_are_outside_within_half_the_hold() {
+    for (every, expected) in [(11, &[31][..]), (12, &[])] {
+        let value =
+            |minute: u64| Some(if minute > 0 && minute.is_multiple_of(every) { 1e6 } else { 1.0 });
+        assert_eq!(unusual_minutes("figure:queue", "20m", [0.0, 2.0], 60, value).0, expected);
+    }
+}
+
+#[test]
+fn an_hour_ends_with_its_mean_and_the_extremes_of_its_own_average() {
+    let value = |minute| Some(if minute < 30 { 10.0 } else { 30.0 });
+    let (_, stage) = unusual_minutes("cpu", "0s", [0.0, 100.0], 121, value);
+    let ended =
+        stage.engine.new_hours().iter().map(|it| it.ended.map(|(_, all)| all.map(f32::round)));
+    assert_eq!(Vec::from_iter(ended), [None, Some([20.0, 10.0, 30.0]), Some([30.0; 3])]);
+}
+
+#[test]
+fn a_scripts_value_is_compared_unless_it_is_up_to_an_hour_late() {
+    let rules = "default.unusual = { enabled = true, metrics = ['figure:queue'] }";
+    for (late_s, count) in [(0, 0), (3_599, 0), (3_600, 1)] {
+        let mut stage = Stage::new(rules);
+        stage.observe(&fields::script_sample(7_200, 1.0), 0);
+        let host = stage.engine.hosts.by_name.values_mut().next().unwrap();
+        host.set_bands("figure:queue", [Some(0.0..=2.0), None]);
+        stage.observe(&fields::script_sample(7_200 - late_s, 1e6), MINUTE_MS);
+        assert_eq!(stage.take().len(), count, "{late_s}");
+    }
+}
+
+#[test]
+fn the_alert_about_a_disk_has_the_growth_of_the_last_minutes() {
+    let mut stage = Stage::new("default.filling.enabled = false");
+    fill(&mut stage, 0..130, |hours| 84.0 + 12.0 * (hours - 1.5).max(0.0));
+    let growth = stage.alerts[0].details.as_ref().unwrap().growth_bytes_per_hour;
+    assert_eq!(growth.map(|bytes| (bytes / 1e9).round()), Some(120.0));
+}
+
+#[test]
+fn a_jump_of_a_scripts_clock_does_not_count_towards_the_hold_of_an_unusual_metric() {
+    let rules = "default.unusual = { enabled = true, metrics = ['figure:queue'], hold = '20m' }";
+    let mut stage = Stage::new(rules);
+    for minute in 0..25 {
+        let jump_s = if minute < 5 { 0 } else { 86_400 };
+        stage.observe(&fields::script_sample(minute * 60 + jump_s, 99.0), minute * MINUTE_MS);
+        let host = stage.engine.hosts.by_name.values_mut().next().unwrap();
+        host.set_bands("figure:queue", [Some(0.0..=2.0), None]);
+    }
+    assert_eq!(stage.alerts[0].timestamp_ms, START_MS + 21 * MINUTE_MS);
+}
+
+#[test]
+fn the_metric_of_a_list_is_compared_whenever_the_list_arrives() {
+    use resources_model::contract::{Column, Item};
+    let rules = "default.unusual = { enabled = true, metrics = ['pool:tank:errors'] }";
+    let mut stage = Stage::new(rules);
+    let mut pools = lists::list("pool", [Item::new("tank").with_value(Some(99.0))]);
+    pools.columns.push(Column::new("errors", ""));
+    for second in 0..3 {
+        let lists = if second == 0 { &[] } else { std::slice::from_ref(&pools) };
+        stage.observe_lists(&sample("web", second, second * SECOND_MS, 1.0), lists, second);
+        let host = stage.engine.hosts.by_name.values_mut().next().unwrap();
+        host.set_bands("pool:tank:errors", [Some(0.0..=2.0), None]);
+    }
+    assert_eq!(stage.take(), one(AlertKind::Unusual, true));
+}
+
+#[test]
+fn the_higher_value_of_two_twins_is_compared() {
+    for cpus in [[1.0, 60.0], [60.0, 1.0]] {
+        let mut stage = Stage::new("default.unusual = { enabled = true, metrics = ['cpu'] }");
+        for second in 0..120 {
+            for (late_ms, (run, cpu)) in (0..).zip(["a", "b"].into_iter().zip(cpus)) {
+                let analysis = sample("web", second, second * SECOND_MS, cpu);
+                stage.observe(
+                    &Analysis { run: Some(run.into()), ..analysis },
+                    second * SECOND_MS + late_ms,
+                );
+            }
+            let host = stage.engine.hosts.by_name.values_mut().next().unwrap();
+            host.set_bands("cpu", [Some(0.0..=2.0), None]);
+        }
+        assert!(stage.alerts.iter().any(|it| it.kind == AlertKind::Unusual), "{cpus:?}");
+    }
+}
+
+#[test]
+fn a_value_after_a_gap_counts_for_three_intervals_and_ten_seconds() {
+    let value = |minute| {
+        [(0, 0.0), (50, 100.0), (60, 0.0)].into_iter().find(|it| it.0 == minute).map(|it| it.1)
+    };
+    let (_, stage) = unusual_minutes("cpu", "0s", [0.0, 100.0], 61, value);
+    let (_, [.., highest]) = stage.engine.new_hours()[1].ended.unwrap();
+    let timescale_s = resources_model::usual::Timescale::Minutes.seconds();
+    assert_eq!(highest.round(), (100.0 * -(-190.0 / timescale_s).exp_m1()).round());
+}

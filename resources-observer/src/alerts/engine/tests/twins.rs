@@ -145,3 +145,19 @@ fn an_adopted_alert_about_twins_stays_while_they_send() {
     play(&mut stage, 200..230, both);
     assert_eq!(stage.take_ends(), [(AlertKind::Failed, Some(EndReason::RuleRemoved))]);
 }
+
+#[test]
+fn an_adopted_alert_stays_until_twins_that_send_rarely_are_found_again() {
+    let send = |stage: &mut Stage, minutes: Range<u64>| {
+        for (minute, (late_ms, run)) in minutes.flat_map(|it| [(it, (0, "a")), (it, (1, "b"))]) {
+            let sample = of_run(run, minute * 60, 0, 9_000, &json!({"interval_ms": MINUTE_MS}));
+            stage.observe(&sample, minute * MINUTE_MS + late_ms);
+        }
+    };
+    let (mut lost, mut stage) = (Stage::new(QUICK), Stage::new(QUICK));
+    send(&mut lost, 0..5);
+    assert_eq!(lost.alerts[0].resource.as_deref(), Some(AlertMessage::SHARED_NAME));
+    stage.adopt(&[lost.alerts.remove(0).alert], 5 * MINUTE_MS);
+    send(&mut stage, 5..20);
+    assert_eq!(stage.take(), []);
+}

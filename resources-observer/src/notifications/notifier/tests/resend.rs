@@ -27,6 +27,21 @@ pub(super) fn hook(name: &str) -> String {
     channel(name, "webhook", "")
 }
 
+/// An alert of the host `db` about the resource `id`, unless `fields` say otherwise.
+pub(super) fn alert(id: &str, at_ms: u64, fields: serde_json::Value) -> AlertMessage {
+    let mut alert = json!({
+        "id": id, "host": "db", "resource": id, "kind": "level", "state": "raised",
+        "since_ms": at_ms, "timestamp_ms": at_ms,
+    });
+    alert.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    serde_json::from_value(alert).unwrap()
+}
+
+/// A message of the stream of alerts.
+pub(super) fn delivery(topic: &str, body: &impl serde::Serialize) -> Delivery {
+    (&Message::json(Topic::new(topic).unwrap(), body, 1, TraceParent::begin()).unwrap()).into()
+}
+
 /// A notifier whose receivers respond at once.
 pub(super) struct Stage {
     dir: tempfile::TempDir,
@@ -34,7 +49,7 @@ pub(super) struct Stage {
     pub(super) now_ms: u64,
     /// The names of the channels that refuse everything, and the ids of alerts that all refuse.
     pub(super) refused: Vec<&'static str>,
-    resend_policy: ResendPolicy,
+    pub(super) resend_policy: ResendPolicy,
 }
 
 impl Stage {
@@ -63,14 +78,8 @@ impl Stage {
         self.restart_after("", rules);
     }
 
-    /// Raises an alert of the host `db` about the resource `id`, unless `fields` say otherwise.
     pub(super) fn receive(&mut self, id: &str, fields: serde_json::Value) {
-        let mut alert = json!({
-            "id": id, "host": "db", "resource": id, "kind": "level", "state": "raised",
-            "since_ms": self.now_ms, "timestamp_ms": self.now_ms,
-        });
-        alert.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
-        self.notifier.receive_direct((serde_json::from_value(alert).unwrap(), None), self.now_ms);
+        self.notifier.receive_direct((alert(id, self.now_ms, fields), None), self.now_ms);
     }
 
     pub(super) fn raise(&mut self, id: &str) {

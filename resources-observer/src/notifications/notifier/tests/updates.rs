@@ -11,7 +11,7 @@ fn worse() -> Value {
 }
 
 impl Stage {
-    fn acknowledge(&mut self, id: &str) {
+    pub(super) fn acknowledge(&mut self, id: &str) {
         let known = json!({"id": id, "host": "db", "by": "operator", "timestamp_ms": self.now_ms});
         self.notifier.triage.acknowledge(&from_value(known).unwrap());
     }
@@ -197,6 +197,36 @@ fn a_summary_leaves_out_maintenance_that_has_ended_or_overlaps() {
     let uptime = |maintenance| uptime_after_an_outage(maintenance, |_| {});
     assert_eq!(uptime(&[[50, 70], [65, 80]]), "• db: 99.30%, down for 10 min");
     assert_eq!(uptime(&[[50, 120]]), "• no outages");
+}
+
+#[test]
+fn a_summary_counts_an_outage_once_although_it_had_two_alerts() {
+    let uptime = uptime_after_an_outage(&[], |stage| {
+        stage.calls_after(10 * MINUTE_MS);
+        for state in ["raised", "cleared"] {
+            let since_ms = 60 * MINUTE_MS;
+            stage.receive(
+                "b",
+                json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
+            );
+        }
+    });
+    assert_eq!(uptime, "• db: 97.22%, down for 40 min");
+}
+
+#[test]
+fn a_summary_counts_an_episode_that_began_just_before_the_previous_one_ended() {
+    let mut stage = Stage::new("reaction.mail = { type = 'log', summary = 'daily' }");
+    stage.notifier.summarize(Some(&SummaryInput::default()), 0, 0);
+    for (id, since_ms) in [("a", 1), ("b", MINUTE_MS)] {
+        stage.now_ms += MINUTE_MS;
+        for state in ["raised", "cleared"] {
+            stage.receive(id, json!({"kind": "missing", "resource": "event:done", "state": state, "since_ms": since_ms}));
+        }
+    }
+    stage.notifier.summarize(Some(&SummaryInput::default()), 0, DAY_MS);
+    let summary = stage.notifier.take_notifications().remove(0).1.notification;
+    assert_eq!(summary.title(), "Daily summary: 1 recurring problem");
 }
 
 #[test]

@@ -178,3 +178,21 @@ fn describe(list: &List, first: &Item, others: &[&Item], severity: u32) -> Obser
         explanation,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_more_unknown_items_are_remembered_than_a_list_can_have() {
+        let (mut watched, mut list) = (Watched::default(), List::new("disk", 1));
+        let rules = resources_rules::Rules::default()
+            .for_host(&"web".parse().unwrap(), &Default::default());
+        for number in 0..=list.max_items() {
+            list.items.clear();
+            list.items.push(Item::new(&format!("/{number}")).with_state(ItemState::Unknown));
+            watched.record(&list, &rules);
+        }
+        assert_eq!(watched.unknown.len(), list.max_items());
+    }
+}
