@@ -332,8 +332,11 @@ impl<'a> Hub<'a> {
             _ => MAX_INTERVAL,
         };
         // The last samples before an event announce a short interval, so that the observer soon
-        // notices a host that goes offline.
-        let until_event = self.next_change().saturating_sub(self.now + MIN_INTERVAL);
+        // notices a host that goes offline. Before the observer is killed, it must have stored that.
+        let next = self.world.states.get(self.next_state);
+        let is_killed = next.is_some_and(|(_, state)| !state.runs(Component::Observer));
+        let lead = if is_killed { MINUTE } else { MIN_INTERVAL };
+        let until_event = self.next_change().saturating_sub(self.now + lead);
         let interval = wanted.min(until_event).max(MIN_INTERVAL);
         self.next_sample = self.now + interval;
         Host::ALL.into_iter().for_each(|host| self.sample_host(host, interval, false));

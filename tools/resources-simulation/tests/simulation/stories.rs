@@ -516,3 +516,41 @@ fn the_end_of_a_check_is_its_own_and_not_that_of_a_backlog() {
          day 1 12:05:00 for 1800 s: the observer is killed",
     );
 }
+
+#[test]
+fn a_host_that_failed_while_the_observer_was_down_is_back_at_its_own_time() {
+    assert_holds(
+        "day 1 11:34:38 for 169 s: the observer is killed
+         day 1 11:36:16 for 1542 s: nas drops off the network
+         day 1 12:00:41 for 227 s: the observer is killed",
+    );
+}
+
+#[test]
+fn a_host_that_was_last_seen_by_a_wrong_clock_is_back_at_the_right_time() {
+    assert_holds(
+        "day 1 02:55:34 for 43 s: the hub's clock is off by -120 s
+         day 1 02:55:43 for 1017 s: the broker is down and loses its data
+         day 1 03:00:45 for 1200 s: nas is reinstalled without its containers",
+    );
+}
+
+#[test]
+fn a_host_that_rebooted_unseen_is_still_watched() {
+    assert_holds(
+        "day 1 19:00:21 for 180 s: the observer is killed
+         day 1 19:01:16 for 81 s: gw reboots
+         day 1 19:01:31 for 28 s: the broker is down and loses its data
+         day 1 19:04:41 for 1226 s: gw sleeps",
+    );
+}
+
+#[test]
+fn a_flapping_metric_began_with_a_peak_and_not_with_the_end_of_one() {
+    assert_holds(
+        "day 1 21:29:05 for 737 s: the CPU of nas is full
+         day 1 21:43:31 for 58 s: the CPU of nas is full
+         day 1 21:45:13 for 58 s: the CPU of nas is full
+         day 1 21:46:42 for 58 s: the CPU of nas is full",
+    );
+}

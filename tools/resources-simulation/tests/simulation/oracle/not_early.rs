@@ -30,8 +30,8 @@ fn check_raise(oracle: &Oracle<'_>, message: Message<'_>, findings: &mut Finding
     let Message { at, made_at, subject, alert } = message;
     let (world, truth) = (oracle.world, &oracle.truths[&subject]);
     let hold = match (subject, alert.kind) {
-        // A host that is offline needs no further hold time once it turns out to be stopped.
-        (_, AlertKind::Stopped) => MINUTE - 2,
+        // The wait begins with the stop, and ends with the first sample afterwards.
+        (_, AlertKind::Stopped) => MINUTE - subject.resolution(),
         // The wait begins with the last sample or heartbeat, and ends with the first one afterwards.
         (Subject::Offline(_) | Subject::Pipeline | Subject::Pings, _) => {
             subject.hold().saturating_sub(2 * subject.resolution())
@@ -180,7 +180,9 @@ fn check_end(
             && end + clear_hold <= made_at + 2
             && !touches(&seen, &(end..end + clear_hold - subject.resolution()))
     };
-    let excuse = oracle.has_wrong_clock(&(since..message.at)).then_some(WRONG_CLOCK);
+    let episodes = if recurrence.is_some() { truth.episodes(made_at, 2 * HOUR) } else { vec![] };
+    let first = episodes.last().map_or(since, |episode| episode.start.min(since));
+    let excuse = oracle.has_wrong_clock(&(first..message.at)).then_some(WRONG_CLOCK);
     let holds = ends.into_iter().any(is_calm);
     findings.require_unless(
         excuse,

@@ -249,7 +249,12 @@ impl Subject {
 
     /// The longest time from a change of the subject to the sample that shows it.
     pub(crate) const fn resolution(self) -> u64 {
-        if matches!(self, Self::Check(_)) { 42 } else { 12 }
+        match self {
+            Self::Check(_) => 42,
+            // A disk that takes no writes shows at the next commit.
+            Self::HubDisk => 32,
+            _ => 12,
+        }
     }
 
     /// The longest time from the end of a problem until the hub has cleared its alert.

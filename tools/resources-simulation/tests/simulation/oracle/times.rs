@@ -111,6 +111,11 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         super::truth::after(&world.spans(|state| subject.is_visible(state)), noticing.end, 0)
             .unwrap_or(noticing.end);
     let until_read = noticing.start..read_at.max(real + hold);
+    let restarts_tracker = |kind: EventKind| {
+        subject.host().is_some_and(|host| {
+            kind.booting_host() == Some(host) || kind == EventKind::Rename(host)
+        })
+    };
     let excuse = first_excuse([
         (world.events.iter().any(shifts_time), WRONG_CLOCK),
         (during(&noticing, &is_unsent), "the samples or pings of that time do not arrive"),
@@ -121,6 +126,15 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         (
             during(&(noticing.start..real + tolerance), &is_uncertain),
             "the story does not say exactly when",
+        ),
+        (
+            matches!(subject, Subject::Check(_))
+                && oracle.happens(&until_read, |it| it.booting_host() == Some(Host::Hub)),
+            "the checker restarts before its results are read",
+        ),
+        (
+            !is_offline && oracle.happens(&(real - 40..real + tolerance), restarts_tracker),
+            "its tracker restarts just then",
         ),
         (touches(&truth.flapping, &(real..real + 1)), "it is flapping"),
         (during(&until_read, &|state| !subject.is_watched(state)), "its rule is turned off"),
