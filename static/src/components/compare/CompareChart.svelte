@@ -98,6 +98,12 @@
     return fleet.known && summaries.get(line) ? 'late' : 'fresh';
   }
 
+  function lateStatusOf(line: HostLine) {
+    const index = fleet.indexOf(line.host);
+    const isOff = index !== undefined && fleet.store.status(index, clock.serverNowMs) === 'off';
+    return isOff ? 'off' : 'unknown';
+  }
+
   function whyEmpty({ hasOtherUnit, unit, isUnknown, loader }: HostLine): string {
     if (hasOtherUnit) return compareMessages.otherUnit(unit);
     if (isUnknown) return compareMessages.UNKNOWN_HOST;
@@ -121,9 +127,7 @@
       <LineSwatch {index} />
       <a href={link({ host: line.host }, rangeQuery(navigation.range))} dir="auto">{title}</a>
       {#if freshness !== 'fresh'}
-        {@const info = fleet.store.info(fleet.indexOf(line.host) ?? -1)}
-        {@const isOff = info?.expected_offline && !fleet.store.paused.has(line.host)}
-        <HostBadge status={freshness === 'offline' ? freshness : isOff ? 'off' : 'unknown'} />
+        <HostBadge status={freshness === 'late' ? lateStatusOf(line) : 'offline'} />
       {/if}
       {#if remove}
         <button
