@@ -104,7 +104,7 @@ async fn the_documented_broker_permissions_are_enough_and_allow_no_forged_alert(
     // The permissions that docs/internals/brokers.md gives.
     let permissions =
         r"'^$' '^resources(\.(measures|rejected))?$' '^resources\.(analyses|alerts)$'";
-    let topics = r"'\.(acknowledgement|silence)$|^resources\.checks\.ping$' '^$'";
+    let topics = r"'\.(acknowledgement|silence)$|^resources\.(checks\.ping|web\.heartbeat)$' '^$'";
     let document = include_str!("../../../../docs/internals/brokers.md");
     let words = |permissions: &'static str| -> Vec<&str> {
         assert!(document.contains(permissions), "{permissions}");
