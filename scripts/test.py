@@ -34,8 +34,9 @@ LOWEST_PRIORITY = ["nice", "-n19"]
 DURATION = "On two cores this takes about 18 minutes in a clean clone, and 9 once everything is compiled."
 
 SECOND_TIER = (
-    "Left to `make test-slow`: chaos over RabbitMQ, the simulation's search, the other browser tests, rustdoc, "
-    "documentation tests, the build of the benchmarks, and that of the dashboard as in `cargo install`."
+    "Left to `make test-slow`: chaos over RabbitMQ, the simulation's search, the other browser tests, "
+    "rustdoc, documentation tests, the build of the benchmarks, and that of the dashboard "
+    "as in `cargo install`."
 )
 
 
