@@ -70,8 +70,12 @@ impl Host {
 
     /// When the sample of `sampled_ms`, which follows the newest one, was taken by the observer's
     /// clock. After a downtime of the observer the delay is not known yet, so the time is counted
-    /// on from the previous sample.
+    /// on from the previous sample. A host's first sample is dated by the host's clock, but no
+    /// earlier than the samples that came before it.
     fn date(&self, sampled_ms: u64, has_restarted: bool, fleet: &Fleet, now_ms: u64) -> u64 {
+        if self.timestamp_ms == 0 && fleet.known_until_ms > 0 {
+            return sampled_ms.max(fleet.known_until_ms);
+        }
         let has_new_clock =
             self.timestamp_ms == 0 || (has_restarted && fleet.has_all_samples(now_ms));
         match (self.trusted_delay_ms(now_ms), sampled_ms.checked_sub(self.timestamp_ms)) {

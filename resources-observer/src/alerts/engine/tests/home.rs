@@ -34,6 +34,25 @@ fn a_host_was_last_seen_when_its_waiting_samples_were_taken() {
 }
 
 #[test]
+fn a_host_that_is_only_in_the_backlog_was_last_seen_in_that_time() {
+    // The second clock is wrong, as the sample of second 99 came before this one.
+    for (taken_s, seen_s) in [(500, 500), (5, 99)] {
+        let mut stage = Stage::new("");
+        stage.send(0..100, &[]);
+        stage.tick(100 * SECOND_MS);
+        stage.tick(HOUR_S * SECOND_MS);
+        stage.observe(&sample("new", 0, taken_s * SECOND_MS, 1.0), HOUR_S * SECOND_MS);
+        for second in HOUR_S..HOUR_S + 100 {
+            stage.send(second..second + 1, &[]);
+            stage.tick(second * SECOND_MS);
+        }
+        let alerts: Vec<_> =
+            stage.alerts.iter().map(|it| (it.host.as_str(), it.since_ms)).collect();
+        assert_eq!(alerts, [("new", START_MS + seen_s * SECOND_MS)]);
+    }
+}
+
+#[test]
 fn the_clock_that_differs_from_most_hosts_is_the_wrong_one() {
     let hour_ms = (HOUR_S * SECOND_MS).cast_signed();
     for (wrong, by_ms, blamed) in
