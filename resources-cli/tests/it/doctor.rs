@@ -235,13 +235,17 @@ async fn in_compose_the_web_server_is_checked_through_its_socket_or_named_as_unc
     }
     assert_eq!(finding(&diagnose(&compose).await, "web").0, "wrong");
 
-    let hub = Running::spawn(resources(&["up", "--listen=127.0.0.1:0"]).envs(shared));
+    // The hub has been opened to the network, and waits for its first admin.
+    let mut up = resources(&["up", "--listen=127.0.0.1:0", "--login=required", "--users"]);
+    let hub = Running::spawn(up.arg(dir.path().join("users.sqlite")).envs(shared));
     eventually("the web server and its host are seen", async || {
         let report = diagnose(&compose).await;
         finding(&report, "web").0 == "ok"
             && finding(&report, "hosts").1.contains("1 host is online")
     })
     .await;
+    let (status, text) = finding(&diagnose(&compose).await, "sign-in");
+    assert!(status == "wrong" && text.contains("create the first admin"), "{text}");
     hub.terminate().await;
 }
 

@@ -133,21 +133,22 @@ pub(super) fn compose_client(findings: &mut Findings) -> Option<ApiClient> {
 /// Checks whether the web server requires sign-in. Returns `false` if nobody can use the server, in
 /// which case its other checks are pointless.
 pub(super) async fn check_sign_in(client: &ApiClient, findings: &mut Findings) -> bool {
-    let login = match client.get::<Login>(&["api", "v1", "session"]).await {
-        Ok(login) => login,
+    let is_usable = match client.get::<Login>(&["api", "v1", "session"]).await {
+        Ok(login) => {
+            report_sign_in(&login, findings);
+            login.state != LoginState::NoUsers
+        }
         Err(error) if is_users_file_unusable(&error) => {
             let message = error.to_string();
             let (cause, remedy) = remedy::split(&message);
             findings.wrong("sign-in", cause, remedy.unwrap_or("see its log"));
-            // The other checks may still be possible, because root's local socket works without the
-            // users file.
-            return client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok();
+            false
         }
         // The other checks report a server that does not respond.
-        Err(_) => return true,
+        Err(_) => true,
     };
-    report_sign_in(&login, findings);
-    login.state != LoginState::NoUsers
+    // The other checks may still be possible, because root's local socket needs no user.
+    is_usable || client.get::<IgnoredAny>(&["api", "v1", "history"]).await.is_ok()
 }
 
 /// Whether `error` means that the server cannot use its users file. The status does not tell,
@@ -167,8 +168,9 @@ fn report_sign_in(login: &Login, findings: &mut Findings) {
         LoginState::NoUsers => findings.wrong(
             "sign-in",
             "the server requires sign-in but finds no user, so nobody can open the dashboard",
-            "its log names the file: correct RESOURCES_USERS, restore the file, or run `resources \
-             user add NAME --role admin`",
+            "on a new hub, create the first admin with the code in its log; otherwise its log \
+             names the file: correct RESOURCES_USERS, restore the file, or run `resources user add \
+             NAME --role admin`",
         ),
         LoginState::Off if login.open_to_others == Some(true) => findings.warning(
             "sign-in",
