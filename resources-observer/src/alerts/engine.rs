@@ -376,7 +376,7 @@ impl Engine {
             self.checks.adopt(alert, raised, &self.rules, now_ms);
         } else if let Some(host) = self.hosts.update(&alert.host, &self.rules) {
             if alert.resource.as_deref() == Some(AlertMessage::CUT_OFF) {
-                host.received_ms = now_ms;
+                host.restart_wait(now_ms);
                 self.checks.adopt(alert, raised, &self.rules, now_ms);
             } else {
                 host.adopt(alert, raised, now_ms);
@@ -388,8 +388,8 @@ impl Engine {
     // Queries
 
     /// Adds the host's labels and display name to `alert`. If the alert has ended because its host
-    /// was paused or marked as often switched off, also says that. The alert of a check already has the check's display
-    /// name.
+    /// was paused or marked as often switched off, also says that. The alert of a check already has
+    /// the check's display name.
     pub(super) fn annotate(&self, alert: &mut AlertMessage) {
         let host = self.hosts.get(&alert.host);
         alert.labels = host.map(Host::labels).filter(|labels| !labels.is_empty()).map(Box::new);

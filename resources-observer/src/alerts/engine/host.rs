@@ -234,7 +234,7 @@ impl Host {
         if analysis.stopping || sample.was_evaluated {
             return;
         }
-        self.end_absence(timing.is_back, timing.taken_ms, context);
+        self.end_absence(timing, context);
         if !self.restarted.is_idle() {
             self.evaluate_restarted(None, EndReason::Recovered, context);
         }

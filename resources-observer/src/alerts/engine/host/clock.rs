@@ -15,7 +15,7 @@ use resources_rules::condition::{ConditionRule, longest_pause_ms};
 use super::{Host, non_zero};
 use crate::alerts::engine::fleet::Fleet;
 use crate::alerts::engine::sample::ReceivedSample;
-use crate::defaults::ASSUMED_INTERVAL_MS;
+use crate::defaults::{ASSUMED_INTERVAL_MS, CLOCK_TOLERANCE_MS};
 
 /// Limits how fast the estimate of a host's delay may grow: by at most the elapsed time divided by
 /// this number.
@@ -32,6 +32,8 @@ pub(super) struct Timing {
     pub(super) is_back: bool,
     /// When the sample was taken, by the observer's clock.
     pub(super) taken_ms: u64,
+    /// Until when the samples of other hosts show that this one sent nothing, if any do.
+    pub(super) absent_until_ms: Option<u64>,
 }
 
 impl Host {
@@ -54,6 +56,9 @@ impl Host {
             self.seen_ms().cast_signed().saturating_sub(self.timestamp_ms.cast_signed());
         let offset_ms = if self.delay_ms.is_some() { offset_ms } else { 0 };
         let taken_ms = sampled_ms.saturating_add_signed(offset_ms).min(now_ms);
+        let margin_ms = CLOCK_TOLERANCE_MS + self.wait_ms();
+        let absent_until_ms =
+            fleet.known_until_ms.checked_sub(margin_ms).filter(|ms| *ms > self.seen_ms());
         let is_back = self.record_delay(sampled_ms, may_clock_differ, now_ms);
         self.backlog_ms =
             now_ms.saturating_sub(self.date(sampled_ms, has_restarted, fleet, now_ms));
@@ -65,7 +70,7 @@ impl Host {
             let taken_ms = sampled_ms.saturating_add_signed(delay_ms);
             fleet.known_until_ms = fleet.known_until_ms.max(taken_ms);
         }
-        Timing { is_back, taken_ms }
+        Timing { is_back, taken_ms, absent_until_ms }
     }
 
     /// When the sample of `sampled_ms`, which follows the newest one, was taken by the observer's
@@ -88,6 +93,15 @@ impl Host {
     /// When the newest sample was taken, by the observer's clock.
     pub(super) const fn seen_ms(&self) -> u64 {
         self.received_ms.saturating_sub(self.backlog_ms)
+    }
+
+    /// Gives the host time to send before it is reported as offline or forgotten, however old its
+    /// newest sample is. That sample keeps its time.
+    pub(in super::super) const fn restart_wait(&mut self, now_ms: u64) {
+        if self.timestamp_ms > 0 {
+            self.backlog_ms = now_ms.saturating_sub(self.seen_ms());
+        }
+        self.received_ms = now_ms;
     }
 
     /// Updates the known delay with a sample. Returns false if the host is offline and the sample

@@ -15,9 +15,7 @@ impl Host {
     /// Takes over `alert`, which an earlier observer process raised. `raised` is its state in the
     /// form that the engine keeps.
     pub(in super::super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, now_ms: u64) {
-        // Count the host as just seen, so that it is not reported as offline or forgotten before it
-        // has had time to send, however old the alert is.
-        self.received_ms = now_ms;
+        self.restart_wait(now_ms);
         self.due_ms = 0;
         match (alert.kind, &alert.resource) {
             (AlertKind::Failed, Some(name)) if **name == *AlertMessage::SHARED_NAME => {

@@ -9,6 +9,7 @@ use resources_model::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::ConditionRule;
 
+use super::clock::Timing;
 use super::{Arrival, Host};
 use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
 use crate::alerts::engine::sample::ReceivedSample;
@@ -127,23 +128,19 @@ impl Host {
             && !is_lost
     }
 
-    /// Ends the offline and stopped alerts, now that a sample has arrived that was taken at
-    /// `taken_ms`, by the observer's clock. If `is_back` is false, the sample is from before the
-    /// host went offline, and the offline alert stays.
-    pub(super) fn end_absence(
-        &mut self,
-        is_back: bool,
-        taken_ms: u64,
-        context: &mut AlertContext<'_>,
-    ) {
+    /// Ends the offline and stopped alerts, now that a sample has arrived. The offline alert stays
+    /// if the sample is from before the host went offline.
+    pub(super) fn end_absence(&mut self, timing: Timing, context: &mut AlertContext<'_>) {
         if self.offline.is_idle() && self.stopped.is_empty() {
             return;
         }
         // The alert normally ends at the time of the sample. But the host's clock may be wrong
-        // after a boot, so that time is not used if it lies before the alert.
+        // after a boot, so that time is not used if it lies before the alert's last message. A
+        // reminder may have been sent while the sample was waiting, which other hosts reveal.
         let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
-        let ended_ms = Some(taken_ms).filter(|ms| Some(*ms) >= alerted_ms);
-        if is_back && !self.offline.is_idle() {
+        let earliest_ms = alerted_ms.min(timing.absent_until_ms.or(alerted_ms));
+        let ended_ms = Some(timing.taken_ms).filter(|ms| Some(*ms) >= earliest_ms);
+        if timing.is_back && !self.offline.is_idle() {
             let ended_ms = ended_ms.filter(|_| self.offline.is_met);
             self.evaluate_offline(Presence::Back(ended_ms), context);
         }
@@ -293,8 +290,9 @@ impl Host {
     }
 
     /// Whether the host has sent nothing for so long that it is forgotten. A host stays while it
-    /// has an alert, is about to get one, or is paused or often switched off. A host without a tracker stays while it must send
-    /// events, or while it has a list, which may arrive only once a month.
+    /// has an alert, is about to get one, or is paused or often switched off. A host without a
+    /// tracker stays while it must send events, or while it has a list, which may arrive only once
+    /// a month.
     pub(in super::super) fn is_forgotten(&mut self, fleet: &Fleet, now_ms: u64) -> bool {
         let quiet_ms = fleet.steady.cap(now_ms).saturating_sub(self.received_ms);
         if quiet_ms < FORGET_AFTER_MS || self.needs_no_tracker() || self.has_script_lists() {

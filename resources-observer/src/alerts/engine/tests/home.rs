@@ -1,4 +1,5 @@
-//! Tests of what happens in an ordinary home: power cuts, desktops, nightly updates and maintenance.
+//! Tests of what happens in an ordinary home: power cuts, desktops, nightly updates and
+//! maintenance.
 
 use resources_model::contract::{Item, ItemState};
 use resources_model::jobs::PingMessage;
@@ -50,6 +51,40 @@ fn a_host_that_is_only_in_the_backlog_was_last_seen_in_that_time() {
             stage.alerts.iter().map(|it| (it.host.as_str(), it.since_ms)).collect();
         assert_eq!(alerts, [("new", START_MS + seen_s * SECOND_MS)]);
     }
+}
+
+#[test]
+fn a_return_keeps_its_time_although_a_reminder_was_sent_while_it_waited() {
+    // The second clock is wrong, as another host's sample of second 500 came before this one.
+    for (taken_s, ended_s) in [(500, 500), (300, HOUR_S)] {
+        let mut stage = Stage::new("default.silent.repeat = '10m'");
+        let of = |host, second| sample(host, second, second * SECOND_MS, 1.0);
+        for second in 0..200 {
+            for host in ["a", "b", "web"].into_iter().take(if second < 50 { 3 } else { 2 }) {
+                stage.observe(&of(host, second), second * SECOND_MS);
+            }
+            stage.tick(second * SECOND_MS);
+        }
+        stage.wait(200, HOUR_S);
+        (200..=500).for_each(|second| stage.observe(&of("a", second), HOUR_S * SECOND_MS));
+        stage.observe(&of("web", taken_s), HOUR_S * SECOND_MS);
+        let of_web: Vec<_> = stage.alerts.iter().filter(|it| it.host.as_str() == "web").collect();
+        assert!(of_web.iter().any(|it| it.repeat.is_some()));
+        assert_eq!(of_web.last().unwrap().end_ms(), START_MS + ended_s * SECOND_MS);
+    }
+}
+
+#[test]
+fn adopting_an_alert_does_not_move_the_time_at_which_its_host_was_last_seen() {
+    let mut later = Stage::new("");
+    later.send(0..100, &[list("raid", [Item::new("md0").with_state(ItemState::Failed)])]);
+    let mut restored = Stage::new("");
+    restored.send(0..5, &[]);
+    restored.tick(5 * SECOND_MS);
+    restored.adopt(&[later.alerts.remove(0).alert], HOUR_S * SECOND_MS);
+    restored.wait(HOUR_S, HOUR_S + 70);
+    let offline = restored.alerts.iter().find(|it| it.kind == AlertKind::Silent).unwrap();
+    assert_eq!(offline.since_ms, START_MS + 4 * SECOND_MS);
 }
 
 #[test]
