@@ -124,8 +124,8 @@ impl SimulatedObserver {
             && self.notifier.is_idle(time.into())
     }
 
-    /// Whether the channels allow a call of the heartbeat URL. Without a `[heartbeat]` in the rules,
-    /// a failed channel is tried again only with the next alert.
+    /// Whether the channels allow a call of the heartbeat URL. Without a `[heartbeat]` in the
+    /// rules, a failed channel is tried again only with the next alert.
     pub fn can_notify(&self) -> bool {
         self.notifier.can_notify()
     }

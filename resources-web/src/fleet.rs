@@ -525,8 +525,8 @@ impl Fleet {
         all.filter_map(|(host, it)| Some((host.clone(), it.display_name.clone()?))).collect()
     }
 
-    /// Applies the settings that the observer reported. Once `max_hosts` hosts have settings, further
-    /// ones are accepted only for a host that is in the fleet.
+    /// Applies the settings that the observer reported. Once `max_hosts` hosts have settings,
+    /// further ones are accepted only for a host that is in the fleet.
     pub(crate) fn set_settings(&mut self, host: HostName, mut settings: HostSettings) {
         self.dismiss(&host, std::mem::take(&mut settings.dismissed));
         let known = self.table.find_mut(host.as_str());

@@ -174,7 +174,8 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
     }
 }
 
-/// Publishes heartbeats, by which the observer also notices that this server is down. Never returns.
+/// Publishes heartbeats, by which the observer also notices that this server is down. Never
+/// returns.
 pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);

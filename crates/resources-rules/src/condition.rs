@@ -167,7 +167,8 @@ impl Condition {
         let swings = self.flapping && rule.kind == AlertKind::Level;
         let is_raised = self.alert.is_raised();
         if swings && !is_raised && adds_up() {
-            // The changes alternate, and the problem began with the first one that met the condition.
+            // The changes alternate, and the problem began with the first one that met the
+            // condition.
             let is_first_an_end = self.changes.len().is_multiple_of(2) == is_met;
             let rule = ConditionRule {
                 kind: AlertKind::Flapping,

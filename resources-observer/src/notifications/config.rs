@@ -121,8 +121,8 @@ impl ReceiverConfig {
     }
 
     /// Whether alerts reach people through this receiver. The log is not read in time. A program or
-    /// a subscriber that gets only certain alerts probably acts on them, for example by restarting a
-    /// service.
+    /// a subscriber that gets only certain alerts probably acts on them, for example by restarting
+    /// a service.
     pub(super) fn reaches_people(&self) -> bool {
         let mut routes =
             self.whole.routes.iter().filter(|it| it.to.contains(&self.channel_index()));

@@ -42,8 +42,8 @@ impl HeartbeatUrl {
         })
     }
 
-    /// Calls the URL while the observer works: the notifier `can_notify`, the `link` to the broker is
-    /// up, and no part of the process has a problem.
+    /// Calls the URL while the observer works: the notifier `can_notify`, the `link` to the broker
+    /// is up, and no part of the process has a problem.
     pub(super) async fn run(
         &self,
         mut link: watch::Receiver<Link>,

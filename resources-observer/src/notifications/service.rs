@@ -37,7 +37,8 @@ pub(crate) struct Wiring {
     pub(crate) from_engine: mpsc::Receiver<EngineEvent>,
     /// Leads to the task that publishes the heartbeat.
     pub(crate) heartbeats: mpsc::Sender<WorkerStatus>,
-    /// [`Dispatcher::can_notify`], for the heartbeat URL. It is `false` until the channels are loaded.
+    /// [`Dispatcher::can_notify`], for the heartbeat URL. It is `false` until the channels are
+    /// loaded.
     pub(crate) can_notify: watch::Sender<bool>,
 }
 

@@ -49,8 +49,8 @@ pub(crate) struct HostWithStatus<'a> {
     /// `stopped`. The other fields are then the last known ones.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) silent: bool,
-    /// `true` while a host that is often switched off (`expected_offline`) is late, although samples
-    /// can reach the server. The other fields are then the last known ones.
+    /// `true` while a host that is often switched off (`expected_offline`) is late, although
+    /// samples can reach the server. The other fields are then the last known ones.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(crate) off: bool,
     /// Whether the host's tracker is up to date; absent while the tracker's version is unknown.

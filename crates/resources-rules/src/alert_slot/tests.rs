@@ -39,7 +39,8 @@ impl Stage {
         Self::new(AlertKind::Failed, "container:db")
     }
 
-    /// Calls `act` every ten seconds, with the time so far. Returns each notification with its second.
+    /// Calls `act` every ten seconds, with the time so far. Returns each notification with its
+    /// second.
     fn play(
         &mut self,
         length_ms: u64,

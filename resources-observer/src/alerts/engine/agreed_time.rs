@@ -6,8 +6,8 @@ use super::hosts::Hosts;
 use crate::defaults::CLOCK_TOLERANCE_MS;
 
 /// See [`Fleet::agreed_delay_ms`]. At least two hosts must agree, and more than half of those that
-/// are sending. The agreement then holds for as long as half of them have that time, so that the blame
-/// does not move whenever a host goes offline.
+/// are sending. The agreement then holds for as long as half of them have that time, so that the
+/// blame does not move whenever a host goes offline.
 pub(super) fn agreed_delay_ms(hosts: &Hosts, fleet: &Fleet, now_ms: u64) -> Option<i64> {
     let delays = hosts.values().filter_map(|host| host.current_delay_ms(fleet, now_ms));
     let mut large: Vec<i64> =

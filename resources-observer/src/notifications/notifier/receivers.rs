@@ -226,7 +226,8 @@ impl Receivers {
         failing.min().filter(|_| self.config.is_used(channel))
     }
 
-    /// Whether any receiver that reaches people does not keep failing, or there is no such receiver.
+    /// Whether any receiver that reaches people does not keep failing, or there is no such
+    /// receiver.
     pub(super) fn can_notify(&self) -> bool {
         let mut states = self.iter().filter(|state| state.config.reaches_people()).peekable();
         states.peek().is_none() || states.any(|state| !state.status.keeps_failing)

@@ -39,8 +39,8 @@ pub(crate) struct State {
     forget_ms: u64,
     /// Whether the silence has ended for good. This stays true when our clock is set back.
     over: bool,
-    /// Whether the silence was running when it arrived, and is no series. If our clock later shows an earlier time,
-    /// as after a boot without a clock battery, it is still running.
+    /// Whether the silence was running when it arrived, and is no series. If our clock later shows
+    /// an earlier time, as after a boot without a clock battery, it is still running.
     #[serde(default)]
     has_begun: bool,
     /// The new name of the silence's host, after a rename. The web server also copies the silence

@@ -332,7 +332,8 @@ impl<'a> Hub<'a> {
             _ => MAX_INTERVAL,
         };
         // The last samples before an event announce a short interval, so that the observer soon
-        // notices a host that goes offline. Before the observer is killed, it must have stored that.
+        // notices a host that goes offline. Before the observer is killed, it must have stored
+        // that.
         let next = self.world.states.get(self.next_state);
         let is_killed = next.is_some_and(|(_, state)| !state.runs(Component::Observer));
         let lead = if is_killed { MINUTE } else { MIN_INTERVAL };

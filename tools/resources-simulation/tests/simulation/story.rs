@@ -12,8 +12,8 @@ pub(crate) const MINUTE: u64 = 60;
 pub(crate) const HOUR: u64 = 60 * MINUTE;
 pub(crate) const DAY: u64 = 24 * HOUR;
 
-/// The four hosts of every story. The hub runs the checks, and is only off in a power cut. `nas` has
-/// the containers, and is the target of all checks but the first. `pi` depends on `gw`.
+/// The four hosts of every story. The hub runs the checks, and is only off in a power cut. `nas`
+/// has the containers, and is the target of all checks but the first. `pi` depends on `gw`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Host {
     Hub,

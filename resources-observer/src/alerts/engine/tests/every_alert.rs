@@ -1,5 +1,5 @@
-//! Takes every kind of alert that a host can cause through the same changes: reminders, quiet hours,
-//! a pause, a rename, a removal, a restart, a lost state and a restore.
+//! Takes every kind of alert that a host can cause through the same changes: reminders, quiet
+//! hours, a pause, a rename, a removal, a restart, a lost state and a restore.
 
 use resources_model::contract::{Column, Item, ItemState};
 use serde_json::json;

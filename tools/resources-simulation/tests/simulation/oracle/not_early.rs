@@ -32,7 +32,8 @@ fn check_raise(oracle: &Oracle<'_>, message: Message<'_>, findings: &mut Finding
     let hold = match (subject, alert.kind) {
         // The wait begins with the stop, and ends with the first sample afterwards.
         (_, AlertKind::Stopped) => MINUTE - subject.resolution(),
-        // The wait begins with the last sample or heartbeat, and ends with the first one afterwards.
+        // The wait begins with the last sample or heartbeat, and ends with the first one
+        // afterwards.
         (Subject::Offline(_) | Subject::Pipeline | Subject::Pings, _) => {
             subject.hold().saturating_sub(2 * subject.resolution())
         }

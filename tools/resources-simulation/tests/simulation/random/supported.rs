@@ -116,7 +116,8 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                 let loses_muting = is_unread[0]
                     && any(3 * HOUR, &is_muting)
                     && ends.any(|end| span.contains(&end));
-                // The exception is a restore onto an empty broker, if little has happened since the backup.
+                // The exception is a restore onto an empty broker, if little has happened since the
+                // backup.
                 let is_move = |it: &Event| {
                     it.kind == EventKind::Restore
                         && span.contains(&it.end())
