@@ -554,3 +554,48 @@ fn a_flapping_metric_began_with_a_peak_and_not_with_the_end_of_one() {
          day 1 21:46:42 for 58 s: the CPU of nas is full",
     );
 }
+
+#[test]
+fn a_host_that_is_renamed_and_fails_unseen_was_last_seen_at_its_own_time() {
+    assert_holds(
+        "day 1 14:32:33 for 1375 s: the observer is killed
+         day 1 14:42:58 for 8 s: pi is renamed
+         day 1 14:48:32 for 2453 s: pi sleeps",
+    );
+}
+
+#[test]
+fn a_reminder_does_not_move_a_return_that_waits_for_the_analyzer() {
+    assert_holds(
+        "reminder = 600
+         day 1 21:49:39 for 936 s: pi drops off the network
+         day 1 21:53:39 for 3781 s: the analyzer is killed",
+    );
+}
+
+#[test]
+fn a_restore_does_not_move_a_return_that_waits_for_the_observer() {
+    assert_holds(
+        "day 1 23:08:56 for 1519 s: a backup is made, and then restored
+         day 1 23:13:18 for 2180 s: gw reboots
+         day 1 23:25:51 for 2114 s: the observer is killed",
+    );
+}
+
+#[test]
+fn a_delay_that_was_measured_on_a_backlog_dates_no_sample() {
+    assert_holds(
+        "day 1 04:48:57 for 215 s: a backup is made, and then restored
+         day 1 04:52:43 for 1991 s: the analyzer is killed
+         day 1 04:53:40 for 2865 s: nas reboots",
+    );
+}
+
+#[test]
+fn a_hub_that_boots_into_the_past_evaluates_its_own_host_again() {
+    assert_holds(
+        "day 1 02:53:07 for 2880 s: the CPU of hub is full
+         day 1 03:00:06 for 2858 s: the hub loses power
+         day 1 03:06:22 for 3526 s: the hub's clock is off by -5400 s",
+    );
+}

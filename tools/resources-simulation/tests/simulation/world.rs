@@ -17,6 +17,10 @@ pub(crate) const STARTING: u64 = 70;
 /// After a boot, the hub may wait this long for the containers and their checks.
 const SETTLING: u64 = 200;
 
+/// After a boot with a clock that is before the host's last sample, the observer takes the new
+/// samples for a backlog for this long: the time after which a host is offline.
+const MISTAKEN_FOR_BACKLOG: u64 = 100;
+
 /// How long an action of the observer takes to reach the broker, including the simulation's steps.
 const PUBLISH_DELAY: u64 = 30;
 
@@ -93,6 +97,8 @@ pub(crate) struct State {
     pub(crate) clock_offset: i64,
     /// Whether the hub's clock has jumped in the last minute.
     pub(crate) has_stepped: bool,
+    /// How long the hub was off, during the first [`MISTAKEN_FOR_BACKLOG`] after its boot.
+    hub_was_off: Option<u64>,
     /// Whether the analyzer is down and, at some time since, the hub expected samples from at most
     /// one host. The hub then cannot tell the stalled analyzer from that host being offline.
     pub(crate) is_stall_ambiguous: bool,
@@ -109,6 +115,11 @@ impl State {
 
     pub(crate) const fn runs(&self, component: Component) -> bool {
         !self.is_down[component as usize]
+    }
+
+    /// Whether the hub has just booted with a clock that is before its last sample.
+    pub(crate) fn has_booted_into_the_past(&self) -> bool {
+        self.hub_was_off.is_some_and(|off| off.cast_signed() + self.clock_offset <= 0)
     }
 
     pub(crate) const fn works(&self, channel: Channel) -> bool {
@@ -163,6 +174,9 @@ impl State {
                 event.downtime(component).is_some_and(|it| it.contains(&time));
         }
         if let Some((host, uptime)) = event.kind.booting_host().zip(since_end) {
+            if host == Host::Hub && uptime < MISTAKEN_FOR_BACKLOG {
+                self.hub_was_off = Some(event.length);
+            }
             let host = &mut self.hosts[host as usize];
             host.booted = Some(event.end());
             (host.is_starting, host.is_settling) = (uptime < STARTING, uptime < SETTLING);
@@ -426,7 +440,7 @@ fn edges(event: &Event) -> Vec<u64> {
             [STARTING, SETTLING, WITHOUT_CONTAINERS].map(|it| event.end() + it).into()
         }
         kind if kind.booting_host().is_some() => {
-            vec![event.end() + STARTING, event.end() + SETTLING]
+            [STARTING, MISTAKEN_FOR_BACKLOG, SETTLING].map(|it| event.end() + it).into()
         }
         EventKind::Maintenance | EventKind::NightlyMaintenance => vec![event.at - Event::PLANNING],
         EventKind::QuietHours(_) => vec![event.at - Event::PLANNING, event.end() + Event::PLANNING],

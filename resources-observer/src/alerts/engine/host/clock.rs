@@ -112,10 +112,11 @@ impl Host {
         let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
-        // A long wait between two samples does not count towards the hold time of the clock alert.
-        // Otherwise two delayed samples with an outage between them would be enough to raise that
-        // alert.
+        // A long wait between two samples counts neither towards the hold time of the clock alert,
+        // nor as time for which the delay is known. Otherwise two delayed samples with an outage
+        // between them would be enough to raise that alert, or to date later samples.
         self.clock.shift((waited_ms - passed_ms).cast_signed());
+        self.delay_since_ms = self.delay_since_ms.saturating_add(waited_ms - passed_ms);
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
         let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.offline.since_ms;

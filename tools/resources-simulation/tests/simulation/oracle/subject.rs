@@ -181,7 +181,10 @@ impl Subject {
 
     /// Whether the hub can see the subject's current state.
     pub(crate) fn is_visible(self, state: &State) -> bool {
-        let has_samples = state.runs(Component::Broker) && state.runs(Component::Analyzer);
+        let is_from_hub = matches!(self, Self::Check(_)) || self.host() == Some(Host::Hub);
+        let has_samples = state.runs(Component::Broker)
+            && state.runs(Component::Analyzer)
+            && !(is_from_hub && state.has_booted_into_the_past());
         state.runs(Component::Observer)
             && !state.has_stepped
             && match self {
