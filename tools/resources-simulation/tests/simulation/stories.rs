@@ -599,3 +599,12 @@ fn a_hub_that_boots_into_the_past_evaluates_its_own_host_again() {
          day 1 03:06:22 for 3526 s: the hub's clock is off by -5400 s",
     );
 }
+
+#[test]
+fn a_host_whose_offline_alert_was_adopted_is_back_with_its_first_sample() {
+    assert_holds(
+        "day 1 11:00:03 for 1452 s: nas crashes
+         day 1 11:00:57 for 842 s: a backup is made, and then restored
+         day 1 11:12:47 for 1783 s: the observer is killed",
+    );
+}
