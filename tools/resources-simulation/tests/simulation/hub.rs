@@ -334,10 +334,11 @@ impl<'a> Hub<'a> {
         // The last samples before an event announce a short interval, so that the observer soon
         // notices a host that goes offline. Before the observer is killed, it must have stored
         // that.
-        let next = self.world.states.get(self.next_state);
-        let is_killed = next.is_some_and(|(_, state)| !state.runs(Component::Observer));
-        let lead = if is_killed { MINUTE } else { MIN_INTERVAL };
-        let until_event = self.next_change().saturating_sub(self.now + lead);
+        let upcoming = self.world.states[self.next_state..].iter();
+        let mut soon = upcoming.take_while(|(at, _)| *at < self.next_change() + MINUTE);
+        let killed = soon.find(|(_, state)| !state.runs(Component::Observer));
+        let announced = killed.map_or(u64::MAX, |(at, _)| at - MINUTE);
+        let until_event = announced.min(self.next_change() - MIN_INTERVAL).saturating_sub(self.now);
         let interval = wanted.min(until_event).max(MIN_INTERVAL);
         self.next_sample = self.now + interval;
         Host::ALL.into_iter().for_each(|host| self.sample_host(host, interval, false));

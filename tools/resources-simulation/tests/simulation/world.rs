@@ -97,8 +97,8 @@ pub(crate) struct State {
     pub(crate) clock_offset: i64,
     /// Whether the hub's clock has jumped in the last minute.
     pub(crate) has_stepped: bool,
-    /// How long the hub was off, during the first [`MISTAKEN_FOR_BACKLOG`] after its boot.
-    hub_was_off: Option<u64>,
+    /// Whether the hub has just booted with a clock that is before its last sample.
+    pub(crate) has_booted_into_the_past: bool,
     /// Whether the analyzer is down and, at some time since, the hub expected samples from at most
     /// one host. The hub then cannot tell the stalled analyzer from that host being offline.
     pub(crate) is_stall_ambiguous: bool,
@@ -115,11 +115,6 @@ impl State {
 
     pub(crate) const fn runs(&self, component: Component) -> bool {
         !self.is_down[component as usize]
-    }
-
-    /// Whether the hub has just booted with a clock that is before its last sample.
-    pub(crate) fn has_booted_into_the_past(&self) -> bool {
-        self.hub_was_off.is_some_and(|off| off.cast_signed() + self.clock_offset <= 0)
     }
 
     pub(crate) const fn works(&self, channel: Channel) -> bool {
@@ -163,6 +158,11 @@ impl State {
                 state.apply(event.kind);
             }
         }
+        state.has_booted_into_the_past = events.iter().any(|cut| {
+            cut.kind == EventKind::PowerCut
+                && (cut.end()..cut.end() + MISTAKEN_FOR_BACKLOG).contains(&time)
+                && state.hub_ms(cut.end()) <= Self::at(cut.at - 1, events).hub_ms(cut.at)
+        });
         state
     }
 
@@ -174,9 +174,6 @@ impl State {
                 event.downtime(component).is_some_and(|it| it.contains(&time));
         }
         if let Some((host, uptime)) = event.kind.booting_host().zip(since_end) {
-            if host == Host::Hub && uptime < MISTAKEN_FOR_BACKLOG {
-                self.hub_was_off = Some(event.length);
-            }
             let host = &mut self.hosts[host as usize];
             host.booted = Some(event.end());
             (host.is_starting, host.is_settling) = (uptime < STARTING, uptime < SETTLING);

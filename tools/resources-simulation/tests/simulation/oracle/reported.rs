@@ -10,7 +10,7 @@ use super::subject::Subject;
 use super::truth::{Spans, after, covers, touches};
 use super::{Excuse, Findings, Notified, Oracle, first_excuse, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
-use crate::world::State;
+use crate::world::{FIRST_SAMPLE, State};
 
 pub(crate) const DELIVERED: &str = "1: a lasting, unmuted problem reaches the phone";
 
@@ -53,6 +53,15 @@ pub(super) fn windows(oracle: &Oracle<'_>, subject: Subject) -> Spans {
     let ambiguous = world.spans(|state| subject == Subject::Pipeline && state.is_stall_ambiguous);
     let mut present = oracle.truths[&subject].present.clone();
     present.retain(|it| !touches(&ambiguous, it));
+    // After an outage of the broker that was too short for an alert, the wait for samples begins
+    // again.
+    let outages =
+        world.spans(|state| subject == Subject::Pipeline && !state.runs(Component::Broker));
+    for outage in outages.iter().filter(|it| it.end - it.start < raising_time(subject)) {
+        for stall in present.iter_mut().filter(|it| it.start + raising_time(subject) > outage.end) {
+            stall.start = stall.start.max(stall.end.min(outage.end + FIRST_SAMPLE));
+        }
+    }
     let visible = within(&present, &world.spans(|state| subject.is_visible(state)), RECOVERY);
     let reconnecting = if subject == Subject::Offline(Host::Pi) { 2 * MINUTE } else { 0 };
     let is_free = |state: &State| !subject.may_wait(state) && !subject.is_suspended(state);
@@ -274,7 +283,11 @@ fn check_restarts(oracle: &Oracle<'_>, findings: &mut Findings) {
             ),
             (!covers(&world.spans(is_known), &before), "the hub has not seen it run before"),
             (oracle.happens(&(before.start..time), loses_data), "the hub loses data"),
-            (oracle.has_wrong_clock(&(boot.end()..time)), super::WRONG_CLOCK),
+            (
+                oracle.has_wrong_clock(&(boot.end()..time))
+                    || (host == Host::Hub && world.at(boot.end()).has_booted_into_the_past),
+                super::WRONG_CLOCK,
+            ),
             (
                 oracle.happens(&(before.start..time), |it| it == EventKind::Rename(host)),
                 "it is renamed",

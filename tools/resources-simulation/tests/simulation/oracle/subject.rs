@@ -184,7 +184,7 @@ impl Subject {
         let is_from_hub = matches!(self, Self::Check(_)) || self.host() == Some(Host::Hub);
         let has_samples = state.runs(Component::Broker)
             && state.runs(Component::Analyzer)
-            && !(is_from_hub && state.has_booted_into_the_past());
+            && !(is_from_hub && state.has_booted_into_the_past);
         state.runs(Component::Observer)
             && !state.has_stepped
             && match self {

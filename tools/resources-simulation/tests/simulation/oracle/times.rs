@@ -8,7 +8,7 @@ use resources_model::contract::{AlertKind, EndReason};
 
 use super::subject::Subject;
 use super::truth::touches;
-use super::{Findings, OUTDATED_FILE, Oracle, WRONG_CLOCK, first_excuse, subject_of_entry};
+use super::{Excuse, Findings, OUTDATED_FILE, Oracle, WRONG_CLOCK, first_excuse, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
 use crate::world::{EPOCH_MS, JobState, State};
 
@@ -51,7 +51,8 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
 
 fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, findings: &mut Findings) {
     let (world, truth) = (oracle.world, &oracle.truths[&subject]);
-    let tolerance = subject.resolution() + if subject.host().is_some() { 0 } else { 10 };
+    let tolerance = tolerance(subject);
+    let is_offline = matches!(subject, Subject::Offline(_));
     let real = |span: &Range<u64>| if edge == Edge::Start { span.start } else { span.end };
     let candidates = truth.present.iter().chain(&truth.possible);
     let nearest = candidates
@@ -59,11 +60,47 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         .filter(|it| real(it).abs_diff(time) <= tolerance)
         .min_by_key(|it| real(it).abs_diff(time));
     let problem = nearest.or_else(|| match edge {
+        // A host is last seen before its absence, and never during it.
+        Edge::Start if is_offline => {
+            candidates.filter(|it| it.end > time).min_by_key(|it| it.start)
+        }
         Edge::Start => candidates.filter(|it| it.end + tolerance > time).min_by_key(|it| it.start),
         Edge::End => candidates.filter(|it| it.start <= time + tolerance).max_by_key(|it| it.start),
     });
     let problem = problem.cloned().unwrap_or(world.span.clone());
+    // The hub may learn of an end only after the next problem has begun.
+    let since = truth.believed_since(time);
+    let earlier = truth.possible.iter().rfind(|it| (since..problem.start).contains(&it.end));
+    let excuse = excuse(oracle, subject, edge, time, &problem).or_else(|| {
+        let earlier = earlier.filter(|_| edge == Edge::End)?;
+        excuse(oracle, subject, edge, time, earlier)
+    });
     let real = real(&problem);
+    let error = time.cast_signed() - real.cast_signed();
+    findings.require_unless(
+        excuse,
+        TRUE_TIME,
+        error.unsigned_abs() <= tolerance,
+        time,
+        (subject, edge, error),
+    );
+}
+
+const fn tolerance(subject: Subject) -> u64 {
+    subject.resolution() + if subject.host().is_some() { 0 } else { 10 }
+}
+
+/// Why `time` may differ from the `edge` of `problem`.
+fn excuse(
+    oracle: &Oracle<'_>,
+    subject: Subject,
+    edge: Edge,
+    time: u64,
+    problem: &Range<u64>,
+) -> Excuse {
+    let (world, truth, tolerance) = (oracle.world, &oracle.truths[&subject], tolerance(subject));
+    let is_offline = matches!(subject, Subject::Offline(_));
+    let real = if edge == Edge::Start { problem.start } else { problem.end };
 
     // A gap in the samples moves the time for as long as a hold time is running.
     let hold = if edge == Edge::Start {
@@ -71,7 +108,6 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     } else {
         subject.clearing_time()
     };
-    let is_offline = matches!(subject, Subject::Offline(_));
     let noticing = match (edge, is_offline) {
         (Edge::Start, true) => real - 2 * tolerance..real - 1,
         (Edge::Start, false) => {
@@ -99,24 +135,34 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         _ => subject.is_served() && state.host(Host::Nas).is_starting,
     };
     let reading = real - MINUTE..time.max(noticing.end);
-    let shifts_time = |event: &crate::story::Event| match event.kind {
-        EventKind::ClockIsOff(by) => {
-            event.at < time.max(real) + by.unsigned_abs() + hold
-                && time.min(problem.start) < event.end() + by.unsigned_abs() + MINUTE
-        }
-        _ => false,
-    };
     // The observer may read the samples of that time only later, and then applies the later rules.
     let read_at =
         super::truth::after(&world.spans(|state| subject.is_visible(state)), noticing.end, 0)
             .unwrap_or(noticing.end);
     let until_read = noticing.start..read_at.max(real + hold);
+    let shifts_time = |event: &crate::story::Event| match event.kind {
+        EventKind::ClockIsOff(by) => {
+            // The observer needs some samples of the host to compare the two clocks anew.
+            let is_compared = |state: &State| {
+                !is_offline
+                    || (subject.is_visible(state)
+                        && subject.host().is_some_and(|host| state.host(host).is_online()))
+            };
+            let compared = super::truth::after(&world.spans(is_compared), event.end(), MINUTE);
+            event.at
+                < time.max(real).max(if is_offline { read_at } else { 0 })
+                    + by.unsigned_abs()
+                    + hold
+                && compared.is_none_or(|at| time.min(problem.start) < at + by.unsigned_abs())
+        }
+        _ => false,
+    };
     let restarts_tracker = |kind: EventKind| {
         subject.host().is_some_and(|host| {
             kind.booting_host() == Some(host) || kind == EventKind::Rename(host)
         })
     };
-    let excuse = first_excuse([
+    first_excuse([
         (world.events.iter().any(shifts_time), WRONG_CLOCK),
         (during(&noticing, &is_unsent), "the samples or pings of that time do not arrive"),
         (
@@ -124,7 +170,8 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
             "the observer is down, and cannot watch the hub",
         ),
         (
-            during(&(noticing.start..real + tolerance), &is_uncertain),
+            during(&(noticing.start..real + tolerance), &is_uncertain)
+                || (edge == Edge::End && time < real && during(&(time..time), &is_uncertain)),
             "the story does not say exactly when",
         ),
         (
@@ -147,13 +194,5 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
                 .is_state_set_back(&(reading.start.max(real.saturating_sub(HOUR))..until_read.end)),
             OUTDATED_FILE,
         ),
-    ]);
-    let error = time.cast_signed() - real.cast_signed();
-    findings.require_unless(
-        excuse,
-        TRUE_TIME,
-        error.unsigned_abs() <= tolerance,
-        time,
-        (subject, edge, error),
-    );
+    ])
 }
