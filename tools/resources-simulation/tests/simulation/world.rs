@@ -19,7 +19,7 @@ const SETTLING: u64 = 200;
 
 /// After a boot with a clock that is before the host's last sample, the observer takes the new
 /// samples for a backlog for this long: the time after which a host is offline.
-const MISTAKEN_FOR_BACKLOG: u64 = 100;
+pub(crate) const MISTAKEN_FOR_BACKLOG: u64 = 100;
 
 /// How long an action of the observer takes to reach the broker, including the simulation's steps.
 const PUBLISH_DELAY: u64 = 30;

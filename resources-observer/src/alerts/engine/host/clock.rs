@@ -75,10 +75,10 @@ impl Host {
 
     /// When the sample of `sampled_ms`, which follows the newest one, was taken by the observer's
     /// clock. After a downtime of the observer the delay is not known yet, so the time is counted
-    /// on from the previous sample. A host's first sample is dated by the host's clock, but no
-    /// earlier than the samples that came before it.
+    /// on from the previous sample. In a backlog, a host's first sample is dated by the host's
+    /// clock, but no earlier than the samples that came before it.
     fn date(&self, sampled_ms: u64, has_restarted: bool, fleet: &Fleet, now_ms: u64) -> u64 {
-        if self.timestamp_ms == 0 && fleet.known_until_ms > 0 {
+        if self.timestamp_ms == 0 && fleet.known_until_ms > 0 && !fleet.has_all_samples(now_ms) {
             return sampled_ms.max(fleet.known_until_ms);
         }
         let has_new_clock =
@@ -112,11 +112,14 @@ impl Host {
         let period_ms = self.interval_or(ASSUMED_INTERVAL_MS).saturating_add(self.wait_ms());
         let longest_step_ms = period_ms.saturating_mul(2);
         let passed_ms = waited_ms.min(longest_step_ms);
-        // A long wait between two samples counts neither towards the hold time of the clock alert,
-        // nor as time for which the delay is known. Otherwise two delayed samples with an outage
-        // between them would be enough to raise that alert, or to date later samples.
+        // A long wait between two samples does not count towards the hold time of the clock alert.
+        // Otherwise two delayed samples with an outage between them would be enough to raise that
+        // alert. Nor is one such wait enough to trust the delay.
         self.clock.shift((waited_ms - passed_ms).cast_signed());
-        self.delay_since_ms = self.delay_since_ms.saturating_add(waited_ms - passed_ms);
+        if waited_ms > longest_step_ms {
+            let skipped_ms = waited_ms - passed_ms.min(DELAY_TRUSTED_AFTER_MS / 2);
+            self.delay_since_ms = self.delay_since_ms.saturating_add(skipped_ms);
+        }
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
         let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.offline.since_ms;

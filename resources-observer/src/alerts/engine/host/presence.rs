@@ -135,8 +135,9 @@ impl Host {
             return;
         }
         // The alert normally ends at the time of the sample. But the host's clock may be wrong
-        // after a boot, so that time is not used if it lies before the alert's last message. A
-        // reminder may have been sent while the sample was waiting, which other hosts reveal.
+        // after a boot, so that time is not used if it lies before the alert's last message. That
+        // may be a reminder from while the sample was waiting, so `absent_until_ms` is the bound
+        // if it is earlier.
         let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
         let earliest_ms = alerted_ms.min(timing.absent_until_ms.or(alerted_ms));
         let ended_ms = Some(timing.taken_ms).filter(|ms| Some(*ms) >= earliest_ms);

@@ -173,7 +173,7 @@ impl Host {
         let ended_in_outage = is_new_run
             && self.is_gone(step.now_ms)
             && sampled_ms.saturating_sub(self.timestamp_ms) >= self.late_after_ms();
-        let is_absent = self.absent_since_ms().is_some();
+        let is_absent = self.stopped_ms.is_some() || (self.offline.is_met && !sample.was_evaluated);
         if ended_in_outage || is_absent || self.is_late(step.fleet, step.now_ms) {
             return true;
         }

@@ -88,6 +88,24 @@ fn adopting_an_alert_does_not_move_the_time_at_which_its_host_was_last_seen() {
 }
 
 #[test]
+fn one_long_wait_does_not_make_the_delay_of_a_backlog_the_usual_one() {
+    let mut stage = Stage::new("");
+    let of = |minute| Analysis {
+        interval_ms: Some(MINUTE_MS),
+        ..sample("web", minute, minute * MINUTE_MS, 1.0)
+    };
+    stage.observe(&of(0), 0);
+    stage.tick(SECOND_MS);
+    // The observer is down for an hour, and the analyzer for two.
+    stage.tick(HOUR_S * SECOND_MS);
+    stage.observe(&of(1), HOUR_S * SECOND_MS);
+    (2..=5).for_each(|minute| stage.observe(&of(minute), 2 * HOUR_S * SECOND_MS));
+    stage.wait(2 * HOUR_S, 3 * HOUR_S);
+    let offline = stage.alerts.iter().find(|it| it.kind == AlertKind::Silent).unwrap();
+    assert_eq!(offline.since_ms, START_MS + 5 * MINUTE_MS);
+}
+
+#[test]
 fn the_clock_that_differs_from_most_hosts_is_the_wrong_one() {
     let hour_ms = (HOUR_S * SECOND_MS).cast_signed();
     for (wrong, by_ms, blamed) in

@@ -10,7 +10,7 @@ use super::subject::Subject;
 use super::truth::{Spans, after, covers, touches};
 use super::{Excuse, Findings, Notified, Oracle, first_excuse, subject_of_entry};
 use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
-use crate::world::{FIRST_SAMPLE, State};
+use crate::world::{FIRST_SAMPLE, MISTAKEN_FOR_BACKLOG, State};
 
 pub(crate) const DELIVERED: &str = "1: a lasting, unmuted problem reaches the phone";
 
@@ -262,7 +262,9 @@ fn open_ids<'a>(notified: &[Notified<'a>], time: u64) -> BTreeSet<&'a str> {
 fn check_restarts(oracle: &Oracle<'_>, findings: &mut Findings) {
     let world = oracle.world;
     for (boot, host) in world.events.iter().filter_map(|it| Some((it, it.kind.booting_host()?))) {
-        let (subject, time) = (Subject::Restart(host), boot.end() + MINUTE);
+        let is_ignored = host == Host::Hub && world.at(boot.end()).has_booted_into_the_past;
+        let time = boot.end() + MINUTE + if is_ignored { MISTAKEN_FOR_BACKLOG } else { 0 };
+        let subject = Subject::Restart(host);
         let is_seen = |state: &State| {
             Component::ALL.iter().all(|it| state.runs(*it))
                 && !state.may_be_off(host)
@@ -283,11 +285,7 @@ fn check_restarts(oracle: &Oracle<'_>, findings: &mut Findings) {
             ),
             (!covers(&world.spans(is_known), &before), "the hub has not seen it run before"),
             (oracle.happens(&(before.start..time), loses_data), "the hub loses data"),
-            (
-                oracle.has_wrong_clock(&(boot.end()..time))
-                    || (host == Host::Hub && world.at(boot.end()).has_booted_into_the_past),
-                super::WRONG_CLOCK,
-            ),
+            (oracle.has_wrong_clock(&(boot.end()..time)), super::WRONG_CLOCK),
             (
                 oracle.happens(&(before.start..time), |it| it == EventKind::Rename(host)),
                 "it is renamed",

@@ -72,7 +72,7 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     let since = truth.believed_since(time);
     let earlier = truth.possible.iter().rfind(|it| (since..problem.start).contains(&it.end));
     let excuse = excuse(oracle, subject, edge, time, &problem).or_else(|| {
-        let earlier = earlier.filter(|_| edge == Edge::End)?;
+        let earlier = earlier.filter(|_| edge == Edge::End && time < problem.end)?;
         excuse(oracle, subject, edge, time, earlier)
     });
     let real = real(&problem);
@@ -171,7 +171,10 @@ fn excuse(
         ),
         (
             during(&(noticing.start..real + tolerance), &is_uncertain)
-                || (edge == Edge::End && time < real && during(&(time..time), &is_uncertain)),
+                || (subject.is_served()
+                    && edge == Edge::End
+                    && time < real
+                    && during(&(time..time), &is_uncertain)),
             "the story does not say exactly when",
         ),
         (
