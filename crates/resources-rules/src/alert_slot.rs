@@ -97,6 +97,12 @@ impl AlertSlot {
         self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.message_ms)
     }
 
+    /// When the present episode of the raised alert began.
+    pub(crate) fn episode_ms(&self) -> Option<u64> {
+        let alert = self.0.as_ref().filter(|_| self.is_raised())?;
+        Some(alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms))
+    }
+
     /// Whether an alert is open and its problem is present.
     pub const fn is_raised(&self) -> bool {
         matches!(&self.0, Some(alert) if matches!(alert.phase, Phase::Failing))

@@ -179,11 +179,12 @@ impl Condition {
         } else if is_met && (is_raised || has_lasted || adds_up()) {
             // For an offline host, count from its last sample (`rule.since_ms`) rather than from
             // when the condition became met. With a long sample interval, the host has already been
-            // offline for a long time when that is noticed.
+            // offline for a long time when that is noticed. After a restore, an adopted alert may
+            // know of a later sample.
             let offline_ms = rule
                 .since_ms
                 .filter(|_| rule.kind == AlertKind::Silent)
-                .map(|ms| at_ms.saturating_sub(ms));
+                .map(|ms| at_ms.saturating_sub(ms.max(self.alert.episode_ms().unwrap_or(0))));
             self.alert.fail(at_ms, offline_ms.unwrap_or(0).max(lasted_ms), rule, context);
         } else if is_raised && (swings || lasted_ms < self.clear_after_ms(rule.clear_hold_ms)) {
             self.alert.pause();

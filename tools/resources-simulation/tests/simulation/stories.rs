@@ -608,3 +608,13 @@ fn a_host_whose_offline_alert_was_adopted_is_back_with_its_first_sample() {
          day 1 11:12:47 for 1783 s: the observer is killed",
     );
 }
+
+#[test]
+fn a_restore_does_not_make_a_short_outage_a_long_one() {
+    assert_holds(
+        "day 1 03:16:47 for 1423 s: a backup is made, and then restored
+         day 1 03:21:58 for 282 s: pi crashes
+         day 1 03:30:11 for 282 s: pi crashes
+         day 1 03:36:14 for 282 s: pi crashes",
+    );
+}
