@@ -102,7 +102,12 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], findings: &mut
             .unwrap_or_default()
         {
             for Notified { at, channel, listed, .. } in about_subject.clone() {
-                let made_at = oracle.world.time_of(listed.alert.timestamp_ms, *at);
+                // A clock that was set back shows a time twice.
+                let published = oracle.transcript.published.iter().find(|(_, it)| {
+                    it.id == listed.alert.id && it.timestamp_ms == listed.alert.timestamp_ms
+                });
+                let latest = published.map_or(*at, |(published_at, _)| *at.min(published_at));
+                let made_at = oracle.world.time_of(listed.alert.timestamp_ms, latest);
                 // A problem that outlasts its silence notifies when the silence ends. After
                 // maintenance, a check has time for a new result.
                 let was_raised = oracle.transcript.published.iter().any(|(published_at, alert)| {

@@ -155,15 +155,26 @@ fn check_channel(
     if channel != Channel::Phone {
         return;
     }
+    let mut restarts = oracle.notified(channel);
+    restarts.retain(
+        |it| matches!(subject, Subject::Offline(host) if it.subject == Subject::Restart(host)),
+    );
     for problem in lasting(oracle, subject, raising_time(subject) + delivery) {
         let due = dues.iter().map(|it| it.start).find(|due| problem.contains(due));
         let late = || due_after_backlog(oracle, subject, &problem);
+        let restarts = if due.is_none() && ends_with_boot(oracle, subject, &problem) {
+            &*restarts
+        } else {
+            &[]
+        };
         let (due, excuse) = due.map_or_else(late, |due| (due, None));
         let is_told = |it: &Notified<'_>| {
             (problem.start..=due).contains(&it.at) && it.listed.alert.state == AlertState::Raised
         };
-        let is_known = notified.iter().any(is_told)
-            || [problem.start, due].iter().any(|it| !open_ids(notified, *it).is_empty());
+        let is_known = [notified, restarts].into_iter().any(|notified| {
+            notified.iter().any(is_told)
+                || [problem.start, due].iter().any(|it| !open_ids(notified, *it).is_empty())
+        });
         findings.require_unless(excuse, DELIVERED, is_known, due, subject);
     }
 }
@@ -172,9 +183,12 @@ fn check_channel(
 /// has a problem while that host is off. That the hub itself is off is left to its heartbeat.
 fn lasting(oracle: &Oracle<'_>, subject: Subject, length: u64) -> Spans {
     let host = match subject {
-        Subject::Offline(Host::Hub) | Subject::Pipeline | Subject::Pings | Subject::HubDisk => {
-            Some(Host::Hub)
-        }
+        // The checker runs on the hub too.
+        Subject::Offline(Host::Hub)
+        | Subject::Pipeline
+        | Subject::Pings
+        | Subject::HubDisk
+        | Subject::Check(_) => Some(Host::Hub),
         Subject::Offline(_) => None,
         _ => subject.host(),
     };
@@ -186,6 +200,21 @@ fn lasting(oracle: &Oracle<'_>, subject: Subject, length: u64) -> Spans {
         (oracle.world.spans(counts), oracle.truths[&subject].present.clone());
     present.retain(|it| after(&within(std::slice::from_ref(it), &counted, 0), 0, length).is_some());
     present
+}
+
+/// Whether `problem` is the absence of a host that has lost power with the hub. The hub cannot see
+/// that absence, but it must report the restart.
+fn ends_with_boot(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>) -> bool {
+    let Subject::Offline(host) = subject else { return false };
+    let (world, before) = (oracle.world, problem.start - 3 * MINUTE..problem.start - 1);
+    let is_known = |state: &State| {
+        subject.is_visible(state) && state.host(host).is_online() && !state.host(host).is_starting
+    };
+    let back = problem.end..problem.end + 2 * MINUTE;
+    world.at(problem.end).host(host).booted == Some(problem.end)
+        && oracle.happens(problem, |it| it == EventKind::PowerCut)
+        && covers(&world.spans(is_known), &before)
+        && covers(&world.spans(|state| state.host(host).is_online()), &back)
 }
 
 /// For a `problem` that need not be delivered while it lasts: when it must be delivered afterwards,
@@ -203,6 +232,13 @@ fn due_after_backlog(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>
     let during =
         |time: &Range<u64>, holds: &dyn Fn(&State) -> bool| touches(&world.spans(holds), time);
     let has_samples = matches!(subject, Subject::Cpu(_) | Subject::Disk(_) | Subject::Container(_));
+    let has_trace = ends_with_boot(oracle, subject, problem);
+    // Once a metric has been sent for its hold time, later samples do not matter.
+    let sending = if has_samples {
+        around.start..problem.start + raising_time(subject)
+    } else {
+        around.clone()
+    };
     let cannot_send = |state: &State| {
         let is_offline =
             has_samples && subject.host().is_some_and(|host| !state.host(host).is_online());
@@ -217,14 +253,20 @@ fn due_after_backlog(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>
         matches!(subject, Subject::Container(_)) && state.host(Host::Nas).lacks_containers
     };
     let excuse = first_excuse([
-        (during(&around, &cannot_send), "the broker is down, or the host cannot send"),
         (
-            during(&around, &|state| subject.may_wait(state) || lacks_list(state)),
+            !has_trace && during(&sending, &cannot_send),
+            "the broker is down, or the host cannot send",
+        ),
+        (
+            !has_trace && during(&around, &|state| subject.may_wait(state) || lacks_list(state)),
             "its parent is down, or a host has just booted",
         ),
-        (during(&around, &|state| state.has_stepped), "the hub's clock has just jumped"),
         (
-            !has_samples && during(&around, &is_blind),
+            !has_trace && during(&sending, &|state| state.has_stepped),
+            "the hub's clock has just jumped",
+        ),
+        (
+            !has_samples && !has_trace && during(&around, &is_blind),
             "it has no samples that could wait for the hub",
         ),
         (during(&until_due, &is_held), "it is muted before it can be delivered"),

@@ -97,8 +97,13 @@ fn check_downtime(
     let shortest = length_within(&counted, period).saturating_sub(MINUTE + margin);
     // An outage counts from its start, also if its rule was turned off at first.
     let unwatched = length_within(&truth.unbroken, period) - length_within(&truth.possible, period);
-    // A host may have been last seen before an outage of the broker.
-    let unheard = length_within(&world.spans(|state| !state.runs(Component::Broker)), period);
+    // A host may have been last seen before an outage of the broker, or before samples that the
+    // broker has lost.
+    let loses_data = oracle.happens(period, |it| it == EventKind::BrokerLosesData);
+    let is_unheard = |state: &State| {
+        !state.runs(Component::Broker) || (loses_data && !subject.is_visible(state))
+    };
+    let unheard = length_within(&world.spans(is_unheard), period);
     let longest = length_within(&truth.believed, period) + unwatched + unheard + margin;
     if margin == 0 && reported == 0 {
         return;

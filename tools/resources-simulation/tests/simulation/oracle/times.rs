@@ -111,6 +111,13 @@ fn excuse(
     let noticing = match (edge, is_offline) {
         (Edge::Start, true) => real - 2 * tolerance..real - 1,
         (Edge::Start, false) => {
+            // The start of a flapping problem is not fixed until it counts as flapping.
+            let is_joined = |it: &&Range<u64>| (real..real + 20 * MINUTE).contains(&it.start);
+            let hold = truth
+                .flapping
+                .iter()
+                .find(is_joined)
+                .map_or(hold, |it| hold.max(it.start + MINUTE - real));
             let is_free = |state: &State| !subject.is_suspended(state) && !subject.may_wait(state);
             real - tolerance
                 ..super::truth::after(&world.spans(is_free), real, hold).unwrap_or(real + hold)

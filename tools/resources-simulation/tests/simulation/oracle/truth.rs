@@ -106,8 +106,16 @@ impl Truth {
         timed.sort_by_key(|span| span.start);
         for span in &timed {
             let is_unseen = |last: &&mut Range<u64>| {
+                // A new tracker counts only once the former one is late.
+                let has_booted = match subject {
+                    Subject::Offline(host) => {
+                        world.at(last.end).host(host).booted == Some(last.end)
+                    }
+                    _ => false,
+                };
+                let samples = if has_booted { 3 } else { 1 };
                 last.end >= span.start
-                    || after(&visible, last.end, subject.resolution())
+                    || after(&visible, last.end, samples * subject.resolution())
                         .is_none_or(|seen| seen >= span.start)
             };
             match unbroken.last_mut().filter(is_unseen) {

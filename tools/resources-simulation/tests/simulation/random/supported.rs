@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::story::{Component, Event, EventKind, HOUR, MINUTE};
+use crate::story::{Component, Event, EventKind, HOUR, Host, Job, MINUTE};
 use crate::zone::Zone;
 
 const fn overlaps(one: &Range<u64>, other: &Range<u64>, margin: u64) -> bool {
@@ -122,7 +122,7 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                     it.kind == EventKind::Restore
                         && span.contains(&it.end())
                         && event.end() < it.end() + Event::RESTORING
-                        && is_calm_since_backup(it, &others)
+                        && is_calm_since_backup(it, &others, zone)
                 };
                 let loses_both = others.iter().any(|it| {
                     it.kind.sets_state_back()
@@ -159,14 +159,22 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
 
 /// Whether no alert begins or ends between the backup and the end of the `restore`, apart from
 /// those about a short reboot. Such an alert would be in neither the backup nor an empty broker.
-fn is_calm_since_backup(restore: &Event, others: &[Event]) -> bool {
+fn is_calm_since_backup(restore: &Event, others: &[Event], zone: Zone) -> bool {
     let lost = restore.at - 3 * MINUTE..restore.end() + Event::RESTORING;
-    others.iter().filter(|it| *it != restore).all(|it| {
-        let is_short_reboot = matches!(it.kind, EventKind::Reboot(host) if host != crate::story::Host::Nas) && it.length < 40 && it.at > restore.at;
-        let is_steady = matches!(it.kind, EventKind::NearlyFullDisk(_) | EventKind::MarkOftenOff(_)) && it.at + 7 * MINUTE < lost.start + MINUTE && lost.end < it.end();
+    // The run of a job may end an alert from long before.
+    let has_run = |job: Job| job.next_run(lost.start - Job::RUN, zone) <= lost.end;
+    let is_calm = |it: &Event| {
+        let is_short_reboot = matches!(it.kind, EventKind::Reboot(host) if host != Host::Nas)
+            && it.length < 40
+            && it.at > restore.at;
+        let is_steady =
+            matches!(it.kind, EventKind::NearlyFullDisk(_) | EventKind::MarkOftenOff(_))
+                && it.at + 7 * MINUTE < lost.start + MINUTE
+                && lost.end < it.end();
         let is_before = it.kind == EventKind::Acknowledge && it.at < lost.start;
         is_short_reboot || is_steady || is_before || !overlaps(&it.span(), &lost, HOUR)
-    })
+    };
+    !Job::ALL.into_iter().any(has_run) && others.iter().filter(|it| *it != restore).all(is_calm)
 }
 
 /// Whether the hub can tell when `silence` ends, although its clock is off `by` seconds during
