@@ -8,8 +8,8 @@ use resources_model::contract::{AlertKind, AlertState, EndReason};
 
 use super::subject::Subject;
 use super::truth::{covers, length_within, touches};
-use super::{Findings, Message, Oracle, WRONG_CLOCK};
-use crate::story::{DAY, EventKind, HOUR, Host, MINUTE};
+use super::{Findings, Message, Oracle, WRONG_CLOCK, first_excuse};
+use crate::story::{Component, DAY, EventKind, HOUR, Host, MINUTE};
 
 pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     let mut previous: BTreeMap<&str, Message<'_>> = BTreeMap::new();
@@ -111,6 +111,11 @@ fn check_repeat(
         findings.require_unless(excuse, "2: no reminder is sent early", is_due, made_at, subject);
     } else if let Some(lasted_ms) = progress.lasted_ms {
         let shortest = if subject.is_outage() { MINUTE } else { 9 * MINUTE };
+        // A host that fails while the broker is down counts as offline since before that.
+        let outages = world.spans(|state| !state.runs(Component::Broker));
+        let unheard = outages.iter().find(|it| (it.start..it.end + MINUTE).contains(&since));
+        let since =
+            unheard.filter(|_| matches!(subject, Subject::Offline(_))).map_or(since, |it| it.start);
         let is_long =
             (shortest..=made_at - since + 2 * subject.resolution()).contains(&(lasted_ms / 1_000));
         findings.require_unless(
@@ -183,7 +188,13 @@ fn check_end(
     };
     let episodes = if recurrence.is_some() { truth.episodes(made_at, 2 * HOUR) } else { vec![] };
     let first = episodes.last().map_or(since, |episode| episode.start.min(since));
-    let excuse = oracle.has_wrong_clock(&(first..message.at)).then_some(WRONG_CLOCK);
+    let recent = made_at - subject.clearing_time()..made_at;
+    let is_raised = |it| subject.host().is_some_and(|host| it == EventKind::RaiseThreshold(host));
+    let has_backlog = touches(&world.spans(|state| !subject.is_visible(state)), &recent);
+    let excuse = first_excuse([
+        (oracle.has_wrong_clock(&(first..message.at)), WRONG_CLOCK),
+        (has_backlog && oracle.happens(&recent, is_raised), "a backlog meets a later threshold"),
+    ]);
     let holds = ends.into_iter().any(is_calm);
     findings.require_unless(
         excuse,
