@@ -23,10 +23,11 @@ const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_f
 const ALL_RULES: &str = include_str!("all-rules.toml");
 const KEY: &str = "web-1.eu.example.com.analysis";
 
-/// Resident memory of this process, in bytes.
+/// Resident memory of this process, in bytes. The program's code is left out, as the number of its
+/// pages that are mapped depends on the page cache.
 fn resident() -> usize {
     let status = std::fs::read_to_string("/proc/self/status").expect("Linux");
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).expect("a line of it");
+    let line = status.lines().find_map(|line| line.strip_prefix("RssAnon:")).expect("a line");
     line.split_whitespace().next().and_then(|word| word.parse::<usize>().ok()).expect("a number")
         << 10
 }
