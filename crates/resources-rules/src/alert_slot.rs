@@ -99,8 +99,7 @@ impl AlertSlot {
 
     /// When the present episode of the raised alert began.
     pub(crate) fn episode_ms(&self) -> Option<u64> {
-        let alert = self.0.as_ref().filter(|_| self.is_raised())?;
-        Some(alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms))
+        self.0.as_ref().filter(|_| self.is_raised()).map(|raised| raised.episode_ms())
     }
 
     /// Whether an alert is open and its problem is present.
@@ -293,7 +292,7 @@ impl AlertSlot {
         // If the host's clock started at 1970, its time in milliseconds can be so small that
         // readers reject it as a time in seconds. Use the observer's time instead.
         let ended_ms = if is_in_seconds(ended_ms) { context.now_ms } else { ended_ms };
-        let since_ms = alert.progress.recurrence.map_or(alert.since_ms, |it| it.latest_ms);
+        let since_ms = alert.episode_ms();
         let ended_ms = (alert.phase == Phase::Failing).then_some(ended_ms);
         if !stays_open && alert.phase != Phase::Cleared {
             alert.phase = Phase::Cleared;

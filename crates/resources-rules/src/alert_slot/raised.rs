@@ -92,6 +92,11 @@ impl RaisedAlert {
         }
     }
 
+    /// When the latest episode began.
+    pub(super) fn episode_ms(&self) -> u64 {
+        self.progress.recurrence.map_or(self.since_ms, |it| it.latest_ms)
+    }
+
     /// Assigns the next *revision*, the number by which readers order the messages of one alert. It
     /// is a time rather than a counter, so that it keeps growing even after the observer has lost
     /// its state.

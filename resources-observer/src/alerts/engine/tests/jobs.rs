@@ -412,7 +412,7 @@ fn a_redelivered_ping_that_is_older_than_all_remembered_ones_is_a_duplicate() {
 }
 
 #[test]
-fn a_job_waits_anew_when_the_clock_is_set_back_by_over_a_minute() {
+fn a_job_waits_again_when_the_clock_is_set_back_by_over_a_minute() {
     for (now_s, next_s) in [(40, 200), (39, 139)] {
         let mut hub = Hub::new(EVERY);
         hub.until(99);

@@ -135,7 +135,7 @@ fn those_who_were_told_of_a_recurring_outage_are_told_of_its_end_once() {
 }
 
 #[test]
-fn each_episode_waits_anew_for_its_escalation_but_a_new_text_does_not() {
+fn each_episode_waits_again_for_its_escalation_but_a_new_text_does_not() {
     let text = json!({"is_update": true, "note": "new", "progress": {"revision": 99}});
     for (updates, expected_s) in [
         (vec![text], 60),

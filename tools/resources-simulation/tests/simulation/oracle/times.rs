@@ -149,7 +149,7 @@ fn excuse(
     let until_read = noticing.start..read_at.max(real + hold);
     let shifts_time = |event: &crate::story::Event| match event.kind {
         EventKind::ClockIsOff(by) => {
-            // The observer needs some samples of the host to compare the two clocks anew.
+            // The observer needs some samples of the host to compare the two clocks again.
             let is_compared = |state: &State| {
                 !is_offline
                     || (subject.is_visible(state)
