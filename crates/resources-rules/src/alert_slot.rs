@@ -284,9 +284,10 @@ impl AlertSlot {
         episodes.seen_ms =
             if alert.phase == Phase::Failing { at_ms } else { episodes.seen_ms.min(at_ms) };
 
-        let stays_open = !episodes.stands_out
-            && !episodes.is_long_outage(rule)
-            && (flaps || !episodes.is_calm(at_ms, rule));
+        // A past episode does not become long because its check now runs less often.
+        let was_long = alert.phase == Phase::Failing && episodes.is_long_outage(rule);
+        let stays_open =
+            !episodes.stands_out && !was_long && (flaps || !episodes.is_calm(at_ms, rule));
         let is_forgotten = episodes.is_forgotten(at_ms, rule);
         let ended_ms = rule.ended_ms.unwrap_or(at_ms);
         // If the host's clock started at 1970, its time in milliseconds can be so small that

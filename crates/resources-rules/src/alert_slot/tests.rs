@@ -335,3 +335,14 @@ fn an_adopted_alert_continues_its_episodes_and_refreshes_its_note() {
     assert_eq!(stage.fail(10 * MINUTE_MS), NONE);
     assert_eq!(stage.recover(0), ["0 ended"]);
 }
+
+#[test]
+fn a_longer_interval_does_not_make_a_recurring_check_stable() {
+    let mut stage = Stage::new(AlertKind::Failed, "check:shop").recur(2 * MINUTE_MS, MINUTE_MS);
+    let notified = stage.play(HOUR_MS, |slot, _, rule, context| {
+        let hourly = ConditionRule { period_ms: HOUR_MS, ..*rule };
+        slot.recover(context.now_ms, false, &hourly, context);
+    });
+    assert_eq!(notified, NONE);
+    assert!(stage.slot.is_recurring());
+}
