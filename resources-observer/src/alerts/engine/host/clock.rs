@@ -122,6 +122,9 @@ impl Host {
         }
         let known_ms = self.delay_ms.filter(|_| !may_clock_differ);
         let usual_ms = known_ms.unwrap_or(delay_ms);
+        // The delay shrinks for as long as a backlog is being read, and is not the usual one yet.
+        let caught_up_ms = usual_ms.saturating_sub(delay_ms).max(0);
+        self.delay_since_ms = self.delay_since_ms.saturating_add_signed(caught_up_ms).min(now_ms);
         let is_back = sampled_ms.saturating_add_signed(usual_ms) > self.offline.since_ms;
         if known_ms.is_none() || (self.offline.is_met && is_back) {
             self.delay_since_ms = now_ms;

@@ -106,6 +106,35 @@ fn one_long_wait_does_not_make_the_delay_of_a_backlog_the_usual_one() {
 }
 
 #[test]
+fn a_backlog_that_takes_a_minute_to_read_keeps_its_times() {
+    let mut stage = Stage::new("");
+    stage.observe(&sample("web", 0, 0, 1.0), 0);
+    stage.tick(SECOND_MS);
+    for second in 1..=600 {
+        let now_ms = (HOUR_S + second / 10) * SECOND_MS;
+        stage.tick(now_ms);
+        stage.observe(&sample("web", second, second * SECOND_MS, 1.0), now_ms);
+    }
+    stage.wait(HOUR_S + 60, HOUR_S + 100);
+    let alerts: Vec<_> = stage.alerts.iter().map(|it| (it.kind, it.since_ms)).collect();
+    assert_eq!(alerts, [(AlertKind::Silent, START_MS + 10 * MINUTE_MS)]);
+}
+
+#[test]
+fn a_new_host_outside_a_backlog_was_last_seen_when_its_sample_arrived() {
+    let mut stage = Stage::new("");
+    for second in 0..200 {
+        stage.send(second..second + 1, &[]);
+        stage.tick(second * SECOND_MS);
+        if second == 100 {
+            stage.observe(&sample("new", 0, 0, 1.0), 100_900);
+        }
+    }
+    let alerts: Vec<_> = stage.alerts.iter().map(|it| (it.host.as_str(), it.since_ms)).collect();
+    assert_eq!(alerts, [("new", START_MS + 100_900)]);
+}
+
+#[test]
 fn the_clock_that_differs_from_most_hosts_is_the_wrong_one() {
     let hour_ms = (HOUR_S * SECOND_MS).cast_signed();
     for (wrong, by_ms, blamed) in
