@@ -5,6 +5,7 @@ mod resend;
 mod stream;
 mod undelivered;
 mod updates;
+mod warnings;
 
 use std::path::Path;
 

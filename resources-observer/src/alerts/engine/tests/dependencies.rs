@@ -270,3 +270,59 @@ fn only_a_late_host_without_an_alert_waits_for_its_parents() {
     });
     assert_eq!(is_waiting, [false, true, false]);
 }
+
+#[test]
+fn setting_our_clock_back_does_not_extend_a_dependents_time_to_reconnect() {
+    let mut stage = Stage::new("host.web.depends_on.host = 'gw'");
+    let mut send = |seconds: Range<u64>, hosts: &[&str]| {
+        for at_ms in seconds.map(|second| second * SECOND_MS) {
+            stage.sent += 1;
+            for host in hosts {
+                stage.observe(&sample(host, stage.sent, at_ms, 1.0), at_ms);
+            }
+            stage.tick(at_ms);
+        }
+        stage.take()
+    };
+    let gateway = |is_raised| [("gw".to_owned(), AlertKind::Silent, is_raised)];
+    send(3_600..3_610, &["hub", "gw", "web"]);
+    assert_eq!(send(3_610..3_670, &["hub"]), gateway(true));
+    assert_eq!(send(3_670..3_680, &["hub", "gw"]), gateway(false));
+    assert_eq!(send(0..130, &["hub", "gw"]), one(AlertKind::Silent, true));
+}
+
+#[test]
+fn a_label_with_many_hosts_is_down_when_their_parent_is() {
+    let rules = "host.db.depends_on.labels.role = 'switch'\n\
+                 [[group]]\nhosts = ['switch-*']\nrules.depends_on.host = 'gw'";
+    let switches = Vec::from_iter((0..20).map(|number| &*format!("switch-{number}").leak()));
+    let mut world = World::at_start(rules, &[&["hub", "gw", "db"], &switches[..]].concat());
+    switches.iter().for_each(|name| world.at(name).labels = vec!["role=switch"]);
+    world.run(2);
+    world.hosts.retain(|name, _| *name == "hub");
+    assert_eq!(world.run(70), ["+gw silent"]);
+}
+
+#[test]
+fn a_location_is_not_cut_off_by_failures_from_before_a_parent_returned() {
+    let hosts = ["a: shop mail", "b: shop mail", "gw"];
+    let mut world = World::new("check.'*'.depends_on.host = 'gw'", &hosts);
+    world.set_away("gw", true);
+    world.fail("a", "*", "timed out");
+    assert_eq!(world.run(30), ["+gw silent"]);
+    world.at("a").is_stuck = true;
+    world.set_away("gw", false);
+    assert_eq!(world.run(20), ["-gw silent"]);
+    world.at("a").is_stuck = false;
+    assert_eq!(world.run(20), ["+a cut-off"]);
+}
+
+#[test]
+fn a_parent_check_that_passes_elsewhere_is_not_down_while_one_location_is_cut_off() {
+    let hosts = ["a: uplink shop", "b: uplink shop", "db"];
+    let mut world = World::new("host.db.depends_on.check = 'uplink'", &hosts);
+    world.fail("a", "*", "timed out");
+    assert_eq!(world.run(30), ["+a cut-off"]);
+    world.set_away("db", true);
+    assert_eq!(world.run(30), ["+db silent"]);
+}

@@ -241,3 +241,12 @@ fn an_event_that_is_missing_under_both_names_keeps_the_alert_of_the_new_one() {
     let ends: Vec<_> = stage.alerts.iter().map(|it| (&it.id, it.reason)).collect();
     assert_eq!(ends, [(&former.id, Some(EndReason::Replaced))]);
 }
+
+#[test]
+fn the_alert_of_a_missing_event_is_repeated_when_the_rule_asks_for_it() {
+    let mut stage = Stage::new(&format!("default.repeat = '1m'\n{RULES}"));
+    stage.engine.set_events_link(true, START_MS);
+    stage.wait(0, 260);
+    let repeats: Vec<_> = stage.alerts.iter().map(|alert| alert.repeat).collect();
+    assert_eq!(repeats, [None, Some(1), Some(2)]);
+}

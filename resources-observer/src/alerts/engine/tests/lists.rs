@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use resources_model::contract::EndReason::{Gone, Recovered, Replaced, RuleRemoved};
-use resources_model::contract::{Item, ItemState};
+use resources_model::contract::{Column, Item, ItemState};
 use serde_json::{Value, json};
 
 use super::fields::{about, sample_with, script_sample};
@@ -467,4 +467,15 @@ fn the_report_says_when_there_are_too_many_problems_or_lists() {
         assert_eq!(stage.take().len(), raised);
         assert!(stage.reported("too many").unwrap().contains("further ones raise no alert"));
     }
+}
+
+#[test]
+fn the_report_keeps_the_threshold_of_a_metric_while_its_list_has_an_error() {
+    let mut stage = Stage::new("default.metrics.'pool:*:errors'.raise = 50");
+    let mut pools = list("pool", [Item::new("tank").with_value(Some(1.0))]);
+    pools.columns.push(Column::new("errors", ""));
+    stage.send(0..70, &[pools]);
+    assert_ne!(stage.reported("pool:tank:errors").unwrap(), "");
+    stage.send(70..190, &[list("pool", []).with_error("timed out")]);
+    assert_ne!(stage.reported("pool:tank:errors").as_deref(), Some(""));
 }

@@ -2,6 +2,7 @@
 //! name.
 
 use super::*;
+use crate::alerts::engine::host::Arrival;
 
 /// A sample from the simplest possible client, without a run, a sequence number or an interval.
 fn plain(at_ms: u64, cpu: f64) -> Analysis {
@@ -145,5 +146,25 @@ fn a_tracker_that_has_long_been_running_is_not_the_restart_of_one_that_sent_once
         let other = Analysis { run: Some("other".into()), ..sample("web", sequence, 1_500, 1.0) };
         stage.observe(&other, 1_500);
         assert_eq!(stage.take(), alerts);
+    }
+}
+
+#[test]
+fn a_twins_sample_that_is_read_again_after_a_restore_does_not_replace_an_offline_run() {
+    for was_evaluated in [false, true] {
+        let mut stage = Stage::new("");
+        for (second, run) in (0..).zip(["a", "a", "b", "a"]) {
+            stage.observe(&of_run(run, second), second * SECOND_MS);
+        }
+        stage.wait(3, 60);
+        assert_eq!(stage.take(), one(AlertKind::Silent, true));
+        stage.tick(200 * SECOND_MS);
+
+        let analysis = of_run("b", 100);
+        let sample = ReceivedSample { was_evaluated, ..ReceivedSample::alone(&analysis, &[]) };
+        let Stage { engine: Engine { rules, fleet, hosts, .. }, alerts, .. } = &mut stage;
+        let step = &mut Step { rules, fleet, now_ms: START_MS + 200 * SECOND_MS, alerts };
+        let arrival = hosts.by_name.values_mut().next().unwrap().receive(&sample, step);
+        assert_eq!(matches!(arrival, Arrival::OtherRun { .. }), was_evaluated, "{arrival:?}");
     }
 }

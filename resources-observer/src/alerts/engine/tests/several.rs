@@ -88,3 +88,19 @@ fn a_tracker_that_was_killed_and_started_again_is_a_restart() {
     let (old, new) = (Tracker { until_s: 60, ..WEB }, Tracker { run: "b", from_s: 63, ..WEB });
     assert_eq!(raised("", &[old, new], 200), [(83, AlertKind::Restarted)]);
 }
+
+#[test]
+fn only_the_last_result_of_a_check_in_a_batch_raises_an_alert() {
+    for (states, expected) in [(["failed", "ok"], &[][..]), (["ok", "failed"], &["+check:shop"])] {
+        let mut world = world::World::new("", &["web: shop"]);
+        let mut message = Tracker { run: "r", period_s: 2, ..WEB }.message(62).unwrap();
+        for (sample, state) in message.earlier.iter_mut().chain([&mut message.newest]).zip(states) {
+            let read_ms = sample.analysis.timestamp_ms;
+            let item = json!({"name": "shop", "state": state, "read_ms": read_ms});
+            sample.lists.push(lists::list("check", [serde_json::from_value(item).unwrap()]));
+        }
+        let Stage { engine, alerts, .. } = &mut world.stage;
+        engine.evaluate_message(message, START_MS + 62 * SECOND_MS, alerts);
+        assert_eq!(world.take(), expected);
+    }
+}

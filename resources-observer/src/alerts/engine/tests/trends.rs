@@ -318,3 +318,36 @@ fn a_value_after_a_gap_counts_for_three_intervals_and_ten_seconds() {
     let timescale_s = resources_model::usual::Timescale::Minutes.seconds();
     assert_eq!(highest.round(), (100.0 * -(-190.0 / timescale_s).exp_m1()).round());
 }
+
+#[test]
+fn disabling_the_rule_ends_the_alert_of_an_unusual_metric_without_a_sample() {
+    let (_, mut stage) = unusual_minutes("cpu", "0s", [0.0, 2.0], 5, |_| Some(80.0));
+    stage.engine.set_rules(Rules::parse("r.toml", "").unwrap());
+    stage.tick(4 * MINUTE_MS);
+    assert_eq!(stage.take_ends(), episode(AlertKind::Unusual, EndReason::RuleRemoved));
+}
+
+#[test]
+fn the_alert_of_an_unusual_metric_ends_after_its_clear_hold() {
+    let mut stage =
+        Stage::new("default.unusual = { enabled = true, hold = '0s', clear_hold = '7m' }");
+    for minute in 0..60 {
+        let (at_ms, cpu) = (minute * MINUTE_MS, if minute < 5 { 30.0 } else { 1.0 });
+        let sample = sample("web", minute, at_ms, cpu);
+        stage.observe(&Analysis { interval_ms: Some(MINUTE_MS), ..sample }, at_ms);
+        let host = stage.engine.hosts.by_name.values_mut().next().unwrap();
+        host.set_bands("cpu", [Some(0.0..=20.0), None]);
+    }
+    let end = stage.alerts.iter().find(|alert| alert.state == AlertState::Cleared).unwrap();
+    assert_eq!(end.timestamp_ms - end.end_ms(), 7 * MINUTE_MS);
+}
+
+#[test]
+fn a_scripts_samples_do_not_end_the_alert_of_a_filling_disk() {
+    let mut stage = Stage::new("");
+    fill(&mut stage, 0..120, |hours| 74.0 + 4.0 * hours);
+    for minute in 120..180 {
+        stage.observe(&fields::script_sample(minute * 60, 1.0), minute * MINUTE_MS);
+    }
+    assert_eq!(stage.take_ends(), [(AlertKind::Filling, None)]);
+}

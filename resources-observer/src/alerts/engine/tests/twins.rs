@@ -161,3 +161,27 @@ fn an_adopted_alert_stays_until_twins_that_send_rarely_are_found_again() {
     send(&mut stage, 5..20);
     assert_eq!(stage.take(), []);
 }
+
+#[test]
+fn a_disk_alert_has_the_growth_of_a_twins_disk_only_if_that_is_fuller() {
+    let growth = |twin_percentage: u32| {
+        let mut stage = Stage::new("default.disk = { raise = 90, hold = '5s' }");
+        play(&mut stage, 0..40, |second| {
+            let with_disk = |run, total_bytes: u32, percentage: u32| {
+                let percentage = if second < 30 { 80 } else { percentage };
+                let used_bytes = total_bytes / 100 * percentage;
+                let mut fields = usage(&[("disk:/", percentage.into())]);
+                fields["disks"] = json!([
+                    {"mount_point": "/", "total_bytes": total_bytes, "used_bytes": used_bytes},
+                ]);
+                of_run(run, second, 0, 900, &fields)
+            };
+            vec![with_disk("a", 1_000_000_000, 95), with_disk("b", 2_000_000_000, twin_percentage)]
+        });
+        let alert = stage.alerts.iter().find(|alert| alert.kind == AlertKind::Level).unwrap();
+        alert.details.as_ref().unwrap().growth_bytes_per_hour.unwrap()
+    };
+    let [emptier, equal, fuller] = [94, 95, 96].map(growth);
+    assert_eq!(equal, emptier);
+    assert!(fuller > 2.0 * equal, "{fuller} {equal}");
+}

@@ -199,3 +199,13 @@ fn a_silence_that_was_over_holds_back_no_alert_that_is_read_after_it() {
     replay(&mut stage, "a", cleared());
     assert_eq!(stage.calls(), ["one a", "one a Recovered"]);
 }
+
+#[test]
+fn a_first_start_sends_none_of_the_older_alerts_in_the_stream() {
+    let mut stage = Stage::new("");
+    stage.now_ms = STARTED_MS;
+    stage.notifier = Notifier::open(config(RULES), &Location::Memory, STARTED_MS).unwrap();
+    replay(&mut stage, "a", json!({}));
+    replay(&mut stage, "a", cleared());
+    assert_eq!(stage.calls(), NONE);
+}

@@ -448,3 +448,16 @@ fn the_first_channel_gets_the_open_alerts_even_if_it_takes_no_ends() {
     stage.restart(&channel("once", "webhook", "state=raised"));
     assert_eq!(stage.calls(), ["once a"]);
 }
+
+#[test]
+fn an_alert_from_a_lost_state_is_cleared_while_the_hub_has_another_problem() {
+    let mut notifier = Notifier::open(config(""), &Location::Memory, 100).unwrap();
+    let disk =
+        json!({"host": Alert::PIPELINE, "resource": AlertMessage::HUB_DISK, "kind": "failed"});
+    notifier.receive_direct((alert("reactions-lost", 50, disk), None), 200);
+    notifier.evaluate_storage(None, &[FallbackReason::Damaged("damaged".into())], 200);
+    notifier.clear_orphans(200);
+    let active = notifier.triage.episodes.all_current();
+    let resources = Vec::from_iter(active.iter().map(|alert| alert.resource.as_deref()));
+    assert_eq!(resources, [Some(AlertMessage::HUB_DATABASE)]);
+}

@@ -340,3 +340,29 @@ fn a_notifier_whose_file_is_damaged_says_so() {
     std::fs::write(&path, [7; 4_096]).unwrap();
     assert!(matches!(open(&path, RULES).displaced(), Some(FallbackReason::Damaged(_))));
 }
+
+#[test]
+fn a_silenced_alert_from_the_engine_is_stored_at_once() {
+    let mut stage = Stage::new(RULES);
+    stage.notifier.receive(&silence(MINUTE_MS), 1);
+    writes(&mut stage);
+    stage.raise("a");
+    stage.restart(RULES);
+    assert_eq!(stage.calls_after(MINUTE_MS), ["one a", "other a"]);
+}
+
+#[cfg(feature = "test-support")]
+#[test]
+fn an_alert_is_in_flight_until_every_channel_has_responded() {
+    let mut stage = Stage::new(RULES);
+    stage.raise("a");
+    assert!(!stage.notifier.has_in_flight());
+    stage.notifier.tick(1);
+    let outgoing = stage.notifier.take_notifications();
+    assert_eq!(outgoing.len(), 2);
+    for (receiver, sent) in outgoing {
+        assert!(stage.notifier.has_in_flight());
+        stage.notifier.record_settled(receiver, &sent.notification.id, None, 1);
+    }
+    assert!(!stage.notifier.has_in_flight());
+}
