@@ -78,13 +78,14 @@ impl CertificateAuthority {
     /// it open.
     ///
     /// A CA that is not valid now was made under a wrong clock. Its certificate is then signed again
-    /// for a longer period. Key and name stay, so clients with the old certificate keep working.
+    /// for a longer period, and a damaged one is signed again too. Key and name stay, so clients with
+    /// the old certificate keep working.
     pub(crate) fn open(dir: &Path) -> Result<Self, Failure> {
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
         let lock = lock(&dir.join(LOCK))?;
         let key = key(&dir.join(CA_KEY_FILE), 0o600)?;
         let path = dir.join(CA_FILE);
-        let stored = read(&path)?;
+        let stored = read(&path)?.filter(|pem| validity_of(pem).is_some());
         let wrong_ms = stored.as_deref().and_then(validity_of).filter(|it| !it.contains(&now_ms()));
         let mut params = params(Vec::new(), CA_VALIDITY_MS, wrong_ms.clone())?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));

@@ -67,24 +67,28 @@ fn chain_validity_ms(pem: &[u8]) -> Option<Range<u64>> {
 /// Checks the validity of `file`, normally [`HUB_CERTIFICATE`], and of the dashboard's and the CA's
 /// certificates beside it. Does nothing on a host that has issued no certificates.
 pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) {
-    let read = |file: &Path| chain_validity_ms(&std::fs::read(file).ok()?);
-    let Some(validity_ms) = read(file) else {
-        if file.parent().is_some_and(Path::exists) {
-            let text = format!("{} is missing, unreadable or damaged", file.display());
-            findings.warning("certificate", text, &format!("run this as root, or {RENEW}"));
-        }
-        return;
-    };
+    let Some(validity_ms) = read_hub_file(file, findings) else { return };
     check_validity("the hub's certificate for other hosts", validity_ms, now_ms, findings);
+    let Some(tls_dir) = file.ancestors().nth(2) else { return };
     for (name, path) in [
-        ("the hub's certificate for the dashboard", "../page/certificate.pem"),
-        ("the certificate of the hub's CA", "../authority.pem"),
+        ("the hub's certificate for the dashboard", "page/certificate.pem"),
+        ("the certificate of the hub's CA", "authority.pem"),
     ] {
-        if let Some(wrong_ms) = read(&file.with_file_name(path)).filter(|it| !it.contains(&now_ms))
-        {
+        let validity_ms = read_hub_file(&tls_dir.join(path), findings);
+        if let Some(wrong_ms) = validity_ms.filter(|it| !it.contains(&now_ms)) {
             check_validity(name, wrong_ms, now_ms, findings);
         }
     }
+}
+
+/// Reads when a certificate of the hub is valid. Warns if that fails although its directory exists.
+fn read_hub_file(file: &Path, findings: &mut Findings) -> Option<Range<u64>> {
+    let validity_ms = std::fs::read(file).ok().and_then(|pem| chain_validity_ms(&pem));
+    if validity_ms.is_none() && file.parent().is_some_and(Path::exists) {
+        let text = format!("{} is missing, unreadable or damaged", file.display());
+        findings.warning("certificate", text, &format!("run this as root, or {RENEW}"));
+    }
+    validity_ms
 }
 
 /// Checks the expiry of the certificate that the broker presents.

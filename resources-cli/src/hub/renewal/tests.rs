@@ -1,5 +1,7 @@
 use std::fs;
 
+use resources_service::trust::validities_ms;
+
 use super::super::certificate_authority::is_valid_for;
 use super::super::record::RecordEditor;
 use super::*;
@@ -36,6 +38,25 @@ fn the_list_for_the_observer_follows_the_certificates() {
     fs::remove_file(tls.join("issued.pem")).unwrap();
     assert!(renew(&tls, Renew::Due).unwrap().is_empty());
     assert_eq!(text("issued.pem"), text("broker/certificate.pem"));
+}
+
+#[test]
+fn the_daily_renewal_replaces_a_damaged_certificate_and_keeps_its_key() {
+    let dir = tempfile::tempdir().unwrap();
+    let tls = dir.path().join("tls");
+    let read = |name| fs::read(tls.join(name)).unwrap();
+    renew(&tls, Renew::Due).unwrap();
+    for (certificate, key) in
+        [("broker/certificate.pem", "broker/key.pem"), ("authority.pem", "authority-key.pem")]
+    {
+        for damaged in [&read(certificate)[..100], b""] {
+            let key_before = read(key);
+            fs::write(tls.join(certificate), damaged).unwrap();
+            renew(&tls, Renew::Due).unwrap();
+            assert_eq!(validities_ms(&read(certificate)).count(), 1, "{certificate}");
+            assert!(read(key) == key_before, "{key} has changed");
+        }
+    }
 }
 
 #[test]

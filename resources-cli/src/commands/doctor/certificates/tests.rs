@@ -32,21 +32,40 @@ fn on_a_hub_the_certificate_for_other_hosts_is_checked() {
     let made = rcgen::generate_simple_self_signed(["hub".to_owned()]).unwrap();
     std::fs::write(&file, made.cert.pem()).unwrap();
     check_hub_file(&file, u64::MAX, &mut findings);
-    let [finding] = findings.all() else { panic!("{findings:?}") };
+    let [finding, authority] = findings.all() else { panic!("{findings:?}") };
     assert!(finding.status == Status::Wrong && finding.text.contains("hub"), "{finding:?}");
+    assert!(authority.text.contains("authority.pem is missing"), "{authority:?}");
 }
 
-#[test]
-fn each_certificate_of_a_hub_that_begins_in_the_future_is_named() {
-    let dir = tempfile::tempdir().unwrap();
+fn write_hub_files(dir: &Path) -> [std::path::PathBuf; 3] {
     let files = ["broker/certificate.pem", "page/certificate.pem", "authority.pem"];
-    let files = files.map(|file| dir.path().join(file));
+    let files = files.map(|file| dir.join(file));
     for file in &files {
         std::fs::create_dir_all(file.parent().unwrap()).unwrap();
         // It is valid from 1975.
         let made = rcgen::generate_simple_self_signed(["hub".to_owned()]).unwrap();
         std::fs::write(file, made.cert.pem()).unwrap();
     }
+    files
+}
+
+#[test]
+fn each_damaged_certificate_of_a_hub_is_named() {
+    let dir = tempfile::tempdir().unwrap();
+    for damaged in write_hub_files(dir.path()) {
+        let [broker, ..] = write_hub_files(dir.path());
+        std::fs::write(&damaged, "").unwrap();
+        let mut findings = Findings::default();
+        check_hub_file(&broker, 1_800_000_000_000, &mut findings);
+        let text = format!("{} is missing, unreadable or damaged", damaged.display());
+        assert!(findings.has(|it| it.status == Status::Warning && it.text == text), "{findings:?}");
+    }
+}
+
+#[test]
+fn each_certificate_of_a_hub_that_begins_in_the_future_is_named() {
+    let dir = tempfile::tempdir().unwrap();
+    let files = write_hub_files(dir.path());
     let mut findings = Findings::default();
     check_hub_file(&files[0], 0, &mut findings);
     assert_eq!(findings.all().len(), 3);
