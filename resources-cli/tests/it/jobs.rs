@@ -49,7 +49,7 @@ impl Hub {
             .expect("all programs are built, as by `cargo build --workspace`")
     }
 
-    fn web_spans(&self) -> [&str; 6] {
+    fn web_flags(&self) -> [&str; 6] {
         ["--history", "history.sqlite", "--listen", &self.address, "--status-listen", &self.public]
     }
 
@@ -82,15 +82,15 @@ impl Hub {
 
 async fn no_confirmed_ping_is_lost_when_a_part_dies(mut broker: Broker) {
     let hub = Hub::new();
-    let web = |broker: &Broker| hub.start("resources-web", &broker.with(&hub.web_spans()));
+    let web = |broker: &Broker| hub.start("resources-web", &broker.with(&hub.web_flags()));
     let observer =
         |broker: &Broker| hub.start("resources-observer", &broker.with(&["--rules", "rules.toml"]));
-    let (mut server, mut judge) = (web(&broker), observer(&broker));
+    let (mut server, mut first_observer) = (web(&broker), observer(&broker));
     hub.ping("").await;
     hub.until_verdict("backup", "up").await;
     hub.until_alert("no ping within").await;
 
-    judge.kill().await.expect("it ends");
+    first_observer.kill().await.expect("it ends");
     hub.ping("/start").await;
     hub.ping("/3").await;
     server.kill().await.expect("it ends");
@@ -107,7 +107,7 @@ async fn no_confirmed_ping_is_lost_when_a_part_dies(mut broker: Broker) {
 #[tokio::test]
 async fn a_hub_without_a_broker_has_stored_a_ping_when_it_responds() {
     let hub = Hub::new();
-    let arguments = [&["up", "--rules", "rules.toml"], &hub.web_spans()[..]].concat();
+    let arguments = [&["up", "--rules", "rules.toml"], &hub.web_flags()[..]].concat();
     let mut up = hub.start("resources", &arguments);
     hub.until_verdict("backup", "unknown").await;
     let status = async |path: &str| get(&hub.public, path).await.expect("an answer").0;
@@ -128,4 +128,22 @@ async fn a_hub_without_a_broker_has_stored_a_ping_when_it_responds() {
     let settings = hub.json("settings/rules").await.to_string();
     let log = std::fs::read_to_string(hub.dir.path().join("log")).expect("its log");
     assert!(settings.contains("backup") && !settings.contains(TOKEN) && !log.contains(TOKEN));
+}
+
+#[tokio::test]
+async fn a_job_on_another_hub_notices_when_the_heartbeat_stops() {
+    let start = |hub: &Hub, rules: String| {
+        std::fs::write(hub.dir.path().join("rules.toml"), rules).expect("a file");
+        hub.start("resources", &[&["up", "--rules", "rules.toml"], &hub.web_flags()[..]].concat())
+    };
+    let (receiver, sender) = (Hub::new(), Hub::new());
+    let _receiving =
+        start(&receiver, format!("job.hub = {{ token = '{TOKEN}', every = '1s', grace = '2s' }}"));
+    let url = format!("http://{}/ping/{TOKEN}", receiver.public);
+    let mut sending = start(&sender, format!("heartbeat = {{ url = '{url}', every = '1s' }}"));
+    receiver.until_verdict("hub", "up").await;
+
+    sending.kill().await.expect("it ends");
+    receiver.until_verdict("hub", "down").await;
+    receiver.until_alert("no ping within").await;
 }
