@@ -37,7 +37,7 @@ use self::truth::Truth;
 use crate::coverage::Coverage;
 use crate::story::{Channel, EventKind, time_text};
 use crate::transcript::{Listed, Transcript};
-use crate::world::World;
+use crate::world::{State, World};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Violation {
@@ -185,6 +185,11 @@ impl Oracle<'_> {
             .events
             .iter()
             .any(|it| is_it(it.kind) && it.at <= time.end && time.start <= it.end())
+    }
+
+    /// Whether `holds` is true of the world at some moment of `time`.
+    fn is_ever(&self, time: &Range<u64>, holds: impl Fn(&State) -> bool) -> bool {
+        truth::touches(&self.world.spans(holds), time)
     }
 
     fn has_wrong_clock(&self, time: &Range<u64>) -> bool {

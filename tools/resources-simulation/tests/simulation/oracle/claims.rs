@@ -7,11 +7,44 @@ use resources_model::contract::{AlertKind, EndReason};
 use super::subject::Subject;
 use super::truth::touches;
 use super::{Findings, Oracle, subject_of_entry};
-use crate::story::{Channel, EventKind, HOUR};
+use crate::story::{Channel, EventKind, HOUR, MINUTE};
 
 /// For how long an episode of the subject's problem is remembered.
 pub(super) const fn memory(subject: Subject) -> u64 {
     if subject.is_outage() { 26 * HOUR } else { 7 * 26 * HOUR }
+}
+
+/// Whether the subject's problem may be in its third or a later episode at `time`.
+pub(super) fn may_recur(oracle: &Oracle<'_>, subject: Subject, time: u64) -> bool {
+    count_episodes(oracle, subject, first_episode(oracle, subject, time), time) >= 3
+}
+
+/// The start of the oldest episode that the hub may remember at `time`.
+fn first_episode(oracle: &Oracle<'_>, subject: Subject, time: u64) -> u64 {
+    oracle.truths[&subject].episodes(time, memory(subject)).last().map_or(time, |it| it.start)
+}
+
+/// How often the subject's problem may have begun from `since` to `time`.
+fn count_episodes(oracle: &Oracle<'_>, subject: Subject, since: u64, time: u64) -> usize {
+    let problems = oracle.truths[&subject].problems.iter();
+    // A container or site may work for a moment while it is starting, and then fail again.
+    let boots = oracle.world.events.iter().filter(|it| {
+        subject.is_served() && it.kind.booting_host().is_some() && (since..time).contains(&it.end())
+    });
+    problems.filter(|it| (since..=time).contains(&it.start)).count() + boots.count()
+}
+
+/// How long the episode at `time` must last at least, before it notifies of its length. `None` if
+/// the problem neither recurs nor has had a break.
+pub(super) fn long_episode(oracle: &Oracle<'_>, subject: Subject, time: u64) -> Option<u64> {
+    let truth = &oracle.truths[&subject];
+    if !may_recur(oracle, subject, time) {
+        let has_break = count_episodes(oracle, subject, truth.believed_since(time), time) > 1;
+        return (subject.is_outage() && has_break).then_some(9 * MINUTE);
+    }
+    let since = first_episode(oracle, subject, time);
+    let may_be_rare = since + 2 * HOUR <= time || oracle.has_wrong_clock(&(since..time));
+    Some(if subject.is_outage() && may_be_rare { MINUTE } else { 9 * MINUTE })
 }
 
 pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
@@ -30,16 +63,7 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     recurring.sort();
     recurring.dedup_by_key(|(id, ..)| *id);
     for (_, at, subject) in recurring {
-        let truth = &oracle.truths[&subject];
-        // A container or site may work for a moment while it is starting, and then fail again.
-        let episodes = truth.episodes(at, memory(subject));
-        let since = episodes.last().map_or(at, |first| first.start);
-        let boots = oracle.world.events.iter().filter(|it| {
-            subject.is_served()
-                && it.kind.booting_host().is_some()
-                && (since..at).contains(&it.end())
-        });
-        let holds = episodes.len() + boots.count() >= 3;
+        let holds = may_recur(oracle, subject, at);
         let may_flap =
             matches!(subject, Subject::Clock(_)) && super::once::is_disturbed(oracle, subject, at);
         findings.require_unless(
@@ -56,7 +80,7 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     {
         let (subject, at) = (message.subject, message.at);
         let truth = &oracle.truths[&subject];
-        let time = truth.episodes(at, memory(subject)).last().map_or(at, |first| first.start)..at;
+        let time = first_episode(oracle, subject, at)..at;
         let is_renamed =
             oracle.happens(&time, |it| Some(it) == subject.host().map(EventKind::Rename));
         let has_successor = match (subject, message.alert.kind) {

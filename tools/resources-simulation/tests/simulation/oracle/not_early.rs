@@ -110,14 +110,14 @@ fn check_repeat(
             excuse.or((subject == Subject::Pipeline).then_some("its cause may have changed"));
         findings.require_unless(excuse, "2: no reminder is sent early", is_due, made_at, subject);
     } else if let Some(lasted_ms) = progress.lasted_ms {
-        let shortest = if subject.is_outage() { MINUTE } else { 9 * MINUTE };
+        let shortest = super::claims::long_episode(oracle, subject, made_at);
         // A host that fails while the broker is down counts as offline since before that.
         let outages = world.spans(|state| !state.runs(Component::Broker));
         let unheard = outages.iter().find(|it| (it.start..it.end + MINUTE).contains(&since));
         let since =
             unheard.filter(|_| matches!(subject, Subject::Offline(_))).map_or(since, |it| it.start);
-        let is_long =
-            (shortest..=made_at - since + 2 * subject.resolution()).contains(&(lasted_ms / 1_000));
+        let longest = made_at - since + 2 * subject.resolution();
+        let is_long = shortest.is_some_and(|it| (it..=longest).contains(&(lasted_ms / 1_000)));
         findings.require_unless(
             excuse,
             "2: only a long episode notifies of its length",
@@ -138,7 +138,7 @@ fn check_repeat(
             }
             _ => false,
         };
-        let is_flapping = touches(&truth.flapping, &(made_at..made_at));
+        let is_flapping = !subject.is_outage() && touches(&truth.flapping, &(made_at..made_at));
         findings.require_unless(
             is_flapping.then_some("a flapping value now stays high"),
             "2: only a problem that is worse is reported as worse",
@@ -163,8 +163,7 @@ fn check_end(
     let recurrence =
         alert.progress().recurrence.filter(|it| it.episodes >= 3 && it.ended_ms.is_some());
     let clear_hold = if recurrence.is_some() { 2 * HOUR } else { subject.clear_hold() };
-    // The simulated checks run rarely while nothing happens, which ends a recurring alert early.
-    if clear_hold == 0 || truth.present.is_empty() || matches!(subject, Subject::Check(_)) {
+    if clear_hold == 0 || truth.present.is_empty() {
         return;
     }
     // A problem does not restart the clear hold unless the hub sees it. Between the episodes of a
@@ -189,11 +188,17 @@ fn check_end(
     let episodes = if recurrence.is_some() { truth.episodes(made_at, 2 * HOUR) } else { vec![] };
     let first = episodes.last().map_or(since, |episode| episode.start.min(since));
     let recent = made_at - subject.clearing_time()..made_at;
-    let is_raised = |it| subject.host().is_some_and(|host| it == EventKind::RaiseThreshold(host));
-    let has_backlog = touches(&world.spans(|state| !subject.is_visible(state)), &recent);
+    let mut backlogs = world.spans(|state| !subject.is_visible(state));
+    backlogs.retain(|it| it.start <= recent.end && recent.start < it.end);
+    let has_new_threshold = |backlog: &Range<u64>| {
+        world.events.iter().any(|it| {
+            matches!(subject, Subject::Cpu(host) if it.kind == EventKind::RaiseThreshold(host))
+                && (backlog.start..=backlog.end).contains(&it.at)
+        })
+    };
     let excuse = first_excuse([
         (oracle.has_wrong_clock(&(first..message.at)), WRONG_CLOCK),
-        (has_backlog && oracle.happens(&recent, is_raised), "a backlog meets a later threshold"),
+        (backlogs.iter().any(has_new_threshold), "a backlog meets a later threshold"),
     ]);
     let holds = ends.into_iter().any(is_calm);
     findings.require_unless(

@@ -33,14 +33,16 @@ fn check_acknowledgements(oracle: &Oracle<'_>, notified: &[Notified<'_>], findin
         };
         // A recurring problem whose episode becomes long counts as worse, which ends the
         // acknowledgement.
-        let has_recurred = truth.problems.iter().any(|problem| problem.start < same.start);
-        let is_long = |lasted_ms: Option<u64>| has_recurred && lasted_ms.is_some();
+        let is_long = |lasted_ms: Option<u64>, time| {
+            let shortest = super::claims::long_episode(oracle, subject, time);
+            shortest.is_some_and(|it| lasted_ms >= Some(it * 1_000))
+        };
         let changes = transcript.dashboards.iter().map(|(time, _)| time + PROPAGATION_DELAY);
         for time in changes.chain([at + PROPAGATION_DELAY, same.end - 1]) {
             let is_kept = transcript.dashboard(time).iter().any(|it| {
                 it.id == entry.id
                     && (it.acknowledged.is_some()
-                        || is_long(it.progress.and_then(|it| it.lasted_ms)))
+                        || is_long(it.progress.and_then(|it| it.lasted_ms), time))
             });
             if (at + PROPAGATION_DELAY..same.end).contains(&time)
                 && covers(&shown, &(time - PROPAGATION_DELAY..time))
@@ -64,7 +66,7 @@ fn check_acknowledgements(oracle: &Oracle<'_>, notified: &[Notified<'_>], findin
             let made_at = world.time_of(alert.timestamp_ms, *time);
             if (at + PROPAGATION_DELAY..same.end).contains(&made_at) {
                 let excuse = is_lost(oracle, *at, made_at).then_some(LOST);
-                let holds = !is_reminder || is_long(alert.progress().lasted_ms);
+                let holds = !is_reminder || is_long(alert.progress().lasted_ms, made_at);
                 findings.require_unless(
                     excuse,
                     "4: an acknowledged alert sends no reminder",

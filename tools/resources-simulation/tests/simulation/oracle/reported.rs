@@ -155,40 +155,38 @@ fn check_channel(
     if channel != Channel::Phone {
         return;
     }
-    let mut restarts = oracle.notified(channel);
-    restarts.retain(
-        |it| matches!(subject, Subject::Offline(host) if it.subject == Subject::Restart(host)),
-    );
     for problem in lasting(oracle, subject, raising_time(subject) + delivery) {
         let due = dues.iter().map(|it| it.start).find(|due| problem.contains(due));
+        if due.is_none() {
+            check_power_cut(oracle, subject, &problem, findings);
+        }
         let late = || due_after_backlog(oracle, subject, &problem);
-        let restarts = if due.is_none() && ends_with_boot(oracle, subject, &problem) {
-            &*restarts
-        } else {
-            &[]
-        };
         let (due, excuse) = due.map_or_else(late, |due| (due, None));
-        let is_told = |it: &Notified<'_>| {
-            (problem.start..=due).contains(&it.at) && it.listed.alert.state == AlertState::Raised
+        // An alert that has stayed open is enough for a later episode, so that is no delivery.
+        let rule = match super::claims::may_recur(oracle, subject, problem.start) {
+            true => "1: the phone knows of a problem that recurs",
+            false => DELIVERED,
         };
-        let is_known = [notified, restarts].into_iter().any(|notified| {
-            notified.iter().any(is_told)
-                || [problem.start, due].iter().any(|it| !open_ids(notified, *it).is_empty())
-        });
-        findings.require_unless(excuse, DELIVERED, is_known, due, subject);
+        findings.require_unless(excuse, rule, is_known(notified, problem.start, due), due, subject);
     }
+}
+
+/// Whether a channel knows of a problem at some time from `start` to `due`.
+fn is_known(notified: &[Notified<'_>], start: u64, due: u64) -> bool {
+    let is_told = |it: &Notified<'_>| {
+        (start..=due).contains(&it.at) && it.listed.alert.state == AlertState::Raised
+    };
+    notified.iter().any(is_told)
+        || [start, due].iter().any(|it| !open_ids(notified, *it).is_empty())
 }
 
 /// The problems of `subject` that last for `length` while nobody has muted them. Nothing on a host
 /// has a problem while that host is off. That the hub itself is off is left to its heartbeat.
 fn lasting(oracle: &Oracle<'_>, subject: Subject, length: u64) -> Spans {
     let host = match subject {
-        // The checker runs on the hub too.
-        Subject::Offline(Host::Hub)
-        | Subject::Pipeline
-        | Subject::Pings
-        | Subject::HubDisk
-        | Subject::Check(_) => Some(Host::Hub),
+        Subject::Offline(Host::Hub) | Subject::Pipeline | Subject::Pings | Subject::HubDisk => {
+            Some(Host::Hub)
+        }
         Subject::Offline(_) => None,
         _ => subject.host(),
     };
@@ -202,37 +200,46 @@ fn lasting(oracle: &Oracle<'_>, subject: Subject, length: u64) -> Spans {
     present
 }
 
-/// Whether `problem` is the absence of a host that has lost power with the hub. The hub cannot see
-/// that absence, but it must report the restart.
-fn ends_with_boot(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>) -> bool {
-    let Subject::Offline(host) = subject else { return false };
+/// The hub cannot see the absence of a host that has lost power with it. If `problem` is such an
+/// absence, checks that the phone learns at least of the restart.
+fn check_power_cut(
+    oracle: &Oracle<'_>,
+    subject: Subject,
+    problem: &Range<u64>,
+    findings: &mut Findings,
+) {
+    let Subject::Offline(host) = subject else { return };
     let (world, before) = (oracle.world, problem.start - 3 * MINUTE..problem.start - 1);
-    let is_known = |state: &State| {
+    let is_seen = |state: &State| {
         subject.is_visible(state) && state.host(host).is_online() && !state.host(host).is_starting
     };
     let back = problem.end..problem.end + 2 * MINUTE;
-    world.at(problem.end).host(host).booted == Some(problem.end)
+    if world.at(problem.end).host(host).booted == Some(problem.end)
         && oracle.happens(problem, |it| it == EventKind::PowerCut)
-        && covers(&world.spans(is_known), &before)
+        && covers(&world.spans(is_seen), &before)
         && covers(&world.spans(|state| state.host(host).is_online()), &back)
+    {
+        let mut notified = oracle.notified(Channel::Phone);
+        notified.retain(|it| [subject, Subject::Restart(host)].contains(&it.subject));
+        let (due, excuse) = due_after_recovery(oracle, subject, problem);
+        let holds = is_known(&notified, problem.start, due);
+        findings.require_unless(excuse, "1: the phone learns of a power cut", holds, due, subject);
+    }
 }
 
 /// For a `problem` that need not be delivered while it lasts: when it must be delivered afterwards,
 /// and the excuse if it need not be at all. Samples wait for the observer and the analyzer, and
 /// notifications wait for a channel.
 fn due_after_backlog(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>) -> (u64, Excuse) {
-    let world = oracle.world;
-    let is_working = |state: &State| {
-        Component::ALL.iter().all(|it| *it == Component::Web || state.runs(*it))
-            && state.works(Channel::Phone)
-    };
-    let wait = RECOVERY + oracle.delivery_time(Channel::Phone) + subject.resolution();
-    let due = after(&world.spans(is_working), problem.end, wait).unwrap_or(world.span.end);
-    let (until_due, around) = (problem.start..due, problem.start - RECOVERY..problem.end - 1);
-    let during =
-        |time: &Range<u64>, holds: &dyn Fn(&State) -> bool| touches(&world.spans(holds), time);
+    let (due, undelivered) = due_after_recovery(oracle, subject, problem);
+    let is_raised = touches(&raised(subject, &windows(oracle, subject)), problem);
+    (due, why_unnoticed(oracle, subject, problem).filter(|_| !is_raised).or(undelivered))
+}
+
+/// Why the hub may raise no alert about `problem`, not even afterwards.
+fn why_unnoticed(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>) -> Excuse {
+    let around = problem.start - RECOVERY..problem.end - 1;
     let has_samples = matches!(subject, Subject::Cpu(_) | Subject::Disk(_) | Subject::Container(_));
-    let has_trace = ends_with_boot(oracle, subject, problem);
     // Once a metric has been sent for its hold time, later samples do not matter.
     let sending = if has_samples {
         around.start..problem.start + raising_time(subject)
@@ -245,37 +252,49 @@ fn due_after_backlog(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>
         is_offline || (subject != Subject::Pipeline && !state.runs(Component::Broker))
     };
     let is_blind = |state: &State| !subject.is_visible(state) || state.is_stall_ambiguous;
+    let lacks_list = |state: &State| {
+        matches!(subject, Subject::Container(_)) && state.host(Host::Nas).lacks_containers
+    };
+    first_excuse([
+        (oracle.is_ever(&sending, |state| state.host(Host::Hub).is_off), "the hub has no power"),
+        (oracle.is_ever(&sending, cannot_send), "the broker is down, or the host cannot send"),
+        (
+            oracle.is_ever(&around, |state| subject.may_wait(state) || lacks_list(state)),
+            "its parent is down, or a host has just booted",
+        ),
+        (oracle.is_ever(&sending, |state| state.has_stepped), "the hub's clock has just jumped"),
+        (!has_samples && oracle.is_ever(&around, is_blind), "it is over when the hub works again"),
+    ])
+}
+
+/// When an alert about `problem` is due once the problem is over and the hub works, and the excuse
+/// if the alert may never reach the phone.
+fn due_after_recovery(
+    oracle: &Oracle<'_>,
+    subject: Subject,
+    problem: &Range<u64>,
+) -> (u64, Excuse) {
+    let world = oracle.world;
+    let is_working = |state: &State| {
+        Component::ALL.iter().all(|it| *it == Component::Web || state.runs(*it))
+            && state.works(Channel::Phone)
+    };
+    let wait = RECOVERY + oracle.delivery_time(Channel::Phone) + subject.resolution();
+    let due = after(&world.spans(is_working), problem.end, wait).unwrap_or(world.span.end);
+    let until_due = problem.start..due;
     let is_held = |state: &State| {
         subject.is_muted(state) || subject.is_suspended(state) || !subject.is_watched(state)
     };
     let is_lossy = |kind: EventKind| kind.sets_state_back() || kind == EventKind::BrokerLosesData;
-    let lacks_list = |state: &State| {
-        matches!(subject, Subject::Container(_)) && state.host(Host::Nas).lacks_containers
-    };
     let excuse = first_excuse([
+        (oracle.is_ever(&until_due, is_held), "it is muted before it can be delivered"),
         (
-            !has_trace && during(&sending, &cannot_send),
-            "the broker is down, or the host cannot send",
-        ),
-        (
-            !has_trace && during(&around, &|state| subject.may_wait(state) || lacks_list(state)),
-            "its parent is down, or a host has just booted",
-        ),
-        (
-            !has_trace && during(&sending, &|state| state.has_stepped),
-            "the hub's clock has just jumped",
-        ),
-        (
-            !has_samples && !has_trace && during(&around, &is_blind),
-            "it has no samples that could wait for the hub",
-        ),
-        (during(&until_due, &is_held), "it is muted before it can be delivered"),
-        (
-            during(&(problem.start - REFUSED_RETRY..due), &|state| state.channel_refuses[0]),
+            oracle.is_ever(&(problem.start - REFUSED_RETRY..due), |state| state.channel_refuses[0]),
             "the phone refuses it",
         ),
         (
-            due > problem.start + HOUR && during(&until_due, &|state| !state.works(Channel::Phone)),
+            due > problem.start + HOUR
+                && oracle.is_ever(&until_due, |state| !state.works(Channel::Phone)),
             "the phone fails for longer than retry_for",
         ),
         (oracle.happens(&until_due, is_lossy), "the hub loses data before it can be delivered"),

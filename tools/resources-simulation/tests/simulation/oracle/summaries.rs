@@ -99,11 +99,11 @@ fn check_downtime(
     let unwatched = length_within(&truth.unbroken, period) - length_within(&truth.possible, period);
     // A host may have been last seen before an outage of the broker, or before samples that the
     // broker has lost.
-    let loses_data = oracle.happens(period, |it| it == EventKind::BrokerLosesData);
-    let is_unheard = |state: &State| {
-        !state.runs(Component::Broker) || (loses_data && !subject.is_visible(state))
-    };
-    let unheard = length_within(&world.spans(is_unheard), period);
+    let mut unheard = world.spans(|state| !subject.is_visible(state));
+    unheard.retain(|it| oracle.happens(it, |it| it == EventKind::BrokerLosesData));
+    unheard.extend(world.spans(|state| !state.runs(Component::Broker)));
+    unheard.retain(|it| touches(&truth.unbroken, &(it.start..it.end + MINUTE)));
+    let unheard = length_within(&unheard, period);
     let longest = length_within(&truth.believed, period) + unwatched + unheard + margin;
     if margin == 0 && reported == 0 {
         return;

@@ -124,8 +124,6 @@ fn excuse(
         }
         (Edge::End, _) => real - tolerance..real + hold,
     };
-    let during =
-        |time: &Range<u64>, holds: &dyn Fn(&State) -> bool| touches(&world.spans(holds), time);
     let is_unsent = |state: &State| match subject {
         Subject::Pipeline | Subject::HubDisk => false,
         Subject::Job(_) => !state.runs(Component::Broker) || !state.runs(Component::Web),
@@ -171,17 +169,17 @@ fn excuse(
     };
     first_excuse([
         (world.events.iter().any(shifts_time), WRONG_CLOCK),
-        (during(&noticing, &is_unsent), "the samples or pings of that time do not arrive"),
+        (oracle.is_ever(&noticing, is_unsent), "the samples or pings of that time do not arrive"),
         (
-            is_about_hub && during(&noticing, &|state| !state.runs(Component::Observer)),
+            is_about_hub && oracle.is_ever(&noticing, |state| !state.runs(Component::Observer)),
             "the observer is down, and cannot watch the hub",
         ),
         (
-            during(&(noticing.start..real + tolerance), &is_uncertain)
+            oracle.is_ever(&(noticing.start..real + tolerance), is_uncertain)
                 || (subject.is_served()
                     && edge == Edge::End
                     && time < real
-                    && during(&(time..time), &is_uncertain)),
+                    && oracle.is_ever(&(time..time), is_uncertain)),
             "the story does not say exactly when",
         ),
         (
@@ -193,8 +191,8 @@ fn excuse(
             !is_offline && oracle.happens(&(real - 40..real + tolerance), restarts_tracker),
             "its tracker restarts just then",
         ),
-        (touches(&truth.flapping, &(real..real + 1)), "it is flapping"),
-        (during(&until_read, &|state| !subject.is_watched(state)), "its rule is turned off"),
+        (!subject.is_outage() && touches(&truth.flapping, &(real..real + 1)), "it is flapping"),
+        (oracle.is_ever(&until_read, |state| !subject.is_watched(state)), "its rule is turned off"),
         (
             oracle.happens(&until_read, |it| it == EventKind::BrokerLosesData),
             "the broker loses the samples",

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use super::subject::Subject;
-use crate::story::{Component, HOUR, MINUTE};
+use crate::story::{Component, EventKind, HOUR, Host, MINUTE};
 use crate::world::{FIRST_SAMPLE, World};
 
 pub(crate) type Spans = Vec<Range<u64>>;
@@ -29,6 +29,18 @@ pub(crate) fn touches(spans: &[Range<u64>], time: &Range<u64>) -> bool {
 
 pub(crate) fn length_within(spans: &[Range<u64>], time: &Range<u64>) -> u64 {
     spans.iter().map(|span| span.end.min(time.end).saturating_sub(span.start.max(time.start))).sum()
+}
+
+/// Whether `host` boots at `time`, and the hub has received no sample that announced its shutdown.
+fn boots_unannounced(world: &World, host: Host, time: u64) -> bool {
+    let sending = world
+        .spans(|state| state.host(host).is_online() && Subject::Offline(host).is_visible(state));
+    let is_announced = world.events.iter().any(|it| {
+        it.kind == EventKind::Reboot(host)
+            && it.end() == time
+            && covers(&sending, &(it.at - MINUTE..it.at - 1))
+    });
+    world.at(time).host(host).booted == Some(time) && !is_announced
 }
 
 #[derive(Debug)]
@@ -107,13 +119,8 @@ impl Truth {
         for span in &timed {
             let is_unseen = |last: &&mut Range<u64>| {
                 // A new tracker counts only once the former one is late.
-                let has_booted = match subject {
-                    Subject::Offline(host) => {
-                        world.at(last.end).host(host).booted == Some(last.end)
-                    }
-                    _ => false,
-                };
-                let samples = if has_booted { 3 } else { 1 };
+                let has_crashed = matches!(subject, Subject::Offline(host) if boots_unannounced(world, host, last.end));
+                let samples = if has_crashed { 3 } else { 1 };
                 last.end >= span.start
                     || after(&visible, last.end, samples * subject.resolution())
                         .is_none_or(|seen| seen >= span.start)
