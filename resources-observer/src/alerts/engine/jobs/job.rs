@@ -218,8 +218,9 @@ impl Job {
         if was_set_back {
             self.wait_from(now_ms, rule);
             (self.pings_ms, self.succeeded_ms, self.open) = Default::default();
-            self.alert.handle_clock_set_back(now_ms);
         }
+        // The last reminder may lie in the future although the last run does not.
+        self.alert.handle_clock_set_back(now_ms);
         was_set_back
     }
 
