@@ -30,10 +30,12 @@ impl Coverage {
         }
     }
 
-    /// In how many of its cases `rule` was binding, in percent and rounded down.
-    pub(crate) fn percentage(&self, rule: &str) -> u32 {
+    /// In how many of its cases `rule` was binding, in percent and rounded down. Cases with an
+    /// excuse in `ignored` are left out.
+    pub(crate) fn percentage(&self, rule: &str, ignored: &[&str]) -> u32 {
         let Some(Counts { binding, excuses }) = self.0.get(rule) else { return 0 };
-        binding * 100 / (binding + excuses.values().sum::<u32>())
+        let counted = excuses.iter().filter(|(excuse, _)| !ignored.contains(excuse));
+        binding * 100 / (binding + counted.map(|(_, count)| count).sum::<u32>()).max(1)
     }
 }
 
@@ -41,7 +43,7 @@ impl fmt::Display for Coverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "binding         excused")?;
         for (rule, Counts { binding, excuses }) in &self.0 {
-            writeln!(f, "{binding:>7} {:>3} %  {rule}", self.percentage(rule))?;
+            writeln!(f, "{binding:>7} {:>3} %  {rule}", self.percentage(rule, &[]))?;
             for (excuse, count) in excuses {
                 writeln!(f, "{count:>23}  {excuse}")?;
             }

@@ -77,7 +77,10 @@ fn search_for_violations() {
     println!("{coverage}\nThe guarantees held for {:.1} hub-years.", runs as f64 * 28.0 / 365.0);
     // Fewer stories vary too much for these shares to mean anything.
     if runs >= 100 {
-        assert!(coverage.percentage(oracle::DELIVERED) >= 90, "too many problems are excused");
-        assert!(coverage.percentage(oracle::TRUE_TIME) >= 60, "too many times are excused");
+        // No oracle can require a delivery from a hub without power.
+        let delivered = coverage.percentage(oracle::DELIVERED, &[oracle::NO_POWER]);
+        println!("While the hub had power, delivery was binding for {delivered} %.");
+        assert!(delivered >= 90, "too many problems are excused");
+        assert!(coverage.percentage(oracle::TRUE_TIME, &[]) >= 60, "too many times are excused");
     }
 }

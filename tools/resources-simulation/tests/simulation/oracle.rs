@@ -30,7 +30,7 @@ use std::ops::Range;
 use resources_history::alerts::AlertEntry;
 use resources_model::contract::{Alert, AlertMessage};
 
-pub(crate) use self::reported::DELIVERED;
+pub(crate) use self::reported::{DELIVERED, NO_POWER};
 use self::subject::Subject;
 pub(crate) use self::times::TRUE_TIME;
 use self::truth::Truth;

@@ -618,3 +618,33 @@ fn a_restore_does_not_make_a_short_outage_a_long_one() {
          day 1 03:36:14 for 282 s: pi crashes",
     );
 }
+
+#[test]
+fn a_job_keeps_its_reminders_after_the_clock_is_set_back() {
+    assert_holds(
+        "reminder = 600
+         day 1 03:00:00 for 300 s: the job backup fails
+         day 1 15:03:21 for 4405 s: the hub's clock is off by +5400 s",
+    );
+}
+
+#[test]
+fn an_incident_that_outlives_its_alert_is_resolved_later() {
+    assert_holds(
+        "day 1 23:46:12 for 787 s: gw reboots
+         day 2 00:00:25 for 1109 s: gw is marked as often switched off
+         day 2 00:02:20 for 787 s: gw reboots
+         day 2 00:16:14 for 787 s: gw reboots",
+    );
+}
+
+#[test]
+fn an_acknowledgement_that_the_broker_lost_unread_takes_effect_later() {
+    assert_holds(
+        "reminder = 600
+         day 1 13:23:40 for 2400 s: the disk of nas is at 92 %
+         day 1 13:31:40 for 180 s: the observer is killed
+         day 1 13:31:55 for 0 s: somebody acknowledges all alerts
+         day 1 13:33:00 for 21 s: the broker is down and loses its data",
+    );
+}

@@ -107,7 +107,9 @@ fn check_messages(oracle: &Oracle<'_>, channel: Channel, findings: &mut Findings
         for listed in &notification.alerts {
             let (alert, at) = (&listed.alert, notification.at);
             let episode = listed.stays_open.then(|| alert.episode_ms());
-            let reason = alert.end_reason().map(|reason| reason == EndReason::Replaced);
+            // An incident that outlives its alert gets a second end, which resolves it.
+            let reason =
+                alert.end_reason().map(|it| channel == Channel::Pager && it.resolves_incident());
             let key = (&alert.id, reason, alert.repeat, episode, listed.unacknowledged_ms);
             let first = sent.insert(key, (at, &notification.id));
             let is_restarted = first.is_some_and(|(first_at, first_id)| {

@@ -65,7 +65,10 @@ fn check_acknowledgements(oracle: &Oracle<'_>, notified: &[Notified<'_>], findin
                 || (alert.state == AlertState::Raised && alert.repeat > entry.repeat);
             let made_at = world.time_of(alert.timestamp_ms, *time);
             if (at + PROPAGATION_DELAY..same.end).contains(&made_at) {
-                let excuse = is_lost(oracle, *at, made_at).then_some(LOST);
+                let excuse = first_excuse([
+                    (is_lost(oracle, *at, made_at), LOST),
+                    (is_lost_unread(oracle, *at, made_at), LOST_UNREAD),
+                ]);
                 let holds = !is_reminder || is_long(alert.progress().lasted_ms, made_at);
                 findings.require_unless(
                     excuse,
@@ -80,6 +83,7 @@ fn check_acknowledgements(oracle: &Oracle<'_>, notified: &[Notified<'_>], findin
 }
 
 const LOST: &str = "it is in no backup, and the broker has lost it";
+const LOST_UNREAD: &str = "the broker has lost it before it was read";
 
 /// Whether what somebody did at `done_at` is gone from all copies by `time`.
 fn is_lost(oracle: &Oracle<'_>, done_at: u64, time: u64) -> bool {
@@ -150,10 +154,7 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], findings: &mut
                             subject.host().is_some_and(is_former),
                             "the observer does not know the host's new name yet",
                         ),
-                        (
-                            is_silence_lost(oracle, silence.start, made_at),
-                            "the broker has lost it before it was read",
-                        ),
+                        (is_lost_unread(oracle, silence.start, made_at), LOST_UNREAD),
                     ]);
                     let holds = is_released || has_waited;
                     findings.require_unless(
@@ -169,20 +170,20 @@ fn check_silences(oracle: &Oracle<'_>, notified: &[Notified<'_>], findings: &mut
     }
 }
 
-/// Whether the broker has lost the silence of `silenced_at` while the observer was down, and the
-/// observer has only just returned at `time`. The web server publishes the silence again only after
-/// the first message of the new stream.
-fn is_silence_lost(oracle: &Oracle<'_>, silenced_at: u64, time: u64) -> bool {
+/// Whether the broker has lost the acknowledgement or silence of `done_at` while the observer was
+/// down, and the observer has only just returned at `time`. The web server publishes both again
+/// only after the first message of the new stream.
+fn is_lost_unread(oracle: &Oracle<'_>, done_at: u64, time: u64) -> bool {
     let downtimes = oracle.world.spans(|state| !state.runs(Component::Observer));
     let mut losses = oracle
         .world
         .events
         .iter()
-        .filter(|it| it.kind == EventKind::BrokerLosesData && silenced_at <= it.at);
+        .filter(|it| it.kind == EventKind::BrokerLosesData && done_at <= it.at);
     losses.any(|loss| {
         downtimes.iter().any(|down| {
             down.contains(&loss.at)
-                && down.contains(&silenced_at)
+                && down.contains(&done_at)
                 && time < down.end + PROPAGATION_DELAY
         })
     })

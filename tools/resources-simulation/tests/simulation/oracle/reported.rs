@@ -13,6 +13,7 @@ use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
 use crate::world::{FIRST_SAMPLE, MISTAKEN_FOR_BACKLOG, State};
 
 pub(crate) const DELIVERED: &str = "1: a lasting, unmuted problem reaches the phone";
+pub(crate) const NO_POWER: &str = "the hub has no power";
 
 /// The extra time allowed after an outage of the hub or of a channel: the hub may wait for hosts to
 /// reconnect, and a channel for its next attempt.
@@ -256,7 +257,7 @@ fn why_unnoticed(oracle: &Oracle<'_>, subject: Subject, problem: &Range<u64>) ->
         matches!(subject, Subject::Container(_)) && state.host(Host::Nas).lacks_containers
     };
     first_excuse([
-        (oracle.is_ever(&sending, |state| state.host(Host::Hub).is_off), "the hub has no power"),
+        (oracle.is_ever(&sending, |state| state.host(Host::Hub).is_off), NO_POWER),
         (oracle.is_ever(&sending, cannot_send), "the broker is down, or the host cannot send"),
         (
             oracle.is_ever(&around, |state| subject.may_wait(state) || lacks_list(state)),
