@@ -648,3 +648,12 @@ fn an_acknowledgement_that_the_broker_lost_unread_takes_effect_later() {
          day 1 13:33:00 for 21 s: the broker is down and loses its data",
     );
 }
+
+#[test]
+fn a_host_that_is_removed_and_added_in_a_backlog_keeps_its_times() {
+    assert_holds(
+        "day 1 18:55:48 for 1197 s: the observer is killed
+         day 1 18:56:46 for 248 s: pi is removed
+         day 1 19:13:29 for 1066 s: pi crashes",
+    );
+}

@@ -113,6 +113,8 @@ impl Host {
             changed: self.changed,
             timestamp_ms: until_ms,
             received_ms: now_ms,
+            // If the host is added again, its first samples are dated from the removal.
+            backlog_ms: now_ms.saturating_sub(until_ms),
             ..Self::new(rules)
         };
         std::mem::replace(self, removed)
