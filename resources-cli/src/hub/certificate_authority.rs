@@ -24,7 +24,7 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
-use super::files::{cannot_read, cannot_write, lock, name, read, update, write};
+use super::files::{cannot_read, cannot_write, lock, name, read, read_lossy, update, write};
 
 /// The directory with the hub's CA and certificates. Other hub directories are found relative to
 /// it, so tests can move them all.
@@ -85,7 +85,7 @@ impl CertificateAuthority {
         let lock = lock(&dir.join(LOCK))?;
         let key = key(&dir.join(CA_KEY_FILE), 0o600)?;
         let path = dir.join(CA_FILE);
-        let stored = read(&path)?.filter(|pem| validity_of(pem).is_some());
+        let stored = read_lossy(&path)?.filter(|pem| validity_of(pem).is_some());
         let wrong_ms = stored.as_deref().and_then(validity_of).filter(|it| !it.contains(&now_ms()));
         let mut params = params(Vec::new(), CA_VALIDITY_MS, wrong_ms.clone())?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -151,7 +151,7 @@ impl Certificate {
     fn open(dir: PathBuf) -> Result<Self, Failure> {
         let names = read(&dir.join(NAMES_FILE))?.unwrap_or_default();
         let names = names.lines().map(str::trim).filter(|name| !name.is_empty());
-        let pem = read(&dir.join(CERTIFICATE_FILE))?.unwrap_or_default();
+        let pem = read_lossy(&dir.join(CERTIFICATE_FILE))?.unwrap_or_default();
         Ok(Self {
             names: names.map(str::to_owned).collect(),
             validity_ms: validity_of(&pem),
@@ -193,6 +193,13 @@ pub(crate) fn is_valid_for(pem: &[u8], name: &str) -> bool {
         verify_server_name(&certificate, &ServerName::try_from(name).ok()?).ok()
     };
     accepted().is_some()
+}
+
+/// The public key of the first certificate in `pem`. It identifies a CA, whose certificate may have
+/// been signed again.
+pub(crate) fn public_key(pem: &str) -> Option<Vec<u8>> {
+    let certificate = CertificateDer::from_pem_slice(pem.as_bytes()).ok()?;
+    Some(ParsedCertificate::try_from(&certificate).ok()?.subject_public_key_info().to_vec())
 }
 
 /// Loads all certificates in `dir`, sorted by name.

@@ -19,7 +19,16 @@ pub(crate) fn lock(path: &Path) -> Result<File, Failure> {
 
 /// Reads a text file. Returns `None` if it does not exist.
 pub(crate) fn read(path: &Path) -> Result<Option<String>, Failure> {
-    match fs::read_to_string(path) {
+    unless_missing(path, fs::read_to_string(path))
+}
+
+/// Like [`read`], for a file that is replaced if it is damaged. Invalid UTF-8 is no error.
+pub(crate) fn read_lossy(path: &Path) -> Result<Option<String>, Failure> {
+    unless_missing(path, fs::read(path).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()))
+}
+
+fn unless_missing(path: &Path, text: io::Result<String>) -> Result<Option<String>, Failure> {
+    match text {
         Ok(text) => Ok(Some(text)),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(cannot_read(path, &error)),
@@ -43,7 +52,7 @@ pub(crate) fn cannot_write(path: &Path, error: &io::Error) -> Failure {
 /// Like [`write()`], but skips a file that already has this text, so that a hub with a full disk
 /// still starts. Returns whether it wrote the file.
 pub(crate) fn update(path: &Path, text: &str, mode: u32) -> Result<bool, Failure> {
-    if read(path)?.as_deref() == Some(text) {
+    if read_lossy(path)?.as_deref() == Some(text) {
         return Ok(false);
     }
     write(path, text, mode).map(|()| true)

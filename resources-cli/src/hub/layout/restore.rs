@@ -10,10 +10,10 @@ use resources_model::contract::HostName;
 use super::{LocalHub, open_rabbitmq};
 use crate::hub::backup::Manifest;
 use crate::hub::backup::staging::StagedFiles;
-use crate::hub::certificate_authority::{CA_FILE, TLS_DIR};
+use crate::hub::certificate_authority::{CA_FILE, TLS_DIR, public_key};
 use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
-use crate::hub::files::{cannot_read, empty, list, name, read};
+use crate::hub::files::{cannot_read, empty, list, name, read_lossy};
 use crate::hub::paths::{
     BROKER_URL_FILE, NATS_SERVICE, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR, TRACKER_SPOOL_DIR,
     WEB_STATE_DIR, read_bus_config,
@@ -120,9 +120,10 @@ async fn swap_in(
     broker: &PackageBroker,
 ) -> Result<(), Failure> {
     // Keep the broker's messages only if the backup was made of this same hub, which the CA's
-    // certificate shows. They then fill the gap in history since the backup. Otherwise they are
+    // public key shows. They then fill the gap in history since the backup. Otherwise they are
     // about hosts that the restored hub does not have.
-    if read(&Path::new(TLS_DIR).join(CA_FILE))? != manifest.authority {
+    let authority = read_lossy(&Path::new(TLS_DIR).join(CA_FILE))?;
+    if authority.as_deref().map(public_key) != manifest.authority.as_deref().map(public_key) {
         delete_messages(broker).await?;
     }
     staged.swap_in()

@@ -1,8 +1,6 @@
 use std::fs;
 
-use resources_service::trust::validities_ms;
-
-use super::super::certificate_authority::is_valid_for;
+use super::super::certificate_authority::{is_valid_for, public_key};
 use super::super::record::RecordEditor;
 use super::*;
 
@@ -44,19 +42,17 @@ fn the_list_for_the_observer_follows_the_certificates() {
 fn the_daily_renewal_replaces_a_damaged_certificate_and_keeps_its_key() {
     let dir = tempfile::tempdir().unwrap();
     let tls = dir.path().join("tls");
-    let read = |name| fs::read(tls.join(name)).unwrap();
+    let text = |name| fs::read_to_string(tls.join(name)).unwrap();
     renew(&tls, Renew::Due).unwrap();
-    for (certificate, key) in
-        [("broker/certificate.pem", "broker/key.pem"), ("authority.pem", "authority-key.pem")]
-    {
-        for damaged in [&read(certificate)[..100], b""] {
-            let key_before = read(key);
-            fs::write(tls.join(certificate), damaged).unwrap();
+    for name in ["broker/certificate.pem", "authority.pem", "issued.pem"] {
+        let whole = text(name);
+        for damaged in [&whole.as_bytes()[..100], b"", b"\xff"] {
+            fs::write(tls.join(name), damaged).unwrap();
             renew(&tls, Renew::Due).unwrap();
-            assert_eq!(validities_ms(&read(certificate)).count(), 1, "{certificate}");
-            assert!(read(key) == key_before, "{key} has changed");
+            assert_eq!(public_key(&text(name)).unwrap(), public_key(&whole).unwrap(), "{name}");
         }
     }
+    assert_ne!(public_key(&text("authority.pem")), public_key(&text("issued.pem")));
 }
 
 #[test]
