@@ -166,7 +166,7 @@ fn an_omitted_item_is_gone_after_a_week_only_if_its_list_has_room_for_problems()
 #[test]
 fn a_list_that_omits_only_stopped_items_ends_the_alert_of_a_removed_one() {
     let (mut stage, mut list) = (Stage::new(""), shortened("machine"));
-    let mut share = resources_model::contract::Column::new("cpu", "%");
+    let mut share = Column::new("cpu", "%");
     share.part_of = Some("cpu".into());
     list.columns.push(share);
     list.items.push(Item::new("finished"));
@@ -397,7 +397,7 @@ fn adopted_alerts_of_lists_wait_for_their_list() {
     let rules = "[default]\nstates.machine.raise = 'warning'\nlists.backup = {}\nmetrics.'machine:*:cpu'.raise = 50";
     let lists = |state, cpu, backup: List| {
         let mut hosts = list("machine", [Item::new("a:b").with_state(state).with_value(cpu)]);
-        hosts.columns.push(resources_model::contract::Column::new("cpu", "%"));
+        hosts.columns.push(Column::new("cpu", "%"));
         [hosts, backup]
     };
     let sick = lists(ItemState::Warning, 99.0, list("backup", []).with_error("no file"));
