@@ -657,3 +657,12 @@ fn a_host_that_is_removed_and_added_in_a_backlog_keeps_its_times() {
          day 1 19:13:29 for 1066 s: pi crashes",
     );
 }
+
+#[test]
+fn a_problem_begins_anew_after_a_pause_of_its_offline_host() {
+    assert_holds(
+        "day 1 15:48:31 for 4457 s: the disk of gw is at 100 %
+         day 1 16:17:51 for 933 s: gw and pi drop off the network
+         day 1 16:19:29 for 15 s: gw is paused",
+    );
+}

@@ -71,10 +71,15 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     // The hub may learn of an end only after the next problem has begun.
     let since = truth.believed_since(time);
     let earlier = truth.possible.iter().rfind(|it| (since..problem.start).contains(&it.end));
-    let excuse = excuse(oracle, subject, edge, time, &problem).or_else(|| {
-        let earlier = earlier.filter(|_| edge == Edge::End && time < problem.end)?;
-        excuse(oracle, subject, edge, time, earlier)
-    });
+    // A pause ends an alert also while the hub cannot see its problem, which then begins anew.
+    let is_resumed =
+        |it: &&Range<u64>| it.contains(&time) && !subject.is_watched(world.at(it.start - 1));
+    let other = match edge {
+        Edge::Start => truth.present.iter().find(is_resumed),
+        Edge::End => earlier.filter(|_| time < problem.end),
+    };
+    let excuse = excuse(oracle, subject, edge, time, &problem)
+        .or_else(|| excuse(oracle, subject, edge, time, other?));
     let real = real(&problem);
     let error = time.cast_signed() - real.cast_signed();
     findings.require_unless(
