@@ -37,7 +37,8 @@ export class Publisher {
   }
 
   async stop() {
-    await this.#connection.close();
+    // Closing would reject the messages that a timer has published and that nobody awaits.
+    await this.#channel.waitForConfirms().finally(() => this.#connection.close());
   }
 
   async #publish(messages) {
