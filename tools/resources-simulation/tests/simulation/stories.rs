@@ -659,7 +659,7 @@ fn a_host_that_is_removed_and_added_in_a_backlog_keeps_its_times() {
 }
 
 #[test]
-fn a_problem_begins_anew_after_a_pause_of_its_offline_host() {
+fn pausing_an_offline_host_restarts_its_hold_times() {
     assert_holds(
         "day 1 15:48:31 for 4457 s: the disk of gw is at 100 %
          day 1 16:17:51 for 933 s: gw and pi drop off the network

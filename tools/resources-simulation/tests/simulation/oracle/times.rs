@@ -71,7 +71,7 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     // The hub may learn of an end only after the next problem has begun.
     let since = truth.believed_since(time);
     let earlier = truth.possible.iter().rfind(|it| (since..problem.start).contains(&it.end));
-    // A pause ends an alert also while the hub cannot see its problem, which then begins anew.
+    // Pausing a host clears its alerts even while it is offline, so their hold times start again.
     let is_resumed =
         |it: &&Range<u64>| it.contains(&time) && !subject.is_watched(world.at(it.start - 1));
     let other = match edge {
