@@ -202,6 +202,13 @@ pub(crate) fn public_key(pem: &str) -> Option<Vec<u8>> {
     Some(ParsedCertificate::try_from(&certificate).ok()?.subject_public_key_info().to_vec())
 }
 
+/// Whether two hubs' CA certificates show different CAs. A damaged certificate shows nothing.
+pub(crate) fn is_other_authority(one: Option<&str>, other: Option<&str>) -> bool {
+    let keys = [one, other].map(|pem| pem.map(public_key));
+    let is_damaged = keys.contains(&Some(None));
+    !is_damaged && keys[0] != keys[1]
+}
+
 /// Loads all certificates in `dir`, sorted by name.
 pub(crate) fn certificates(dir: &Path) -> Result<Vec<Certificate>, Failure> {
     let unreadable = |error| cannot_read(dir, &error);

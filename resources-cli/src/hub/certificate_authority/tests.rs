@@ -125,3 +125,15 @@ fn serial_numbers_are_long_and_differ_within_a_millisecond() {
     let serials: BTreeSet<_> = (0..100).map(|_| serial().to_bytes()).collect();
     assert!(serials.len() == 100 && serials.iter().all(|serial| serial.len() == 16));
 }
+
+#[test]
+fn a_damaged_or_replaced_certificate_is_not_that_of_another_authority() {
+    let [dir, other_dir] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let pem_in = |dir: &Path| CertificateAuthority::open(dir).unwrap().pem;
+    let first = pem_in(dir.path());
+    fs::remove_file(dir.path().join(CA_FILE)).unwrap();
+    assert!(!is_other_authority(Some(&pem_in(dir.path())), Some(&first)));
+    assert!(!is_other_authority(Some("damaged"), Some(&first)));
+    assert!(is_other_authority(Some(&pem_in(other_dir.path())), Some(&first)));
+    assert!(is_other_authority(None, Some(&first)));
+}

@@ -10,7 +10,7 @@ use resources_model::contract::HostName;
 use super::{LocalHub, open_rabbitmq};
 use crate::hub::backup::Manifest;
 use crate::hub::backup::staging::StagedFiles;
-use crate::hub::certificate_authority::{CA_FILE, TLS_DIR, public_key};
+use crate::hub::certificate_authority::{CA_FILE, TLS_DIR, is_other_authority};
 use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{cannot_read, empty, list, name, read_lossy};
@@ -119,11 +119,11 @@ async fn swap_in(
     staged: StagedFiles,
     broker: &PackageBroker,
 ) -> Result<(), Failure> {
-    // Keep the broker's messages only if the backup was made of this same hub, which the CA's
+    // Keep the broker's messages if the backup may be of this same hub, which the CA's
     // public key shows. They then fill the gap in history since the backup. Otherwise they are
     // about hosts that the restored hub does not have.
     let authority = read_lossy(&Path::new(TLS_DIR).join(CA_FILE))?;
-    if authority.as_deref().map(public_key) != manifest.authority.as_deref().map(public_key) {
+    if is_other_authority(authority.as_deref(), manifest.authority.as_deref()) {
         delete_messages(broker).await?;
     }
     staged.swap_in()
