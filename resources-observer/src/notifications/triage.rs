@@ -148,7 +148,7 @@ impl Triage {
         if repeat <= episode.repeat {
             return;
         }
-        episode.repeat = repeat;
+        (episode.repeat, episode.repeated_ms) = (repeat, Some(alert.timestamp_ms));
         self.episodes.changed.insert(alert.id.clone());
         if alert.progress().worse_revision > episode.worse_revision {
             episode.worse_revision = alert.progress().worse_revision;
@@ -247,12 +247,8 @@ impl Triage {
         if report.known_since_ms <= before_ms {
             return Vec::new();
         }
-        // The engine has forgotten an alert if its last message is older than `known_since_ms`. The
-        // time of a reminder is not stored here, so an alert that has had one may still be known to
-        // the engine, and is never ended here.
         let is_forgotten = |episode: &&Episode| {
-            let Episode { raised, repeat, .. } = episode;
-            *repeat == 0 && report.has_forgotten(&raised.id, raised.timestamp_ms)
+            episode.last_message_ms().is_some_and(|ms| report.has_forgotten(&episode.raised.id, ms))
         };
         let forgotten = self.episodes.active.values().filter(is_forgotten);
         let mut ends: Vec<_> = forgotten

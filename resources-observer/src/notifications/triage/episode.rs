@@ -41,6 +41,9 @@ pub(crate) struct Episode {
     /// The highest `repeat` among the alert's messages.
     #[serde(default)]
     pub(super) repeat: u64,
+    /// The time of the message with that `repeat`, unless it is `raised`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) repeated_ms: Option<u64>,
     /// The message that cleared the alert, while a silence holds it back or its incident stays open
     /// at a service such as PagerDuty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,6 +89,7 @@ impl Episode {
             acknowledged: false,
             acknowledged_ms: None,
             repeat: raised.repeat.unwrap_or(0),
+            repeated_ms: None,
             cleared: None,
             revised: None,
             worse_revision: raised.progress().worse_revision,
@@ -101,6 +105,12 @@ impl Episode {
     /// The alert with its latest text and values.
     pub(crate) fn current(&self) -> &AlertMessage {
         self.revised.as_deref().unwrap_or(&self.raised)
+    }
+
+    /// The time of the alert's last message; `None` if an earlier version has not stored it.
+    pub(super) fn last_message_ms(&self) -> Option<u64> {
+        let is_known = self.repeated_ms.is_some() || self.repeat == self.raised.repeat.unwrap_or(0);
+        is_known.then(|| self.current().timestamp_ms.max(self.repeated_ms.unwrap_or(0)))
     }
 
     /// Whether the alert is open between two outages of a recurring problem.

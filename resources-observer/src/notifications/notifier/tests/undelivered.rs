@@ -179,6 +179,38 @@ async fn an_alert_that_the_observer_has_forgotten_is_ended() {
     assert_eq!(stage.deliver().0, [of(own, Cleared)]);
 }
 
+#[tokio::test]
+async fn a_forgotten_alert_is_dated_by_its_last_reminder_or_update() {
+    use serde_json::json;
+    for (is_update, is_forgotten) in [(false, false), (false, true), (true, false), (true, true)] {
+        let mut stage = Stage::new("type = 'log'").await;
+        let (id, now_ms) = ("00000000000000aa", stage.now_ms);
+        let mut alert = json!({
+            "id": id, "host": "nas", "kind": "silent", "state": "raised", "since_ms": now_ms,
+            "timestamp_ms": now_ms,
+        });
+        let mut report = json!({
+            "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0,
+            "timestamp_ms": now_ms + 9,
+        });
+        stage.publish("nas.alert", &alert);
+        alert["timestamp_ms"] = json!(now_ms + 5);
+        if is_update {
+            alert["progress"] = json!({"revision": 1});
+            report["alert_update"] = alert;
+            stage.publish(Report::KEY, &report);
+            report["alert_update"].take();
+        } else {
+            alert["repeat"] = json!(1);
+            stage.publish("nas.alert", &alert);
+        }
+        stage.deliver();
+        report["known_since_ms"] = json!(now_ms + 5 + u64::from(is_forgotten));
+        stage.publish(Report::KEY, &report);
+        assert_eq!(stage.deliver().0.contains(&of(id, Cleared)), is_forgotten, "{is_update}");
+    }
+}
+
 #[test]
 fn each_address_gets_the_outbox_that_format_1_had_for_all() {
     let dir = tempfile::tempdir().unwrap();
