@@ -16,6 +16,9 @@ const VARIABLE: &str = "RESOURCES_HUB_URL";
 /// The key of the dashboard's URL in the rules.
 pub(crate) const KEY: &str = "page_url";
 
+/// The web server's default port. A stored URL with it is from before the reverse proxy.
+const DASHBOARD_PORT: u16 = 8888;
+
 const EDIT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The hub's URL, if it is set and valid.
@@ -59,7 +62,7 @@ pub(crate) async fn follow(dir: Option<PathBuf>) {
 /// Whether `stored` only adds the port of a reverse proxy, which `resources setup` cannot know.
 fn has_proxy_port(stored: &Url, hub: &Url) -> bool {
     (stored.scheme(), stored.host()) == (hub.scheme(), hub.host())
-        && stored.port().is_some()
+        && stored.port().is_some_and(|port| port != DASHBOARD_PORT)
         && hub.port().is_none()
 }
 
@@ -115,7 +118,7 @@ mod tests {
     #[test]
     fn the_port_of_a_reverse_proxy_is_kept() {
         let has = |stored, hub| has_proxy_port(&parse(stored).unwrap(), &parse(hub).unwrap());
-        assert!(has("https://hub:8443", "https://hub"));
+        assert!(has("https://hub:8443", "https://hub") && !has("https://hub:8888", "https://hub"));
         assert!(!has("https://hub:8443", "https://hub:8888") && !has("https://hub", "https://hub"));
         assert!(!has("https://old:8443", "https://hub") && !has("http://hub:8888", "https://hub"));
     }
