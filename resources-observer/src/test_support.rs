@@ -86,7 +86,7 @@ impl SimulatedObserver {
         read_alerts: impl FnOnce(Start) -> Vec<Delivery>,
         time: Time,
     ) -> Start {
-        let mut past = self.evaluator.empty_past();
+        let mut past = self.evaluator.empty_past(false);
         read_alerts(past.start(time.wall_ms)).iter().for_each(|delivery| past.receive(delivery));
         self.evaluator.catch_up(&past, &self.config, time.into());
         self.evaluator.start_of_analyses(time.into())

@@ -529,6 +529,15 @@ impl Engine {
         self.fleet.set_stored_ms(stored_ms);
     }
 
+    /// See [`Fleet::is_standalone`].
+    pub(super) const fn is_standalone(&self) -> bool {
+        self.fleet.is_standalone
+    }
+
+    pub(super) const fn set_standalone(&mut self, is_standalone: bool) {
+        self.fleet.is_standalone = is_standalone;
+    }
+
     /// See [`Fleet::unconnected`].
     pub(super) fn unconnected(&self) -> &[Range<u64>] {
         &self.fleet.unconnected

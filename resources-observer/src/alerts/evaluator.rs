@@ -140,14 +140,17 @@ impl Evaluator {
     }
 
     /// Creates the [`PastAlerts`] that the caller fills from the stream of alerts, and then gives to
-    /// [`catch_up`](Self::catch_up).
-    pub(crate) fn empty_past(&self) -> PastAlerts {
-        if self.is_new() {
+    /// [`catch_up`](Self::catch_up). `is_standalone` says that this process has no broker.
+    pub(crate) fn empty_past(&self, is_standalone: bool) -> PastAlerts {
+        let engine = &self.persistent.engine;
+        let mut past = if self.is_new() {
             PastAlerts::default()
         } else {
-            let engine = &self.persistent.engine;
             PastAlerts::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
-        }
+        };
+        past.is_standalone = is_standalone;
+        past.has_moved = engine.is_standalone() && !is_standalone;
+        past
     }
 
     /// Whether [`catch_up`](Self::catch_up) has been called. Until then, the evaluator must get
@@ -164,6 +167,7 @@ impl Evaluator {
                 .engine
                 .set_known_since_ms(past.since_ms.unwrap_or(u64::MAX).min(now.ms));
         }
+        self.persistent.engine.set_standalone(past.is_standalone);
         self.persistent.catch_up(past, now.ms);
         self.has_caught_up = true;
         self.reload(config, now);

@@ -38,6 +38,11 @@ pub(crate) struct PastAlerts {
     lacking: Option<Range<u64>>,
     /// The periods within `lacking` whose messages the state does have.
     known: Vec<Range<u64>>,
+    /// Whether the stream is that of a process without a broker.
+    pub(super) is_standalone: bool,
+    /// Whether the state has moved from such a process to a broker, as from `make run` into a hub.
+    /// The messages before `lacking` are then those of another state.
+    pub(super) has_moved: bool,
     active: ActiveAlerts<AlertMessage>,
     /// When the oldest alert that was read had been published.
     pub(super) since_ms: Option<u64>,
@@ -57,6 +62,7 @@ impl PastAlerts {
             |lacking: &Range<u64>| Duration::from_millis(now_ms.saturating_sub(lacking.start));
         self.lacking
             .as_ref()
+            .filter(|_| !self.has_moved)
             .map_or(Start::First, |lacking| Start::Ago(ago(lacking) + LOOK_BACK_MARGIN))
     }
 
@@ -65,7 +71,7 @@ impl PastAlerts {
             Duration::from_millis(lacking.end.saturating_sub(lacking.start)) <= MAX_RECENT_AGE
         };
         let catch_up = CatchUp::start();
-        if self.lacking.as_ref().is_some_and(is_short) {
+        if !self.has_moved && self.lacking.as_ref().is_some_and(is_short) {
             catch_up
         } else {
             catch_up.with_quiet_time(QUIET_TIME)
@@ -82,13 +88,21 @@ impl PastAlerts {
     pub(crate) fn receive(&mut self, Delivery { topic, body, .. }: &Delivery) {
         if let Ok(alert) = AlertMessage::decode(topic, body) {
             self.since_ms = Some(alert.timestamp_ms.min(self.since_ms.unwrap_or(u64::MAX)));
+            self.detect_foreign_past(alert.timestamp_ms);
             self.receive_alert(alert);
         } else if &**topic == Report::KEY
             && let Ok(message) = DecodedReport::decode(body)
-            && self.lacks(message.report.timestamp_ms)
         {
-            self.receive_report(message);
+            self.detect_foreign_past(message.report.timestamp_ms);
+            if self.lacks(message.report.timestamp_ms) {
+                self.receive_report(message);
+            }
         }
+    }
+
+    fn detect_foreign_past(&mut self, message_ms: u64) {
+        self.later.has_foreign_past |=
+            self.has_moved && self.lacking.as_ref().is_some_and(|it| message_ms < it.start);
     }
 
     fn receive_alert(&mut self, alert: AlertMessage) {

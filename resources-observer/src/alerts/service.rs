@@ -94,7 +94,8 @@ pub(crate) async fn run_with(
         events::subscribe_and_forward(bus.clone(), active_config.clone(), is_dry_run, to_worker);
     // These tasks end when the set is dropped.
     let mut helpers = JoinSet::new();
-    let reading = past_alerts::read(alerts_bus.clone(), evaluator.empty_past(), stop.clone());
+    let empty_past = evaluator.empty_past(alerts_bus.inspectable().is_none());
+    let reading = past_alerts::read(alerts_bus.clone(), empty_past, stop.clone());
     let (to_catch_up, past) = mpsc::channel(1);
     if evaluator.is_new() {
         let Some(past) = reading.await? else { return Ok(()) };

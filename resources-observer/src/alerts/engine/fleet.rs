@@ -51,6 +51,9 @@ pub(in crate::alerts) struct Fleet {
     /// of another process.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) unconnected: Vec<Range<u64>>,
+    /// Whether this state was last used without a broker. It then knows nothing of a broker's stream.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_standalone: bool,
     /// If this state was outdated: the times of the samples that the other process has already
     /// evaluated.
     pub(super) evaluated: Range<u64>,

@@ -30,6 +30,8 @@ pub(in crate::alerts) struct LaterMessages {
     pub(in crate::alerts) last_ms: u64,
     /// The latest `known_since_ms` of any report.
     pub(in crate::alerts) known_since_ms: u64,
+    /// Whether another state had used the stream before this one was stored.
+    pub(in crate::alerts) has_foreign_past: bool,
     /// The hosts that were removed or renamed.
     pub(in crate::alerts) removals: Vec<Removal>,
     /// The last status of each job, with the outcome of its last run.
@@ -50,10 +52,14 @@ impl LaterMessages {
         if !self.ids.is_empty() {
             self.mark_evaluated_samples(engine);
         }
+        if self.has_foreign_past {
+            engine.fleet.evaluated = 0..stored_ms.max(self.last_alert_ms) + 1;
+        }
         // A process with a newer state has made the stream's readers end all older alerts, as when
         // a backup is restored on a hub that has already run. Those must be raised again.
         // The readers date an alert by its last update, so tell them to end all stored ones.
-        if self.known_since_ms > engine.known_since_ms() {
+        // That also ends the alerts of a foreign past, which this state would never clear.
+        if self.has_foreign_past || self.known_since_ms > engine.known_since_ms() {
             let ended_ms = self.known_since_ms.max(stored_ms + 1);
             engine.set_known_since_ms(ended_ms);
             self.forget_changed_alerts(engine, ended_ms);

@@ -528,6 +528,16 @@ fn a_restore_raises_an_alert_again_that_a_newer_state_has_made_readers_end() {
 }
 
 #[test]
+fn a_move_skips_all_samples_that_another_state_has_evaluated() {
+    let mut stage = Stage::new("");
+    stage.engine.set_stored_ms(START_MS);
+    let later = LaterMessages { has_foreign_past: true, ..LaterMessages::default() };
+    later.apply_to(&mut stage.engine, &[], START_MS + 1_000, &mut stage.alerts);
+    assert_eq!(stage.engine.fleet.evaluated, 0..START_MS + 1);
+    assert_eq!(stage.engine.known_since_ms(), START_MS + 1);
+}
+
+#[test]
 fn a_restore_skips_the_samples_from_an_hour_before_the_last_one_that_was_read() {
     for (known_ms, first_ms) in [(0, START_MS), (START_MS - 5, START_MS - 5)] {
         let mut engine = Stage::new("").engine;
