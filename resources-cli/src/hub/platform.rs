@@ -124,8 +124,12 @@ impl Platform {
 
 /// The operating systems besides Linux for which the hub has no tracker.
 pub(crate) fn missing_systems() -> Vec<String> {
+    systems_without(|platform| platform.tracker().is_ok())
+}
+
+fn systems_without(has_tracker: impl Fn(&Platform) -> bool) -> Vec<String> {
     let others = RELEASED.map(Platform::released).into_iter().filter(|it| it.system() != "linux");
-    others.filter(|it| it.tracker().is_err()).map(|it| it.system().to_owned()).collect()
+    others.filter(|it| !has_tracker(it)).map(|it| it.system().to_owned()).collect()
 }
 
 impl fmt::Display for Platform {
@@ -171,11 +175,9 @@ mod tests {
     }
 
     #[test]
-    fn a_hub_that_was_built_from_a_clone_has_no_tracker_for_macos_and_windows() {
-        // An installed package would provide them.
-        if !Path::new(TRACKERS).exists() {
-            assert_eq!(missing_systems(), ["macos", "windows"]);
-        }
+    fn a_system_besides_linux_is_missing_if_the_hub_has_no_tracker_for_it() {
+        assert_eq!(systems_without(|_| false), ["macos", "windows"]);
+        assert_eq!(systems_without(|platform| platform.system() == "macos"), ["windows"]);
     }
 
     #[test]
