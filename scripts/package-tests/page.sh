@@ -5,6 +5,7 @@ set -euo pipefail
 . scripts/machines.sh
 . scripts/hub.sh
 . scripts/page.sh
+. scripts/phone.sh
 
 settings=/etc/resources/settings
 parts=(checks hosts levels machines rules status)
@@ -12,22 +13,6 @@ page=https://$hub_name:8888
 
 # The browser is on the second machine.
 browser() { on web-01 curl --cacert authority.pem --cookie cookies --cookie-jar cookies "$@"; }
-
-# A phone is an ntfy server on the hub's loopback, which logs what it is sent.
-phone_has() { grep -- "$1" "$machines/$hub/var/log/nginx/phone"; }
-start_phone() {
-  apt_install $hub nginx-light
-  cat >"$machines/$hub/etc/nginx/conf.d/phone.conf" <<'END'
-log_format phone escape=none '$http_authorization $request_body';
-server {
-    listen 127.0.0.1:8080;
-    # nginx reads a body only to pass it on.
-    location / { access_log /var/log/nginx/phone phone; proxy_pass http://127.0.0.1:8080/ok; }
-    location /ok { return 200 '{}'; }
-}
-END
-  quiet on $hub systemctl restart nginx
-}
 
 # as_service NAME COMMAND…: runs it with the user, the groups and the view of files of that service.
 as_service() {
