@@ -90,13 +90,15 @@ follow() {
 # Gives the API's checks a token, after the first admin exists.
 make_token() { token=$(anna 'docker compose exec -T resources-web resources user token tests' 2>/dev/null); }
 
-# A network namespace with a browser, and with a server that takes notifications as ntfy does.
+# A network namespace with a browser, and with a server that takes notifications as ntfy does. It logs each
+# on one line, also a group of several alerts.
 start_phone() {
   make_machine phone $phone_address
   # shellcheck disable=SC2016
   ip netns exec phone node -e 'require("http").createServer((request, response) => {
       process.stdout.write(`\n${request.headers.click} ${request.headers.title}: `);
-      request.on("data", (text) => process.stdout.write(text)).on("end", () => response.end("{}"));
+      request.on("data", (text) => process.stdout.write(`${text}`.replaceAll("\n", " ")));
+      request.on("end", () => response.end("{}"));
     }).listen(8080)' >"$notifications" &
 }
 
