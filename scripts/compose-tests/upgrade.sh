@@ -17,7 +17,8 @@ wait_until_live hub web-01
 
 step 'samples wait in the spool of the old tracker'
 quiet anna 'docker compose stop rabbitmq'
-wait_for 60 anna 'docker compose exec -T resources-tracker find /var/lib/resources -type f -size +1 | grep .'
+spool=$(anna 'docker compose exec -T resources-tracker printenv RESOURCES_SPOOL_DIR')
+wait_for 60 anna "docker compose exec -T resources-tracker find $spool -type f -size +1 | grep ."
 
 step upgrading
 check_out HEAD "${PROGRAMS-}"
