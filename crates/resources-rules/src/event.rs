@@ -288,7 +288,11 @@ impl EventRule {
 
     /// Describes the period or the schedule, and the grace time.
     pub fn times_and_grace(&self) -> String {
-        format!("{}, grace time {}", self.times(), duration_text(self.grace_ms()))
+        let times = match &self.when {
+            When::Cron(cron, zone) => cron.describe(zone.as_ref().map_or("UTC", |zone| &zone.name)),
+            _ => self.times(),
+        };
+        format!("{times}, grace time {}", duration_text(self.grace_ms()))
     }
 
     /// Describes when the rule raises its alert.

@@ -57,6 +57,58 @@ impl TryFrom<String> for Cron {
 }
 
 impl Cron {
+    /// `daily at 03:00 (0 3 * * *, UTC)`
+    pub(super) fn describe(&self, zone: &str) -> String {
+        let words = self.in_words().unwrap_or_else(|| "on a cron schedule".to_owned());
+        format!("{words} ({}, {zone})", self.text)
+    }
+
+    /// Describes the common forms of an expression.
+    fn in_words(&self) -> Option<String> {
+        const DAYS: [&str; 8] = [
+            "Sunday",
+            "Monday",
+            "Tuesday",
+            "Wednesday",
+            "Thursday",
+            "Friday",
+            "Saturday",
+            "Sunday",
+        ];
+        let number = |field: &str| field.parse::<usize>().ok();
+        // A step that does not divide its range gives uneven intervals.
+        let step = |field: &str, range: usize| {
+            number(field.strip_prefix("*/")?).filter(|step| range.is_multiple_of(*step))
+        };
+        let weekday = |field: &str| match number(field) {
+            Some(index) => DAYS.get(index).copied(),
+            None => DAYS.into_iter().find(|day| day[..3].eq_ignore_ascii_case(field)),
+        };
+        let [minute, hour, day, "*", days] = *self.text.split(' ').collect::<Vec<_>>() else {
+            return self.text.strip_prefix('@').map(str::to_lowercase);
+        };
+        let time = || Some(format!("{:02}:{:02}", number(hour)?, number(minute)?));
+        Some(match (minute, hour, day, days) {
+            ("*", "*", "*", "*") => "every minute".to_owned(),
+            (_, "*", "*", "*") => match step(minute, 60) {
+                Some(minutes) => format!("every {minutes} min"),
+                None => format!("hourly at :{:02}", number(minute)?),
+            },
+            (.., "*", "*") => match step(hour, 24) {
+                Some(hours) => format!("every {hours} h at :{:02}", number(minute)?),
+                None => format!("daily at {}", time()?),
+            },
+            (.., "*") => format!("monthly on day {} at {}", number(day)?, time()?),
+            (.., "*", _) => match days.split_once('-') {
+                Some((from, to)) => {
+                    format!("{} to {} at {}", weekday(from)?, weekday(to)?, time()?)
+                }
+                None => format!("every {} at {}", weekday(days)?, time()?),
+            },
+            _ => return None,
+        })
+    }
+
     /// The first matching time after `after_ms`.
     pub fn next_after(&self, after_ms: u64, zone: &Zone) -> Option<u64> {
         let after = Local(zone.at(after_ms - after_ms % 1_000));
@@ -118,5 +170,31 @@ impl CronDateTime for Local {
 
     fn cmp_instant(&self, other: &Self) -> Ordering {
         self.0.cmp(&other.0)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_common_expressions_are_put_into_words() {
+        let cron = |text: &str| Cron::try_from(text.to_owned()).unwrap();
+        assert_eq!(cron("0 3 * * *").describe("UTC"), "daily at 03:00 (0 3 * * *, UTC)");
+        for (text, words) in [
+            ("* * * * *", "every minute"),
+            ("*/15 * * * *", "every 15 min"),
+            ("5 * * * *", "hourly at :05"),
+            ("0 */6 * * *", "every 6 h at :00"),
+            ("30 4 1 * *", "monthly on day 1 at 04:30"),
+            ("0 18 * * MON-FRI", "Monday to Friday at 18:00"),
+            ("0 0 * * 7", "every Sunday at 00:00"),
+            ("@weekly", "weekly"),
+        ] {
+            assert_eq!(cron(text).in_words().as_deref(), Some(words));
+        }
+        for text in ["*/7 * * * *", "0 3 1 * MON", "0 3 * * SAT#1", "0 3 * 6 *", "* 3 * * *"] {
+            assert_eq!(cron(text).in_words(), None, "{text}");
+        }
     }
 }
