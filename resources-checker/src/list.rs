@@ -29,7 +29,9 @@ pub(crate) fn outline() -> List {
 /// Builds the item for `check`. The times in `confirmed` are on the schedule's monotonic clock.
 /// `start_ms` is the Unix time at which that clock showed zero, and so converts them to Unix time.
 pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64) -> Item {
-    let mut item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
+    let mut item = Item::new(&check.name)
+        .with_fact(checks::TARGET, &check.target)
+        .with_fact(checks::EVERY_MS, &check.every.as_millis().to_string());
     for (fact, text) in [(checks::DISPLAY_NAME, &check.display_name), (checks::GROUP, &check.group)]
     {
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
@@ -76,7 +78,10 @@ pub(crate) fn encode(
 ) -> serde_json::Result<Vec<u8>> {
     const ITEMS: &str = r#""items":["#;
     let cuts: [fn(&mut Item); 6] = [
-        |item| item.investigate = None,
+        |item| {
+            item.investigate = None;
+            item.facts.remove(checks::EVERY_MS);
+        },
         |item| {
             item.facts
                 .retain(|fact, _| &**fact != checks::TARGET || item.state != Some(ItemState::Ok));

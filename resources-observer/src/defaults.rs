@@ -89,3 +89,6 @@ pub(crate) const AFTER_MAINTENANCE_MS: u64 = HOUR_MS;
 pub(crate) const KNOWN_PINGS: usize = 16;
 /// How far the web server's clock may differ from ours.
 pub(crate) const JOB_CLOCK_ERROR_MS: u64 = 60 * SECOND_MS;
+
+/// The maximum number of pending alerts in a heartbeat, which the broker keeps for a week.
+pub(crate) const MAX_PENDING: usize = 32;

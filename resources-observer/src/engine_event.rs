@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use resources_model::contract::{AlertMessage, HostName, TraceParent};
+use resources_model::contract::{AlertMessage, HostName, PendingAlert, TraceParent};
 use resources_rules::Rules;
 use resources_store::FallbackReason;
 
@@ -48,6 +48,7 @@ pub(crate) struct EngineStatus {
     pub(crate) has_pipeline_alert: bool,
     /// Why the engine's state is in memory instead of its file.
     pub(crate) displaced: Option<FallbackReason>,
+    pub(crate) pending: Vec<PendingAlert>,
 }
 
 /// The engine's input to a daily or weekly summary.

@@ -9,8 +9,8 @@ mod board;
 
 use resources_core::bus::Delivery;
 use resources_model::contract::{
-    Acknowledgement, AlertMessage, Heartbeat, HostSettings, Kind, Rejection, Removal, Report,
-    RoutingKey, SilenceMessage,
+    Acknowledgement, AcknowledgementMessage, AlertMessage, Heartbeat, HostSettings, Kind,
+    Rejection, Removal, Report, RoutingKey, SilenceMessage,
 };
 
 pub(crate) use board::{Board, Jobs};
@@ -24,6 +24,8 @@ use resources_model::zone::Zone;
 pub(crate) enum Event {
     Alert(AlertMessage),
     Acknowledgement(Acknowledgement),
+    /// Somebody takes an acknowledgement back.
+    Withdrawal(Acknowledgement),
     Silence(SilenceMessage),
     /// The observer's report of the rules for some hosts, with their settings. Older observers send
     /// no settings.
@@ -42,7 +44,7 @@ impl Event {
     pub(crate) const fn timestamp_ms(&self) -> u64 {
         match self {
             Self::Alert(alert) => alert.alert.timestamp_ms,
-            Self::Acknowledgement(acknowledgement) => acknowledgement.timestamp_ms,
+            Self::Acknowledgement(it) | Self::Withdrawal(it) => it.timestamp_ms,
             Self::Silence(silence) => silence.silence.timestamp_ms,
             Self::Report(report, _) | Self::Heartbeat(report, _) => report.timestamp_ms,
             Self::Jobs(jobs) => jobs.report.timestamp_ms,
@@ -55,7 +57,10 @@ impl Event {
         let (key, body) = (&delivery.topic, &delivery.body);
         match key.parse::<RoutingKey>().map(|key| key.kind) {
             Ok(Kind::Acknowledgement) => {
-                Acknowledgement::decode(key, body).map(Self::Acknowledgement)
+                let message = AcknowledgementMessage::decode(key, body)?;
+                let event =
+                    if message.withdrawn { Self::Withdrawal } else { Self::Acknowledgement };
+                Ok(event(message.acknowledgement))
             }
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(key, body).map(Self::Silence),
             _ if &**key == Report::KEY => {

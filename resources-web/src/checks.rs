@@ -16,8 +16,8 @@ use std::num::NonZeroU16;
 use std::sync::Arc;
 
 use resources_model::checks::{
-    CauseCode, DISPLAY_NAME, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach, TARGET,
-    Verdict, Vote, agree,
+    CauseCode, DISPLAY_NAME, EVERY_MS, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach,
+    TARGET, Verdict, Vote, agree,
 };
 use resources_model::contract::{DisplayName, Item, ItemState, List};
 use resources_model::jobs::PREFIX;
@@ -39,6 +39,8 @@ pub(crate) struct Locations {
     /// The observer's rules for checks, such as how many locations must agree on a failure.
     pub(crate) quorums: Arc<Quorums>,
     pub(crate) jobs: ReportedJobs,
+    /// The checks that are paused on the hub. They count only while no location lists them.
+    pub(crate) paused: Arc<[Check]>,
     /// Why no result can reach this server, if that is so.
     pub(crate) blocked_reason: Option<&'static str>,
     /// Since when this server has been connected to the broker.
@@ -93,6 +95,7 @@ impl Locations {
     /// again.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.quorums, &other.quorums)
+            && Arc::ptr_eq(&self.paused, &other.paused)
             && self.jobs.is_same(self.now_ms, &other.jobs, other.now_ms)
             && self.all.len() == other.all.len()
             && self.all.iter().zip(&other.all).all(|(one, two)| {
@@ -177,10 +180,24 @@ impl Locations {
                 texts.find(|text| DisplayName::new(text).is_ok()).cloned()
             };
             let check = joined(name, locations, awaited, self.quorums.needed(name));
-            Check { display_name: fact(DISPLAY_NAME), group: fact(GROUP), ..check }
+            let every_ms = items.iter().filter_map(|it| it.facts.get(EVERY_MS)?.parse().ok()).min();
+            Check { display_name: fact(DISPLAY_NAME), group: fact(GROUP), every_ms, ..check }
         };
-        by_name.into_iter().map(check).collect()
+        let is_unlisted = |it: &&Check| is_wanted(&it.name) && !by_name.contains_key(&*it.name);
+        let paused: Vec<_> = self.paused.iter().filter(is_unlisted).cloned().collect();
+        by_name.into_iter().map(check).chain(paused).collect()
     }
+}
+
+/// The paused checks in one published table of the hub's checks.
+pub(crate) fn paused_in(file: &serde_json::Value) -> impl Iterator<Item = Check> {
+    let tables = file["check"].as_object().into_iter().flatten();
+    tables.filter(|(_, table)| table["enabled"] == false).map(|(name, table)| Check {
+        display_name: table["display_name"].as_str().map(Into::into),
+        group: table["group"].as_str().map(Into::into),
+        is_paused: true,
+        ..joined(name, Vec::new(), 0, None)
+    })
 }
 
 /// The result of one check at one location.
@@ -247,6 +264,8 @@ fn joined(
         verdict,
         since_ms: since_ms(&locations, verdict, needed),
         cause,
+        is_paused: false,
+        every_ms: None,
         in_maintenance: false,
         places_needed: needed.map(NonZeroU16::get),
         places: as_shown(locations),

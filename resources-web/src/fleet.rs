@@ -25,11 +25,13 @@ mod removed;
 mod row_metrics;
 mod short_time;
 mod table;
+mod thresholds;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use resources_history::alerts::SharedThresholds;
 use resources_history::lateness::lateness_allowance_ms;
 use resources_model::contract::{
     AnalysedSample, Analysis, DisplayName, HostName, HostSettings, List,
@@ -57,6 +59,7 @@ pub(crate) struct Fleet {
     /// Kept apart from the entries, because the observer may report a host's settings before
     /// its first sample arrives.
     settings: BTreeMap<HostName, HostSettings>,
+    thresholds: BTreeMap<HostName, SharedThresholds>,
     max_hosts: usize,
     /// Increases with every change to a host.
     revision: u64,
@@ -78,6 +81,7 @@ impl Fleet {
             removed: Removed::new(),
             lists: Lists::default(),
             settings: BTreeMap::new(),
+            thresholds: BTreeMap::new(),
             max_hosts,
             revision: 0,
         }
@@ -258,6 +262,7 @@ impl Fleet {
         }
         if is_removed {
             self.settings.remove(host);
+            self.thresholds.remove(host);
             self.forget(std::slice::from_ref(host));
         }
         is_removed
@@ -541,6 +546,19 @@ impl Fleet {
         }
     }
 
+    /// Like [`set_settings`](Self::set_settings), for the thresholds of the host's alerts.
+    pub(crate) fn set_thresholds(&mut self, host: HostName, rules: SharedThresholds) {
+        if let Some((index, entry)) = self.table.find_mut(host.as_str()) {
+            if self.thresholds.get(&host) != Some(&rules) {
+                entry.resend_info();
+                self.table.mark_changed(index);
+            }
+        } else if self.thresholds.len() >= self.max_hosts {
+            return;
+        }
+        self.thresholds.insert(host, rules);
+    }
+
     /// The hosts for which the observer has reported settings.
     pub(crate) fn configured(&self) -> impl Iterator<Item = &HostName> {
         self.settings.keys()
@@ -564,6 +582,8 @@ impl Fleet {
         for (_, info) in hosts {
             info.display_name = self.display_name(&info.host).map(Into::into);
             info.expected_offline = self.is_expected_offline(&info.host);
+            let known = self.table.get(info.host.as_str()).zip(self.thresholds.get(&info.host));
+            info.thresholds = known.map(|(entry, rules)| entry.alert_thresholds(rules));
         }
     }
 }

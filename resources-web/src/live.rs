@@ -14,7 +14,7 @@
 //! alerts and silences.
 
 mod broadcast;
-mod checks;
+pub(crate) mod checks;
 mod columns;
 mod journal;
 mod message;
@@ -352,6 +352,7 @@ impl Live {
             all,
             quorums,
             jobs,
+            paused: Arc::clone(&state.paused_checks),
             blocked_reason,
             linked_ms: linked_ms.unwrap_or_default(),
             now_ms,

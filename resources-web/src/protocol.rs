@@ -325,6 +325,10 @@ pub struct Info {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<_>", optional))]
     pub expected_offline: bool,
+    /// The percentages from which the CPU, memory and the fullest disk raise an alert, or `null`
+    /// for one that raises none. Absent until the observer has reported the host's rules.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub thresholds: Option<[Option<f64>; 3]>,
     /// The maximum time between two messages, as stated by the tracker. If it is absent, assume
     /// 1000.
     #[serde(default, skip_serializing_if = "Option::is_none")]

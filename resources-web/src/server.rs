@@ -26,6 +26,7 @@ use resources_core::bus::Bus;
 use resources_core::service::{Failure, GRACE, now_ms, within};
 use resources_history::handover::Handover;
 use resources_history::{History, OpenError, Recording};
+use resources_service::editing::Part;
 use resources_status::{Cache, Rendered, StatusSettingsReceiver};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
@@ -44,6 +45,7 @@ use crate::assets::DashboardFiles;
 use crate::base_path::BasePath;
 use crate::config::Settings;
 use crate::defaults::MAX_BODY_BYTES;
+use crate::live::checks::watch_paused;
 use crate::live::{Live, States};
 use crate::pings::{self, Pings};
 use crate::pipeline::PipelineWatch;
@@ -357,6 +359,11 @@ fn spawn_background_tasks(
     let heartbeats =
         async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
     tasks.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
+    if let Some(dir) = state.settings.args.edit.dir.of(Part::Checks.name()) {
+        let shared = Arc::clone(state);
+        let paused = async move { watch_paused(&shared.live, &dir).await };
+        tasks.spawn(closing.clone().run_until_cancelled_owned(paused).map(|_| Ok(())));
+    }
     tasks.spawn(api::run_host_moves(Arc::clone(state)).map(Ok));
 }
 

@@ -168,6 +168,7 @@ impl Feed {
             let verdict = uptime::current(&self.state, &subject, now_ms);
             Observed {
                 verdict,
+                is_paused: matches!(&subject, Subject::Check(name) if locations.check(name).is_some_and(|it| it.is_paused)),
                 is_within_hold: matches!(&subject, Subject::Check(name) if locations.is_pending(name)),
                 maintenance: self.planned.covering(&subject).map(window).collect(),
                 ..Observed::UNKNOWN

@@ -27,7 +27,7 @@ pub use self::batch::{PendingWrites, RestoredAlerts};
 pub use self::entry::{Acknowledged, AlertEntry, AlertEpisode};
 pub use self::jobs::{JobSpan, job_runs, job_spans};
 pub use self::query::{Filter, Page, read_cleared, read_entry};
-pub use self::rules::{HostRules, host_settings, read_rules};
+pub use self::rules::{HostRules, SharedThresholds, host_settings, read_rules, shared_thresholds};
 pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
 pub use self::uptime::{Absence, absences};
@@ -183,6 +183,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<RestoredAle
         check_rules: uptime::read_check_rules(connection)?,
         jobs: jobs::read_all(connection)?,
         host_settings: rules::read_settings(connection)?,
+        thresholds: rules::read_thresholds(connection)?,
         position: read_position(connection, "alert_position")?,
     })
 }

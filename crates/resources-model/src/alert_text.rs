@@ -44,10 +44,31 @@ pub struct AlertText {
 impl AlertText {
     /// Describes a raised `alert`.
     pub fn of(alert: &AlertMessage) -> Self {
+        Self::worded(alert, false)
+    }
+
+    /// Like [`of`](Self::of), in the past tense if the problem `is_over`.
+    #[doc(hidden)]
+    pub fn worded(alert: &AlertMessage, is_over: bool) -> Self {
+        // Names are users' text, so only the words after the subject change.
+        let in_tense = |text: String, subject: &str| {
+            let (subject, rest) =
+                text.strip_prefix(subject).map_or(("", &*text), |it| (subject, it));
+            let words = rest.split(' ').map(|word| match word {
+                "is" if is_over => "was",
+                "are" if is_over => "were",
+                "keeps" | "keep" if is_over => "kept",
+                "needs" if is_over => "needed",
+                word => word,
+            });
+            subject.to_owned() + &words.collect::<Vec<_>>().join(" ")
+        };
         let mut phrases = Phrases::of(alert);
         let predicate = match phrases.subject {
             Subject::Host | Subject::Check(_) | Subject::CutOff => {
-                headline(&phrases).strip_prefix(&format!("{} ", phrases.owner)).map(Into::into)
+                in_tense(headline(&phrases), phrases.owner)
+                    .strip_prefix(&format!("{} ", phrases.owner))
+                    .map(Into::into)
             }
             _ => None,
         };
@@ -61,7 +82,7 @@ impl AlertText {
             Subject::Certificate(_) => phrases.name = "certificate".to_owned(),
             _ => {}
         }
-        let summary = capitalized(phrases.problem(&phrases.at), alert);
+        let summary = capitalized(in_tense(phrases.problem(&phrases.at), &phrases.name), alert);
         let causes = [phrases.note_without_predicate(), &phrases.causes];
         let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
         Self { summary: summary.into(), cause: causes.join("; ").into(), predicate }

@@ -39,6 +39,9 @@ pub const RENEW_DAYS: &str = "renew_days";
 /// The name of the fact with a check's hold time in milliseconds. Shorter outages raise no alert.
 pub const HOLD_MS: &str = "hold_ms";
 
+/// The fact with the time between two attempts, in milliseconds.
+pub const EVERY_MS: &str = "every_ms";
+
 /// A certificate needs renewal when less than this percentage of its lifetime is left. Certificates
 /// are usually renewed when a third is left.
 pub const CERTIFICATE_LEFT_PERCENT: f64 = 10.0;

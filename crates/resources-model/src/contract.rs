@@ -46,7 +46,7 @@ mod trace;
 use std::num::NonZeroU16;
 
 pub use crate::clock::MAX_TIME_MS;
-pub use acknowledgement::Acknowledgement;
+pub use acknowledgement::{Acknowledgement, AcknowledgementMessage};
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
 pub use alert_item::AlertItem;
 pub use alert_message::{AlertMessage, EndReason};
@@ -60,7 +60,7 @@ pub use decode::object as parse_object;
 pub use decode::{JsonError, classified_object};
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};
-pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat};
+pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat, PendingAlert};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};

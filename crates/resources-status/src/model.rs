@@ -29,6 +29,7 @@ pub enum ResultFlow {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Observed {
     pub verdict: Verdict,
+    pub is_paused: bool,
     /// Whether the entry is down, but still within the hold time of its alert.
     pub is_within_hold: bool,
     /// Running and planned maintenance.
@@ -46,6 +47,7 @@ pub struct Observed {
 impl Observed {
     pub const UNKNOWN: Self = Self {
         verdict: Verdict::Unknown,
+        is_paused: false,
         is_within_hold: false,
         maintenance: Vec::new(),
         periods: Vec::new(),
@@ -86,8 +88,8 @@ pub struct StatusPage {
     /// Whether the hub has current results. Without them, every state is `unknown`.
     #[serde(rename = "has_news")]
     pub(super) has_results: bool,
-    /// The worst state among the entries. From worst to best, the states are `down`, `unknown`,
-    /// `maintenance` and `up`.
+    /// The worst state among the entries that are not paused. From worst to best, the states are
+    /// `down`, `unknown`, `maintenance` and `up`.
     pub(super) state: StatusState,
     /// The checks and hosts that the page shows, in the order of its settings.
     pub(super) entries: Vec<StatusEntry>,
@@ -127,6 +129,9 @@ pub(super) struct StatusEntry {
     pub(super) group: Option<String>,
     /// The entry's current state.
     pub(super) state: StatusState,
+    /// Whether the entry's check is paused, which makes its state unknown.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) is_paused: bool,
     /// The uptime in each period, shortest period first. Empty if there is no history, or the entry
     /// has no result yet.
     pub(super) uptime: Vec<StatusUptime>,
@@ -176,7 +181,7 @@ impl StatusPage {
         let has_results =
             observed.iter().any(|one| state_of(one.verdict, flow) != StatusState::Unknown)
                 || (flow == ResultFlow::Arriving
-                    && observed.iter().all(|one| is_maintained(one, now_ms)));
+                    && observed.iter().all(|one| one.is_paused || is_maintained(one, now_ms)));
         let entry = |(entry, observed): (&Entry, &Observed)| StatusEntry {
             name: entry.name.clone(),
             slug: entry.slug.clone(),
@@ -192,11 +197,13 @@ impl StatusPage {
             } else {
                 state_of(observed.verdict, flow)
             },
+            is_paused: observed.is_paused && !is_maintained(observed, now_ms),
             uptime: observed.periods.iter().map(StatusUptime::new).collect(),
             since_first: observed.since_first.as_ref().map(StatusUptime::new),
             is_host: matches!(entry.shown, EntrySource::Host(_)),
         };
         let entries: Vec<StatusEntry> = both().map(entry).collect();
+        let worst = entries.iter().filter(|it| !it.is_paused).map(|it| it.state).max();
         let named = || both().map(|(entry, observed)| (entry.name.as_str(), observed));
         let (incidents, announcements) = events::incidents(named(), file, published, now_ms);
         Self {
@@ -207,12 +214,17 @@ impl StatusPage {
             zone: file.zone.clone(),
             made_ms: now_ms,
             has_results,
-            state: entries.iter().map(|entry| entry.state).max().unwrap_or(StatusState::Unknown),
+            state: worst.unwrap_or(StatusState::Unknown),
             entries,
             incidents,
             maintenance: events::maintenance(named(), now_ms),
             announcements,
         }
+    }
+
+    /// The entries that decide the page's state.
+    pub(super) fn monitored(&self) -> impl Iterator<Item = &StatusEntry> {
+        self.entries.iter().filter(|entry| !entry.is_paused)
     }
 
     /// Returns the page without states and uptime, to be served once this rendering is too old.

@@ -118,7 +118,7 @@ enum Action {
         name: String,
     },
 
-    /// Create a read-only access link, for a wall display or a customer.
+    /// Create a read-only access link, which shows the whole dashboard, as for a wall display.
     ///
     /// The link is printed only once. Anyone who has it can view the dashboard without a password
     /// until it expires. `user remove` revokes it.

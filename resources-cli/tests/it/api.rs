@@ -2,6 +2,7 @@
 
 mod backup;
 mod links;
+mod live_state;
 mod roles;
 mod settings;
 

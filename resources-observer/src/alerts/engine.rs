@@ -43,7 +43,7 @@ use std::ops::Range;
 use resources_model::alert_subject::{AlertOwner, AlertSubject};
 use resources_model::contract::{
     Alert, AlertKind, AlertMessage, Analysis, AnalysisMessage, EndReason, HostName, Labels, List,
-    Removal, is_in_seconds,
+    PendingAlert, Removal, is_in_seconds,
 };
 use resources_model::jobs::{PingMessage, TokenDigest};
 use resources_rules::Rules;
@@ -61,7 +61,7 @@ use self::jobs::Jobs;
 pub(super) use self::outdated::LaterMessages;
 use self::sample::ReceivedSample;
 use self::step::{HUB_HOST, Step};
-use crate::defaults::MAX_HOSTS;
+use crate::defaults::{MAX_HOSTS, MAX_PENDING};
 use crate::engine_event::SummaryInput;
 
 /// The maximum number of [`NewHour`] records that wait to be stored. Further records are dropped.
@@ -443,6 +443,23 @@ impl Engine {
 
     pub(super) const fn set_known_since_ms(&mut self, since_ms: u64) {
         self.fleet.known_since_ms = since_ms;
+    }
+
+    /// The next [`MAX_PENDING`] alerts about usage whose hold time is running.
+    pub(super) fn pending(&self) -> Vec<PendingAlert> {
+        let mut pending = Vec::new();
+        for (name, host) in self.hosts.iter() {
+            for (resource, due_ms) in host.pending() {
+                pending.push(PendingAlert {
+                    due_ms,
+                    host: name.clone(),
+                    resource: resource.into(),
+                });
+            }
+        }
+        pending.sort_unstable();
+        pending.truncate(MAX_PENDING);
+        pending
     }
 
     /// The data for a summary notification.

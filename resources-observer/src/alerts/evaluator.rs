@@ -18,6 +18,7 @@ use super::past_alerts::PastAlerts;
 use super::persistent_engine::PersistentEngine;
 use super::report;
 use crate::broker::BrokerState;
+use crate::defaults::MAX_PENDING;
 use crate::engine_event::{EngineEvent, EngineStatus};
 use crate::notifications::{ActiveConfig, Channels};
 use crate::now::Now;
@@ -77,6 +78,8 @@ struct ToNotifier {
     status: Option<(EngineStatus, Instant)>,
     /// How long the observer was down since the last status was sent.
     absence_ms: u64,
+    /// How many pending alerts the last status had.
+    pending: usize,
     has_summaries: bool,
 }
 
@@ -114,8 +117,13 @@ impl Evaluator {
         has_notifier: bool,
         now: Now,
     ) -> Result<Self, OpenError> {
-        let notifier =
-            ToNotifier { alerts: Cursor::START, status: None, absence_ms: 0, has_summaries: false };
+        let notifier = ToNotifier {
+            alerts: Cursor::START,
+            status: None,
+            pending: 0,
+            absence_ms: 0,
+            has_summaries: false,
+        };
         let mut persistent = PersistentEngine::open(config.rules.clone(), state)?;
         persistent.set_link(persistent.checkpoint.is_new, now.ms);
         Ok(Self {
@@ -197,6 +205,14 @@ impl Evaluator {
         self.persistent.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
         notifier.absence_ms += absence_ms.unwrap_or(0);
+        // A new pending alert brings the next status forward, so that the dashboard soon shows it.
+        let is_rested = |(_, at): &(_, Instant)| now.instant - *at >= STATUS_EVERY / 3;
+        if notifier.pending < MAX_PENDING
+            && notifier.status.as_ref().is_some_and(is_rested)
+            && self.persistent.engine.pending().len() > notifier.pending
+        {
+            notifier.status = None;
+        }
         // If samples stop arriving, test the broker at once. Only publishing reveals that the
         // broker blocks, and the next regular heartbeat may come too late. Clearing `status` sends
         // the notifier a new status, which makes it publish a heartbeat.
@@ -331,6 +347,8 @@ impl Evaluator {
             is_reading: self.is_reading,
             has_pipeline_alert: engine.has_pipeline_alert(),
             displaced: self.persistent.checkpoint.displaced().cloned(),
+            // These change too often to be compared.
+            pending: Vec::new(),
         };
         let is_known =
             |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
@@ -338,6 +356,8 @@ impl Evaluator {
             notifier.status = Some((status.clone(), now.instant));
             let summary_input = notifier.has_summaries.then(|| engine.summary_input().into());
             let absence_ms = std::mem::take(&mut notifier.absence_ms);
+            let status = EngineStatus { pending: engine.pending(), ..status };
+            notifier.pending = status.pending.len();
             events.push(EngineEvent::Status { status, absence_ms, summary_input });
         }
         Ok(events)

@@ -99,7 +99,7 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
         Kind::Measure => has_field::<Measure>,
         Kind::Analysis => has_field::<Analysis>,
         Kind::Alert => has_field::<Alert>,
-        Kind::Acknowledgement => has_field::<Acknowledgement>,
+        Kind::Acknowledgement => |name| name == "withdrawn" || has_field::<Acknowledgement>(name),
         Kind::Silence => has_field::<Silence>,
         Kind::Removal => has_field::<Removal>,
     };

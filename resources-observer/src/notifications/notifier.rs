@@ -33,7 +33,7 @@ use std::time::{Duration, Instant};
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::telemetry::{Span, metrics};
 use resources_model::contract::{
-    Acknowledgement, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, RoutingKey,
+    AcknowledgementMessage, AlertMessage, Heartbeat, Kind, Rejection, Removal, Report, RoutingKey,
     SilenceMessage, TraceParent,
 };
 use resources_model::decoded_report::{DecodedReport, ReportContent};
@@ -207,8 +207,11 @@ impl Notifier {
         let notified = match topic.parse::<RoutingKey>().map(|key| key.kind) {
             Ok(Kind::Alert) => AlertMessage::decode(topic, body)
                 .map(|alert| self.receive_published(alert, span.trace(), now_ms)),
-            Ok(Kind::Acknowledgement) => Acknowledgement::decode(topic, body).map(|decoded| {
-                self.triage.acknowledge(&decoded);
+            Ok(Kind::Acknowledgement) => AcknowledgementMessage::decode(topic, body).map(|it| {
+                match it.withdrawn {
+                    true => self.triage.unacknowledge(&it.acknowledgement, now_ms),
+                    false => self.triage.acknowledge(&it.acknowledgement),
+                }
                 Vec::new()
             }),
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body).map(|silence| {

@@ -271,6 +271,18 @@ impl Triage {
         }
     }
 
+    /// Resumes the reminders of an alert, and starts the wait for its escalation again.
+    pub(super) fn unacknowledge(&mut self, withdrawal: &Acknowledgement, now_ms: u64) {
+        if let Some(episode) = self.episodes.active.get_mut(&withdrawal.id)
+            && episode.raised.host == withdrawal.host
+            && episode.acknowledged
+            && episode.acknowledged_ms <= Some(withdrawal.timestamp_ms)
+        {
+            (episode.acknowledged, episode.waiting_since_ms) = (false, Some(now_ms));
+            self.episodes.changed.insert(withdrawal.id.clone());
+        }
+    }
+
     /// Ends the silences that are over, and returns the notifications that they have held back.
     pub(super) fn end_silences(&mut self, now_ms: u64) -> Vec<NotifiedAlert> {
         self.rewind_to_clock(now_ms);

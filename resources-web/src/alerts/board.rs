@@ -16,7 +16,8 @@ use std::sync::Arc;
 
 use resources_core::bus::{Message, Position};
 use resources_history::alerts::{
-    Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, host_settings,
+    Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, SharedThresholds, host_settings,
+    shared_thresholds,
 };
 use resources_model::alert_subject::AlertSubject;
 use resources_model::alerts::{Cleared, Raised};
@@ -72,6 +73,8 @@ pub(crate) struct Board {
     outgoing: Outgoing,
     /// The settings of recently reported hosts, until `live` passes them on to the fleet.
     pub(crate) host_settings: Vec<(HostName, HostSettings)>,
+    /// The same for their thresholds.
+    pub(crate) thresholds: Vec<(HostName, SharedThresholds)>,
 }
 
 impl Board {
@@ -92,6 +95,7 @@ impl Board {
             self.put(entry);
         }
         self.reported.restore(&stored.check_rules, stored.jobs);
+        self.thresholds = stored.thresholds;
         for (host, settings) in stored.host_settings {
             self.set_host_settings(host, settings);
         }
@@ -126,6 +130,7 @@ impl Board {
                 AlertState::Cleared => self.clear(alert),
             },
             Event::Acknowledgement(acknowledgement) => self.acknowledge(acknowledgement),
+            Event::Withdrawal(withdrawal) => self.unacknowledge(&withdrawal),
             Event::Silence(silence) => self.silence(silence),
             Event::Report(report, settings) => self.report(report, settings),
             Event::Removal(Removal { host, successor: Some(successor), .. }, _) => {
@@ -276,7 +281,7 @@ impl Board {
         entry.silenced_until_ms = None;
         entry.reason = Some(reason);
         self.sent.record_end(&entry.id, reason);
-        self.pending.entries.insert(entry.id.clone(), entry);
+        self.pending.entries.insert(entry.id.clone(), entry.worded());
         self.has_update = true;
     }
 
@@ -314,6 +319,15 @@ impl Board {
         }
     }
 
+    fn unacknowledge(&mut self, withdrawal: &Acknowledgement) {
+        if let Some(entry) = self.active.get(&withdrawal.id)
+            && entry.host == withdrawal.host
+            && entry.acknowledged.as_ref().is_some_and(|it| it.at_ms <= withdrawal.timestamp_ms)
+        {
+            self.put_and_write(AlertEntry { acknowledged: None, ..entry.clone() });
+        }
+    }
+
     fn silence(&mut self, silence: SilenceMessage) {
         let (id, host) = (silence.id.clone(), silence.host.clone());
         if let Some(changed) = self.silences.add(silence, self.now_ms) {
@@ -330,7 +344,9 @@ impl Board {
         }
         if !report.hosts.is_empty() {
             let settings = host_settings(settings, &report.rules);
+            let thresholds = shared_thresholds(&report.rules);
             for host in &report.hosts {
+                self.thresholds.push((host.clone(), Arc::clone(&thresholds)));
                 self.set_host_settings(host.clone(), settings.clone());
             }
             self.pending.reports.push((report, settings));

@@ -194,6 +194,9 @@ impl Heartbeats {
             last_sign_ms: last.filter(|_| state == AlertingState::Off).map(|(_, at_ms)| *at_ms),
             targets: last.map(|(heartbeat, _)| heartbeat.targets.clone()).unwrap_or_default(),
             mistakes: Some(errors).filter(|all| !all.is_empty()),
+            pending: last
+                .map(|(heartbeat, _)| heartbeat.pending.clone())
+                .filter(|all| state == AlertingState::On && !all.is_empty()),
         }
     }
 }

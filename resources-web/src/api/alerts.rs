@@ -7,7 +7,9 @@ use axum::Json;
 use axum::extract::Path;
 use resources_core::service::now_ms;
 use resources_history::alerts::{Filter, Page, read_cleared, read_entry};
-use resources_model::contract::{Acknowledgement, AlertKind, Kind, MAX_TIME_MS};
+use resources_model::contract::{
+    Acknowledgement, AcknowledgementMessage, AlertKind, Kind, MAX_TIME_MS,
+};
 use resources_model::serde_error;
 
 use super::events::publish;
@@ -170,6 +172,28 @@ pub(super) async fn acknowledge(
     Ok(Json(AlertEntry { acknowledged, ..entry }))
 }
 
+/// Takes back the acknowledgement of an active alert. Any other alert stays as it is.
+pub(super) async fn unacknowledge(
+    cx: Context,
+    Path(id): Path<String>,
+) -> ApiResult<Json<AlertEntry>> {
+    cx.require_no_query()?;
+    let mut entry = find(&cx, id).await?;
+    if let Some(known) = entry.acknowledged.take_if(|_| entry.cleared_ms.is_none()) {
+        let acknowledgement = Acknowledgement {
+            id: entry.id.clone(),
+            host: entry.host.clone(),
+            by: cx.user_name()?.unwrap_or_else(|| "anonymous".into()),
+            note: None,
+            // The acknowledgement may come from a clock that was ahead.
+            timestamp_ms: now_ms().max(known.at_ms),
+        };
+        let message = AcknowledgementMessage { acknowledgement, withdrawn: true };
+        publish(&cx.state, entry.host.clone(), Kind::Acknowledgement, &message, now_ms()).await?;
+    }
+    Ok(Json(entry))
+}
+
 /// Reports whether the observer runs, and which notification channels are failing.
 pub(super) async fn alerting(cx: Context) -> ApiResult<Json<Alerting>> {
     cx.require_no_query()?;
@@ -308,6 +332,17 @@ pub(super) fn describe_acknowledge() -> Operation {
         .path("id", "The id of the alert.", "c1d8a04e92b7")
         .body::<NewAcknowledgement>()
         .json::<AlertEntry>(200, "The alert, with the acknowledgement.")
+        .status(404, "The alert does not exist.")
+        .publishes()
+}
+
+#[cfg(test)]
+pub(super) fn describe_unacknowledge() -> Operation {
+    Operation::new("Takes back the acknowledgement of an active alert.")
+        .details(super::events::TAKES_EFFECT)
+        .query(&[], [])
+        .path("id", "The id of the alert.", "c1d8a04e92b7")
+        .json::<AlertEntry>(200, "The alert.")
         .status(404, "The alert does not exist.")
         .publishes()
 }

@@ -65,14 +65,15 @@ async fn add_results(state: &AppState, checks: &mut [Check], query: &Query) -> A
     Ok(())
 }
 
-/// Builds the CSV, with a row for each location of a check, and one for each job.
+/// Builds the CSV, with a row for each location of a check, and one for each job or paused check.
 fn sheet(checks: &[Check]) -> Sheet {
     let mut sheet = Sheet::new(
         "check,verdict,since_utc,cause,uptime_percent,place,vote,target,text,duration_ms,\
          loss_percent,certificate_days,display_name,group",
     );
     for check in checks {
-        for location in check.places.iter().map(Some).chain(check.job.as_ref().map(|_| None)) {
+        for location in check.places.iter().map(Some).chain(check.places.is_empty().then_some(None))
+        {
             sheet.add([
                 text(&check.name),
                 variant_name(check.verdict),

@@ -108,7 +108,9 @@ fn update_gauges(state: &AppState, now_ms: u64) {
 
 /// Returns a line with the verdict of each check; `None` if there are no checks.
 fn check_verdicts(locations: &Locations) -> Option<String> {
-    let lines = locations.checks().into_iter().map(|check| {
+    // A paused check has no line, so that a rule about unknown checks does not fire.
+    let checks = locations.checks().into_iter().filter(|it| !it.is_paused || it.job.is_some());
+    let lines = checks.map(|check| {
         let verdict = match check.verdict {
             Verdict::Up => "up",
             Verdict::Down => "down",

@@ -118,6 +118,8 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/alerts/{id}", VIEWER, diagnosis::alert, diagnosis::describe_alert;
         POST "/api/v1/alerts/{id}/acknowledgement", OPERATOR,
             alerts::acknowledge, alerts::describe_acknowledge;
+        DELETE "/api/v1/alerts/{id}/acknowledgement", OPERATOR,
+            alerts::unacknowledge, alerts::describe_unacknowledge;
         GET "/api/v1/silences", VIEWER, silences::silences, silences::describe;
         POST "/api/v1/silences", OPERATOR, silences::begin, silences::describe_begin;
         DELETE "/api/v1/silences/{id}", OPERATOR, silences::end, silences::describe_end;

@@ -58,6 +58,8 @@ impl ReportedJobs {
             verdict: if unknown_reason.is_some() { Verdict::Unknown } else { job.verdict },
             since_ms: unknown_reason.is_none().then_some(job.since_ms),
             cause: unknown_reason.map(Into::into).or_else(|| job.cause.clone()),
+            is_paused: job.is_paused,
+            every_ms: None,
             in_maintenance: false,
             places_needed: None,
             places: Vec::new(),

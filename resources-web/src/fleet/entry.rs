@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 use resources_history::LatestCustomMetrics;
-use resources_model::contract::{AnalysedSample, Analysis, Labels, Level};
+use resources_model::contract::{AnalysedSample, Analysis, Labels, Level, RuleThreshold};
 
 use super::arrival::{Applied, Insertion, ReceiveTime};
 use super::clock::ClockOffset;
@@ -18,6 +18,7 @@ use super::lists::Lists;
 use super::points::Points;
 use super::recent::{Recent, RecentSamples, Sample};
 use super::row_metrics::row_metrics;
+use super::thresholds::{fullest_disk, threshold_of};
 use crate::protocol::{
     Changes, Detail, HostMetrics, Info, ItemCounts, LatestCustomMetric, RawAnalysis, Row,
     SERVER_VERSION, Series, Tracker,
@@ -219,6 +220,8 @@ impl Entry {
                 host.memory.map(|memory| memory.total_bytes),
             )
         };
+        self.is_info_due |=
+            fullest_disk(&self.latest.resources) != fullest_disk(&analysis.resources);
         let before = in_info(&self.latest);
         self.latest.replace(sample, time.received_ms);
         self.is_info_due |= before != in_info(&self.latest);
@@ -339,12 +342,20 @@ impl Entry {
         self.facts.labels.as_ref().map(|labels| Labels::clone(labels)).unwrap_or_default()
     }
 
+    /// See [`Info::thresholds`].
+    pub(super) fn alert_thresholds(&self, rules: &[RuleThreshold]) -> [Option<f64>; 3] {
+        let levels = self.facts.thresholds.as_deref().unwrap_or_default();
+        [Some("cpu"), Some("memory"), fullest_disk(&self.latest.resources)]
+            .map(|resource| threshold_of(resource?, rules, levels))
+    }
+
     /// The host's data that seldom changes. The fleet adds the display name.
     pub(super) fn info(&self) -> Info {
         Info {
             host: self.latest.host.clone(),
             display_name: None,
             expected_offline: false,
+            thresholds: None,
             interval_ms: self.latest.interval_ms,
             sample_interval_ms: self.latest.sample_interval_ms,
             labels: self.facts.labels.clone(),

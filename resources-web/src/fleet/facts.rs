@@ -37,8 +37,8 @@ impl Facts {
         }
     }
 
-    /// Stores the facts of `analysis`, if it has any. Returns whether the labels or the tracker's
-    /// version changed.
+    /// Stores the facts of `analysis`, if it has any. Returns whether the labels, the levels or
+    /// the tracker's version changed.
     pub(super) fn update(&mut self, analysis: &Analysis) -> bool {
         // The facts are sent together, so in a sample with `system`, missing labels mean that there
         // are none.
@@ -49,7 +49,8 @@ impl Facts {
             self.system = Some(Arc::new(system.clone()));
         }
         let thresholds = Some(&*analysis.thresholds).filter(|thresholds| !thresholds.is_empty());
-        if self.thresholds.as_deref() != thresholds {
+        let has_other_levels = self.thresholds.as_deref() != thresholds;
+        if has_other_levels {
             self.thresholds = thresholds.map(Into::into);
         }
         let labels = Some(&analysis.labels).filter(|labels| !labels.is_empty());
@@ -57,7 +58,7 @@ impl Facts {
         if has_changed {
             self.labels = labels.cloned().map(Arc::new);
         }
-        has_changed || has_other_version
+        has_changed || has_other_version || has_other_levels
     }
 
     pub(super) fn tracker_version(&self) -> Option<&str> {

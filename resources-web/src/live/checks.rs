@@ -4,20 +4,25 @@
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::mem::discriminant;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::OptionFuture;
 use resources_core::service::now_ms;
 use resources_model::checks::Verdict;
 use resources_service::atomic_file;
+use resources_service::editing::{self, exchange};
 use tokio::time::sleep;
 
 use super::Live;
-use crate::checks::{LatestResults, Locations};
+use crate::checks::{LatestResults, Locations, paused_in};
 use crate::protocol::{Check, CheckCounts, Message};
 
 /// The minimum time between two messages about checks.
 const PUSH_EVERY: Duration = Duration::from_secs(1);
+
+/// How often to try to watch the settings, while their directory or a file watch is missing.
+const WATCH_RETRY: Duration = Duration::from_secs(10);
 
 /// Sends the counts of verdicts whenever a vote has changed. Never returns.
 pub(super) async fn watch(live: &Live) {
@@ -43,6 +48,26 @@ pub(super) async fn watch(live: &Live) {
         tokio::select! {
             _ = messages.changed() => {}
             Some(()) = OptionFuture::from(known.next_late_ms().map(until)) => {}
+        }
+    }
+}
+
+/// Follows which checks are paused in the settings that the hub's checker publishes in `dir`. Its
+/// results leave those out. Never returns.
+pub(crate) async fn watch_paused(live: &Live, dir: &Path) {
+    let mut changes = None;
+    loop {
+        changes = changes.or_else(|| exchange::Changes::new(dir).ok());
+        let settings: editing::State = exchange::state(dir).ok().flatten().unwrap_or_default();
+        let dashboard = settings.fallback.as_ref().unwrap_or(&settings.dashboard);
+        let paused: Arc<[_]> = paused_in(&settings.operator).chain(paused_in(dashboard)).collect();
+        if live.state().paused_checks != paused {
+            live.state().paused_checks = paused;
+            push_counts(live, &live.locations(now_ms()).checks());
+        }
+        match &changes {
+            Some(changes) => changes.next().await,
+            None => sleep(WATCH_RETRY).await,
         }
     }
 }

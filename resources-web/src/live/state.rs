@@ -2,6 +2,7 @@
 //! messages always agree. The hosts are in the *fleet*, and the active alerts and silences are on
 //! the *board*.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::ws::Utf8Bytes;
@@ -12,7 +13,7 @@ use super::journal::Journal;
 use super::message::{ServerMessage, SharedMessage};
 use crate::alerts::Board;
 use crate::fleet::Fleet;
-use crate::protocol::CheckCounts;
+use crate::protocol::{Check, CheckCounts};
 
 /// Browsers that connect within this time share one snapshot. It is half the minimum time between
 /// two snapshots to one browser, so a browser that fell behind always gets a newer one.
@@ -25,6 +26,7 @@ pub(super) struct State {
     pub(super) alerts: Board,
     /// The counts that browsers were last sent.
     pub(super) checks: CheckCounts,
+    pub(super) paused_checks: Arc<[Check]>,
     pub(super) journal: Journal,
     /// The last snapshot, and when it was made.
     pub(super) snapshot: Option<(Opening, Instant)>,
@@ -44,7 +46,8 @@ impl State {
         let mut fleet = Fleet::new(max_hosts);
         alerts.hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));
         let (checks, journal) = (CheckCounts::default(), Journal::default());
-        let mut state = Self { fleet, alerts, checks, journal, snapshot: None };
+        let mut state =
+            Self { fleet, alerts, checks, paused_checks: Arc::default(), journal, snapshot: None };
         state.update_fleet_from_board();
         state
     }
@@ -56,6 +59,7 @@ impl State {
         let Self { fleet, alerts, .. } = self;
         alerts.changed_hosts().for_each(|host| fleet.set_offline(host, alerts.is_offline(host)));
         alerts.host_settings.drain(..).for_each(|(host, it)| fleet.set_settings(host, it));
+        alerts.thresholds.drain(..).for_each(|(host, it)| fleet.set_thresholds(host, it));
     }
 
     /// Whether `host` has an active alert or is often switched off, but is not in the fleet.

@@ -1,6 +1,6 @@
 //! The messages that say whether alerts are being raised and notifications sent.
 
-use resources_model::contract::{ChannelStatus, ConfigError};
+use resources_model::contract::{ChannelStatus, ConfigError, PendingAlert};
 use serde::{Deserialize, Serialize};
 
 /// `GET /api/v1/alerting`: the state of the observer, according to its heartbeats.
@@ -20,6 +20,10 @@ pub struct Alerting {
     /// `cause`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mistakes: Option<Vec<ConfigError>>,
+    /// The next alerts about CPU, memory, swap or a disk whose hold time was running at the last
+    /// heartbeat; at most 32.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pending: Option<Vec<PendingAlert>>,
 }
 
 /// Whether the observer's heartbeats arrive.

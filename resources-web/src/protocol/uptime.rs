@@ -55,6 +55,13 @@ pub struct Check {
     /// Why the check is not up, such as `status 503`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Box<str>>,
+    /// Whether the check or job is paused. Its verdict is then unknown.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<_>", optional))]
+    pub is_paused: bool,
+    /// The shortest time between two attempts at any location; absent if none reports it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub every_ms: Option<u64>,
     /// Whether the check is in maintenance now.
     pub in_maintenance: bool,
     /// How many locations must agree that the check is down; absent when a majority of the

@@ -68,6 +68,7 @@ pub struct RestoredAlerts {
     pub jobs: Vec<JobStatus>,
     /// The settings of each host that has any.
     pub host_settings: Vec<(HostName, HostSettings)>,
+    pub thresholds: Vec<(HostName, super::rules::SharedThresholds)>,
     /// The last message of the broker's stream of alerts that is stored.
     pub position: Option<Position>,
 }

@@ -114,7 +114,7 @@ impl AlertEntry {
             timestamp_ms: self.timestamp_ms,
         });
         (message.note, message.item) = (note, self.item.clone());
-        Self { text: Some(AlertText::of(&message)), ..self }
+        Self { text: Some(AlertText::worded(&message, self.cleared_ms.is_some())), ..self }
     }
 
     /// Removes details that only admins may see: the note that says why a notification channel

@@ -2,8 +2,9 @@
 //! equal reports share one row of the table `rules`.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
-use resources_model::contract::{HostName, HostSettings, Report, RuleText};
+use resources_model::contract::{HostName, HostSettings, Report, RuleText, RuleThreshold};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 use serde::{Deserialize, Serialize};
@@ -32,6 +33,14 @@ struct StoredReport(
     Vec<RuleText>,
     #[serde(default, skip_serializing_if = "Option::is_none")] Option<HostSettings>,
 );
+
+/// The thresholds of a report, which all of its hosts share.
+pub type SharedThresholds = Arc<[RuleThreshold]>;
+
+/// The thresholds among `rules`.
+pub fn shared_thresholds(rules: &[RuleText]) -> SharedThresholds {
+    rules.iter().filter_map(|rule| rule.limit.clone()).collect()
+}
 
 /// Returns the `reported` settings of a host. A report from an older observer, or a stored row, may
 /// lack them. They are then derived from `rules`, the report's lines of text.
@@ -83,33 +92,39 @@ pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite
     transaction.execute(unused, []).map(drop)
 }
 
-/// Reads the settings of each host that has any. A row that cannot be decoded is skipped.
+/// Reads the settings of each host that has any.
 pub(super) fn read_settings(
     connection: &Connection,
 ) -> rusqlite::Result<Vec<(HostName, HostSettings)>> {
-    let settings_by_id = read_settings_by_id(connection)?;
+    read_by_host(connection, |StoredReport(rules, _, settings)| {
+        Some(host_settings(settings, &rules)).filter(|it| *it != HostSettings::default())
+    })
+}
+
+pub(super) fn read_thresholds(
+    connection: &Connection,
+) -> rusqlite::Result<Vec<(HostName, SharedThresholds)>> {
+    read_by_host(connection, |StoredReport(rules, ..)| Some(shared_thresholds(&rules)))
+}
+
+/// Reads a `part` of each host's report. Each report is decoded once, however many hosts share it,
+/// and one that cannot be decoded is skipped.
+fn read_by_host<T: Clone>(
+    connection: &Connection,
+    part: impl Fn(StoredReport) -> Option<T>,
+) -> rusqlite::Result<Vec<(HostName, T)>> {
+    let mut by_id: HashMap<i64, T> = HashMap::new();
+    let mut select = connection.prepare("SELECT id, text FROM rules")?;
+    let mut rows = select.query([])?;
+    while let Some(row) = rows.next()? {
+        by_id.extend(row.get(0).ok().zip(row.get(1).ok().and_then(|Json(report)| part(report))));
+    }
     let mut select = connection.prepare("SELECT host, rules_id FROM host_rules")?;
     let mut rows = select.query([])?;
     let mut found = Vec::new();
     while let Some(row) = rows.next()? {
         let host = row.get::<_, String>(0).ok().and_then(|name| HostName::new(&name).ok());
-        let settings = row.get::<_, i64>(1).ok().and_then(|id| settings_by_id.get(&id));
-        found.extend(host.zip(settings.cloned()));
-    }
-    Ok(found)
-}
-
-/// Decodes each row of `rules` once, however many hosts share it. Default settings are left out.
-fn read_settings_by_id(connection: &Connection) -> rusqlite::Result<HashMap<i64, HostSettings>> {
-    let mut select = connection.prepare("SELECT id, text FROM rules")?;
-    let mut rows = select.query([])?;
-    let mut found = HashMap::new();
-    while let Some(row) = rows.next()? {
-        let Ok(Json(StoredReport(rules, _, settings))) = row.get(1) else { continue };
-        let settings = host_settings(settings, &rules);
-        if settings != HostSettings::default() {
-            found.insert(row.get(0)?, settings);
-        }
+        found.extend(host.zip(row.get::<_, i64>(1).ok().and_then(|id| by_id.get(&id).cloned())));
     }
     Ok(found)
 }

@@ -102,3 +102,16 @@ fn a_single_episode_is_not_counted() {
     };
     assert_eq!(line(2), format!("{} This has happened 2 times since 03:12.", line(1)));
 }
+
+#[test]
+fn a_problem_that_is_over_is_in_the_past_tense_and_keeps_its_names() {
+    let past = |host: &str, resource: &str| {
+        let alert = serde_json::json!({
+            "id": "a", "host": host, "resource": resource, "kind": "failed", "state": "raised",
+            "since_ms": 1, "timestamp_ms": 1, "item": {"title": "Drive", "problem": "is down"},
+        });
+        AlertText::worded(&serde_json::from_value(alert).unwrap(), true)
+    };
+    assert_eq!(past("resources.checks", "check:is").predicate.as_deref(), Some("was down"));
+    assert_eq!(&*past("nas", "smart:this is it").summary, "Drive this is it was down");
+}

@@ -25,6 +25,33 @@ pub struct Acknowledgement {
     pub timestamp_ms: u64,
 }
 
+/// The whole message on `<host>.acknowledgement`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AcknowledgementMessage {
+    /// The alert, the person and the time.
+    #[serde(flatten)]
+    pub acknowledgement: Acknowledgement,
+    /// Whether the person takes back the alert's acknowledgements up to that time.
+    #[serde(default, skip_serializing_if = "decode::is_false")]
+    pub withdrawn: bool,
+}
+
+impl AcknowledgementMessage {
+    /// Reads and checks a message received on routing key `key`.
+    ///
+    /// # Errors
+    /// Says why the message does not follow the contract.
+    pub fn decode(key: &str, body: &[u8]) -> Result<Self, Rejection> {
+        #[derive(Deserialize)]
+        struct Flag {
+            withdrawn: Option<bool>,
+        }
+        let acknowledgement = Acknowledgement::decode(key, body)?;
+        let Flag { withdrawn } = super::parse_object(body)?;
+        Ok(Self { acknowledgement, withdrawn: withdrawn == Some(true) })
+    }
+}
+
 impl Acknowledgement {
     /// The maximum length of [`by`](Self::by), which must not be blank.
     pub const MAX_BY_CHARACTERS: usize = range::MAX_BY_CHARACTERS;

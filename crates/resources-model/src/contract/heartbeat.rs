@@ -6,7 +6,7 @@ use std::num::NonZeroU16;
 use serde::{Deserialize, Serialize};
 
 use super::range::{integer, time};
-use super::{AlertDelivery, Rejection};
+use super::{AlertDelivery, HostName, Rejection};
 
 /// The observer's heartbeat. It shows that samples are being evaluated and notifications sent.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -26,6 +26,23 @@ pub struct Heartbeat {
     /// The notification deliveries that ended since the previous heartbeat.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deliveries: Vec<AlertDelivery>,
+    /// The next alerts about usage whose hold time is running.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pending: Vec<PendingAlert>,
+}
+
+/// An alert that will be raised if a resource stays beyond its threshold.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct PendingAlert {
+    /// When the hold time is over, by the observer's clock.
+    pub due_ms: u64,
+    /// The name of the host.
+    pub host: HostName,
+    /// The resource, such as `cpu` or `disk:/var`.
+    pub resource: Box<str>,
 }
 
 impl Heartbeat {
@@ -41,6 +58,7 @@ impl Heartbeat {
             mistakes: Vec::new(),
             check_rules: Vec::new(),
             deliveries: Vec::new(),
+            pending: Vec::new(),
         }
     }
 
@@ -66,7 +84,7 @@ impl Heartbeat {
             let waited_ms = delivery.unacknowledged_ms.unwrap_or(0);
             integer(waited_ms, "sign_of_life.deliveries.unacknowledged_ms")?;
         }
-        Ok(())
+        self.pending.iter().try_for_each(|it| time(it.due_ms, "sign_of_life.pending.due_ms"))
     }
 }
 

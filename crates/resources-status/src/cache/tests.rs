@@ -37,7 +37,7 @@ async fn an_old_rendering_shows_nothing_as_up() {
             (Document::Json, r#""state":"up""#, r#""has_news":false"#),
             (Document::Badge, ">up<", "no news"),
             (Document::StateBadge("shop".into()), ">up<", "no news"),
-            (Document::UptimeBadge("shop".into(), Period::Day), "99.999", "no news"),
+            (Document::UptimeBadge("shop".into(), Period::Day), "99.99%", "no news"),
         ] {
             let body = body(request(&rendered, &document, &[])).await;
             let text = String::from_utf8_lossy(&body);

@@ -13,7 +13,7 @@ const PADDING: usize = 7;
 
 /// Renders the badge with the state of the whole page.
 pub(crate) fn overall(page: &StatusPage) -> String {
-    let is_partial = page.entries.iter().any(|entry| entry.state != page.state);
+    let is_partial = page.monitored().any(|entry| entry.state != page.state);
     match page.state {
         StatusState::Down if is_partial => draw(&page.title, "partly down", page.state),
         StatusState::Unknown if is_partial => draw(&page.title, "partly unknown", page.state),
@@ -22,6 +22,9 @@ pub(crate) fn overall(page: &StatusPage) -> String {
 }
 
 pub(crate) fn state(page: &StatusPage, entry: &StatusEntry) -> String {
+    if entry.is_paused {
+        return draw(&entry.name, "paused", entry.state);
+    }
     draw_state(page, &entry.name, entry.state)
 }
 

@@ -32,11 +32,15 @@ pub(super) fn length(ms: u64) -> String {
 
 /// Describes the state of the whole page.
 pub(super) fn headline(page: &StatusPage) -> String {
-    let worst = page.entries.iter().filter(|entry| entry.state == page.state);
+    let worst = page.monitored().filter(|entry| entry.state == page.state);
     let worst: Vec<&str> = worst.map(|entry| entry.name.as_str()).collect();
     let is = if worst.len() == 1 { "is" } else { "are" };
     match page.state {
         _ if !page.has_results => "No current information".to_owned(),
+        _ if worst.is_empty() => "Monitoring is paused".to_owned(),
+        StatusState::Up if worst.len() < page.entries.len() => {
+            "All monitored services are up".to_owned()
+        }
         StatusState::Up => "All services are up".to_owned(),
         StatusState::Maintenance => format!("{} {is} in maintenance", names(&worst)),
         StatusState::Unknown => format!("The state of {} is unknown", names(&worst)),
@@ -81,9 +85,18 @@ pub(super) fn announcement_title(about: &[String]) -> String {
     }
 }
 
-/// Formats the uptime percentage. It is not rounded here, as it has already been rounded down.
+/// Formats the uptime percentage, rounded down. It gains a decimal with 1, 10 and 100 hours of data,
+/// so that its last digit stands for at most 36 seconds of a short period.
 pub(super) fn percent(times: &Times) -> Option<String> {
-    times.percent.map(|percent| format!("{percent}\u{a0}%"))
+    let hours = (times.up_ms + times.down_ms) / 3_600_000;
+    let step = match hours {
+        0 => 1_000.0,
+        1..10 => 100.0,
+        10..100 => 10.0,
+        _ => 1.0,
+    };
+    let thousandths = (times.percent? * 1_000.0).round();
+    Some(format!("{}%", (thousandths - thousandths % step) / 1_000.0))
 }
 
 /// Lists the states that have any time: `up 5 h, down 3 min`.
@@ -137,4 +150,17 @@ pub(super) fn span(from_ms: u64, until_ms: u64, zone: &Zone) -> String {
     }
     let from = formatted(from_ms, zone, "%-d %b %Y, %H:%M");
     format!("{from} to {} ({length})", formatted(until_ms, zone, "%H:%M %Z"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn uptime_has_the_same_decimals_as_in_the_dashboard() {
+        let cases = include_str!("../../../../static/src/lib/cases/uptimes.json");
+        for (up_ms, value, text) in serde_json::from_str::<Vec<_>>(cases).unwrap() {
+            assert_eq!(percent(&Times { up_ms, percent: value, ..Times::default() }), text);
+        }
+    }
 }

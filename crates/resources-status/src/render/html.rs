@@ -45,7 +45,7 @@ pub(crate) fn page(page: &StatusPage, period: Period) -> String {
 <header>{logo}<h1>{title}</h1>{description}</header>
 <main>
 <section class="overall {class}">{icon}<div><h2>{headline}</h2>{no_results}<p class="time">As of <time datetime="{timestamp}">{made}</time></p></div></section>
-{current}{entries}{planned}{past}</main>
+{current}{planned}{entries}{past}</main>
 <footer><p><a href="feed.atom">Atom feed</a> <a href="status.json">JSON</a></p><p>This page reloads every minute, unless you <a href="?period={in_address}&amp;reload=off">turn that off</a>.</p></footer>
 </body>
 </html>
@@ -227,13 +227,16 @@ fn periods(page: &StatusPage, chosen: Period) -> String {
 }
 
 fn entry(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
-    let is_offline = entry.is_host && entry.state == StatusState::Down;
+    let state = match entry.state {
+        _ if entry.is_paused => "Paused",
+        StatusState::Down if entry.is_host => "Offline",
+        state => describe::state(state),
+    };
     let mut html = format!(
-        r#"<li><p class="row"><b dir="auto">{}</b> <span class="state {}">{}{}</span></p>"#,
+        r#"<li><p class="row"><b dir="auto">{}</b> <span class="state {}">{}{state}</span></p>"#,
         Escaped(&entry.name),
         class(entry.state),
         icon(entry.state),
-        if is_offline { "Offline" } else { describe::state(entry.state) },
     );
     if let Some(uptime) = entry.recorded_in(period) {
         let mut all: Vec<_> = Period::ALL.iter().filter_map(|it| entry.recorded_in(*it)).collect();

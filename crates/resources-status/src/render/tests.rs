@@ -3,7 +3,7 @@ use resources_model::uptime::{PeriodUptime, Times};
 
 use super::*;
 use crate::file::StatusFile;
-use crate::model::tests::{MINUTE, NOW, file, observed};
+use crate::model::tests::{MINUTE, NOW, file, maintained, observed};
 use crate::model::{MaintenanceWindow, Observed, ResultFlow, StatusPage};
 use crate::published::Published;
 
@@ -61,7 +61,7 @@ fn page_and_badges_say_that_there_are_no_current_results() {
 fn a_millisecond_of_outage_shows_in_percentage_and_bar() {
     let all = [observed(Verdict::Up), observed(Verdict::Up)];
     let [page, .., badge] = documents(&StatusPage::new(&file(""), &all, ResultFlow::Arriving, NOW));
-    assert!(page.contains("<dd>99.999\u{a0}%</dd>") && badge.contains(">99.999\u{a0}%<"));
+    assert!(page.contains("<dd>99.99%</dd>") && badge.contains(">99.99%<"));
     assert!(page.contains(r#"<path class="down" d="M1 25h8v7H1"/>"#), "{page}");
 }
 
@@ -72,7 +72,7 @@ fn a_percentage_says_how_little_of_its_period_it_counts() {
     young.periods[0].total = Times { up_ms, unknown_ms, percent: Some(100.0), ..Times::default() };
     let page = StatusPage::new(&file(""), &[young.clone(), young], ResultFlow::Arriving, NOW);
     let page = html::page(&page, Period::Day).replace('\u{a0}', " ");
-    assert!(page.contains("100 % <small>of 1 h</small>") && page.contains(">unknown 23 h<"));
+    assert!(page.contains("100% <small>of 1 h</small>") && page.contains(">unknown 23 h<"));
 }
 
 #[test]
@@ -146,4 +146,27 @@ fn a_span_names_both_zones_when_the_clocks_change() {
         |from_ms| describe::span(from_ms, from_ms + 60 * MINUTE, &zone).replace('\u{a0}', " ");
     assert_eq!(span(NOW), "31 Jan 2026, 19:00 to 20:00 CET (1 h)");
     assert_eq!(span(1_792_888_200_000), "25 Oct 2026, 02:30 CEST to 25 Oct 2026, 02:30 CET (1 h)");
+}
+
+#[test]
+fn a_paused_check_does_not_decide_the_headline() {
+    let paused = Observed { is_paused: true, ..Observed::UNKNOWN };
+    for (other, headline) in [
+        (observed(Verdict::Up), "All monitored services are up"),
+        (observed(Verdict::Down), "Mail is down"),
+        (Observed::UNKNOWN, "No current information"),
+        (paused.clone(), "Monitoring is paused"),
+    ] {
+        let page = StatusPage::new(&file(""), &[paused.clone(), other], ResultFlow::Arriving, NOW);
+        assert_eq!(describe::headline(&page), headline);
+        let [html, _, _, badge, _] = documents(&page);
+        assert!(html.contains(">Paused<") && badge.contains(">paused<"));
+    }
+}
+
+#[test]
+fn planned_maintenance_stands_above_the_services() {
+    let all = [maintained(Verdict::Up, &[NOW + MINUTE]), observed(Verdict::Up)];
+    let [html, ..] = documents(&StatusPage::new(&file(""), &all, ResultFlow::Arriving, NOW));
+    assert!(html.find("Planned maintenance").unwrap() < html.find("<h2>Services").unwrap());
 }

@@ -488,6 +488,19 @@ impl Host {
         self.survey.as_ref().map(|survey| survey.findings.clone()).unwrap_or_default()
     }
 
+    /// Each resource whose hold time is running, and when that is over. Quiet hours raise no alert.
+    pub(super) fn pending(&self) -> impl Iterator<Item = (&str, u64)> {
+        let waiting = self.resources.iter().filter(|it| {
+            it.too_high.is_met && !it.too_high.alert.is_raised() && !self.offline.is_met
+        });
+        waiting.filter_map(|resource| {
+            let hold_ms = self.rules.metrics.usage_rule(&resource.name)?.hold_ms;
+            let held_ms = self.timestamp_ms.saturating_sub(resource.too_high.since_ms);
+            let due_ms = self.received_ms + hold_ms.saturating_sub(held_ms);
+            (!self.rules.is_quiet(due_ms)).then_some((&*resource.name, due_ms))
+        })
+    }
+
     /// Whether the host was removed, and has sent no later sample.
     pub(in crate::alerts) const fn is_removed(&self) -> bool {
         self.run == 0 && self.timestamp_ms > 0

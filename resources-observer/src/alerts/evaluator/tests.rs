@@ -83,3 +83,17 @@ fn only_routine_updates_wait_for_the_routine_write() {
     }
     assert!(episode_updates >= 2 && delayed > 0, "{episode_updates} and {delayed}");
 }
+
+#[test]
+fn a_pending_alert_is_due_when_it_is_then_raised() {
+    let mut hub = Hub::new();
+    hub.run(2, |_| 5);
+    assert_eq!(hub.evaluator.persistent.engine.pending(), []);
+    hub.run(2, |_| 99);
+    let pending = hub.evaluator.persistent.engine.pending();
+    hub.run(5, |_| 99);
+    let raised: Vec<_> = hub.published.iter().map(|(it, _)| (&it.host, it.timestamp_ms)).collect();
+    assert_eq!(raised.len(), 5);
+    assert_eq!(pending.iter().map(|it| (&it.host, it.due_ms)).collect::<Vec<_>>(), raised);
+    assert_eq!(hub.evaluator.persistent.engine.pending(), []);
+}

@@ -419,7 +419,7 @@ fn model(events: &[Event], now_ms: u64) -> Entries {
                     by.insert(event.id.clone(), (event.timestamp_ms, event.by.clone()));
                 }
             }
-            Event::Acknowledgement(_) => {}
+            Event::Acknowledgement(_) | Event::Withdrawal(_) => {}
             Event::Silence(event) => {
                 let known =
                     silences.entry(event.id.clone()).or_insert_with(|| event.silence.clone());

@@ -49,14 +49,14 @@ fn the_state_off_has_the_arrival_time_of_the_last_heartbeat_and_keeps_its_target
     heartbeats.receive(heartbeat(), now, 7);
     assert_eq!(
         heartbeats.alerting(),
-        Alerting { state: On, last_sign_ms: None, targets: heartbeat().targets, mistakes: None }
+        Alerting { state: On, targets: heartbeat().targets, ..Alerting::default() }
     );
     heartbeats.expire(now + 45 * SECOND);
     let off = Alerting {
         state: Off,
         last_sign_ms: Some(7),
         targets: heartbeat().targets,
-        mistakes: None,
+        ..Alerting::default()
     };
     assert_eq!(heartbeats.alerting(), off);
 }

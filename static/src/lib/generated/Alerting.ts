@@ -2,6 +2,7 @@
 import type { AlertingState } from "./AlertingState";
 import type { ChannelStatus } from "./ChannelStatus";
 import type { ConfigError } from "./ConfigError";
+import type { PendingAlert } from "./PendingAlert";
 
 /**
  * `GET /api/v1/alerting`: the state of the observer, according to its heartbeats.
@@ -25,4 +26,9 @@ targets: Array<ChannelStatus>,
  * The errors in settings files that the last heartbeat reported, if any. Only admins get their
  * `cause`.
  */
-mistakes?: Array<ConfigError>, };
+mistakes?: Array<ConfigError>, 
+/**
+ * The next alerts about CPU, memory, swap or a disk whose hold time was running at the last
+ * heartbeat; at most 32.
+ */
+pending?: Array<PendingAlert>, };

@@ -34,6 +34,14 @@ since_ms?: number,
  */
 cause?: string, 
 /**
+ * Whether the check or job is paused. Its verdict is then unknown.
+ */
+is_paused?: boolean, 
+/**
+ * The shortest time between two attempts at any location; absent if none reports it.
+ */
+every_ms?: number, 
+/**
  * Whether the check is in maintenance now.
  */
 in_maintenance: boolean, 

@@ -21,6 +21,11 @@ display_name?: string,
  */
 expected_offline?: boolean, 
 /**
+ * The percentages from which the CPU, memory and the fullest disk raise an alert, or `null`
+ * for one that raises none. Absent until the observer has reported the host's rules.
+ */
+thresholds?: [number | null, number | null, number | null], 
+/**
  * The maximum time between two messages, as stated by the tracker. If it is absent, assume
  * 1000.
  */

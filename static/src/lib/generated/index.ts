@@ -101,6 +101,7 @@ export type { NewTotpKey } from "./NewTotpKey";
 export type { NextRuns } from "./NextRuns";
 export type { Outage } from "./Outage";
 export type { PartSettings } from "./PartSettings";
+export type { PendingAlert } from "./PendingAlert";
 export type { People } from "./People";
 export type { Period } from "./Period";
 export type { PeriodUptime } from "./PeriodUptime";

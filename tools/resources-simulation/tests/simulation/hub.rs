@@ -10,7 +10,8 @@ use std::time::{Duration, Instant};
 
 use resources_core::bus::{Delivery, Message};
 use resources_model::contract::{
-    Acknowledgement, Alert, AlertMessage, Removal, SilenceMessage, TraceParent,
+    Acknowledgement, AcknowledgementMessage, Alert, AlertMessage, Removal, SilenceMessage,
+    TraceParent,
 };
 use resources_model::jobs::{PING_KEY, Ping, Signal};
 use resources_observer::test_support::{ChannelFault, SimulatedObserver, Time};
@@ -241,6 +242,7 @@ impl<'a> Hub<'a> {
             self.trackers[host as usize].boot();
         }
         match event.kind {
+            EventKind::Acknowledge if event.length > 0 => self.unacknowledge(),
             EventKind::Remove(host) => self.trackers[host as usize].restart(),
             EventKind::Rename(host) => {
                 let former = host.name(self.state.host(host).renames - 1);
@@ -297,6 +299,19 @@ impl<'a> Hub<'a> {
             let message = message(&format!("{}.acknowledgement", body.host), &body, timestamp_ms);
             self.bus.alerts.publish(&message, timestamp_ms);
             self.transcript.acknowledgements.push((self.now, entry));
+        }
+    }
+
+    fn unacknowledge(&mut self) {
+        let timestamp_ms = self.time().wall_ms;
+        let open = self.web.iter().flat_map(|web| web.server.active());
+        for entry in open.filter(|entry| entry.acknowledged.is_some()) {
+            let (id, host, by) = (entry.id.clone(), entry.host, "operator".into());
+            let key = format!("{host}.acknowledgement");
+            let acknowledgement = Acknowledgement { id, host, by, note: None, timestamp_ms };
+            let body = AcknowledgementMessage { acknowledgement, withdrawn: true };
+            self.bus.alerts.publish(&message(&key, &body, timestamp_ms), timestamp_ms);
+            self.transcript.withdrawals.push((self.now, entry.id));
         }
     }
 

@@ -666,3 +666,32 @@ fn pausing_an_offline_host_restarts_its_hold_times() {
          day 1 16:19:29 for 15 s: gw is paused",
     );
 }
+
+#[test]
+fn an_alert_escalates_once_its_acknowledgement_is_taken_back() {
+    for fault in [
+        "",
+        "day 1 12:19:00 for 120 s: the observer is killed",
+        "day 1 12:15:00 for 400 s: a backup is made, and then restored",
+        "day 1 12:21:00 for 20 s: the services are stopped",
+    ] {
+        let story = format!(
+            "escalation = 600
+             day 1 12:00:00 for 3600 s: the CPU of nas is full
+             day 1 12:10:00 for 600 s: somebody acknowledges all alerts
+             {fault}"
+        );
+        let transcript = assert_holds(story.trim());
+        let (withdrawn_at, id) = &transcript.withdrawals[0];
+        let escalations = transcript.notifications.iter().filter(|notification| {
+            notification
+                .alerts
+                .iter()
+                .any(|it| it.alert.id == *id && it.unacknowledged_ms.is_some())
+        });
+        let waits: Vec<_> = escalations.map(|it| it.at - withdrawn_at).collect();
+        assert!(matches!(*waits, [600..800]), "{fault}: {waits:?}\n{transcript}");
+        let shown = transcript.dashboard(withdrawn_at + 10 * MINUTE);
+        assert!(shown.iter().any(|it| it.id == *id && it.acknowledged.is_none()), "{fault}");
+    }
+}

@@ -119,6 +119,7 @@ pub(crate) enum EventKind {
     JobHangs(Job),
     JobDoesNotRun(Job),
 
+    /// With a length, the acknowledgements are taken back at its end.
     Acknowledge,
     Silence(Host),
     SilenceChecks,

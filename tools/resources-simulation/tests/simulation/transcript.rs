@@ -16,6 +16,8 @@ pub(crate) struct Transcript {
     pub(crate) dashboards: Vec<(u64, Vec<AlertEntry>)>,
     /// Each alert that was acknowledged, and when.
     pub(crate) acknowledgements: Vec<(u64, AlertEntry)>,
+    /// The id of each alert whose acknowledgement was taken back, and when.
+    pub(crate) withdrawals: Vec<(u64, Box<str>)>,
     /// Each message on the broker that raised or cleared an alert, as a subscriber gets it.
     pub(crate) published: Vec<(u64, AlertMessage)>,
     /// Whether the hub would call its heartbeat URL, whenever that changes.

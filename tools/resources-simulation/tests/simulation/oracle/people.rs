@@ -31,6 +31,8 @@ fn check_acknowledgements(oracle: &Oracle<'_>, notified: &[Notified<'_>], findin
         else {
             continue;
         };
+        let withdrawal = transcript.withdrawals.iter().find(|it| it.0 > *at && it.1 == entry.id);
+        let same = same.start..withdrawal.map_or(same.end, |(time, _)| same.end.min(*time));
         // A recurring problem whose episode becomes long counts as worse, which ends the
         // acknowledgement.
         let is_long = |lasted_ms: Option<u64>, time| {
