@@ -109,9 +109,12 @@ describe('alerts', () => {
     await row(ids[0]).getByText('looking at it').waitFor();
     await listed('12 alerts, 11 open');
     // The acknowledged row has moved below the open alerts, and the focus has moved with it.
-    await until(async () => (await focusedName()).startsWith('Edit note: CPU at 96%'));
+    await until(async () => (await focusedName()).startsWith('Unacknowledge: CPU at 96%'));
     await until(async () => (await row(ids[0]).getAttribute('aria-rowindex')) === '12');
+    await page.keyboard.press('ArrowRight');
+    await page.keyboard.press('ArrowRight');
     await page.keyboard.press('Enter');
+    await button(ids[0], /^Edit note/).press('Enter');
     assert.equal(await dialog().getByLabel(/^Note/).inputValue(), 'looking at it');
     await dialog().getByRole('button', { name: 'Save note' }).waitFor();
     await page.reload();
@@ -201,6 +204,15 @@ describe('alerts', () => {
     assert.doesNotMatch(await row(ids[0]).textContent(), /Silenced/);
   });
 
+  it('are open again when their acknowledgement is taken back', async () => {
+    await open();
+    await button(ids[0], /^Acknowledge/).click();
+    await submit('Grace');
+    await listed('12 alerts, 11 open');
+    await button(ids[0], /^Unacknowledge/).click();
+    await listed('12 alerts, 12 open');
+  });
+
   it('are reached by arrow keys, and the focus stays in place when a row disappears', async () => {
     await open();
     await button(ids[0], /^Acknowledge/).focus();
@@ -208,9 +220,14 @@ describe('alerts', () => {
     await until(async () => (await focusedName()).startsWith('Acknowledge: Disk / at 93%'));
     await page.keyboard.press('ArrowRight');
     await until(async () => (await focusedName()).startsWith('Silence: Disk / at 93%'));
+    const at = (await row(ids[1]).getAttribute('aria-rowindex')) - 1;
     await observer.clear([ids[1]]);
     await row(ids[1]).waitFor({ state: 'detached' });
-    await until(async () => (await focusedName()).startsWith('Silence: Offline'));
+    await until(
+      async () =>
+        (await focusedName()).startsWith('Silence: ') &&
+        (await rows().nth(at).locator(':focus').count()) === 1,
+    );
     await page.keyboard.press('End');
     await until(async () => (await focusedName()).startsWith('Silence: The clock is wrong'));
     // Tab stops in one row only.

@@ -117,9 +117,9 @@ describe('a host with problems', () => {
     await menuHas(chart('load'), 'Alert at 12 (3 per core)');
     // About every second pixel of a dashed line has its colour.
     await until(async () => (await shareOfLine(page, 'cpu', '--ink-soft', 90)) > 0.3);
-    await until(async () => (await shareOfLine(page, 'memory', '--line-1', 65)) > 0.3);
+    await until(async () => (await shareOfLine(page, 'memory', '--line-3', 65)) > 0.3);
     assert.equal(await shareOfLine(page, 'cpu', '--ink-soft', 75), 0);
-    assert.equal(await shareOfLine(page, 'memory', '--line-1', 50), 0);
+    assert.equal(await shareOfLine(page, 'memory', '--line-3', 50), 0);
   });
 
   it('has a chart of a custom metric, with history, live values and its alert', async () => {

@@ -51,6 +51,7 @@ describe('the import of checks and jobs', () => {
   journey('previews a pasted file of Gatus, and saves what the checker accepts', async () => {
     stage.expect(/status of 400/);
     await hub.open('admin', '#/checks');
+    await button('More actions').click();
     await button('Import…').click();
     await stage.page.getByLabel('Or paste YAML or JSON').fill(`endpoints:
 - name: shop

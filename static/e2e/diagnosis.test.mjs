@@ -253,7 +253,7 @@ describe('the view of an alert', () => {
     await field('Send the summary at').fill('07:30');
     await stage.isAccessible('notification-extras');
     await control('button', 'Save').click();
-    await shows(/after 15m · Includes log lines · Summary every Monday at 07:30/);
+    await shows(/after 15 min · Includes log lines · Summary every Monday at 07:30/);
     assert.deepEqual((await get('settings/rules')).page.route, [
       { to: ['ntfy'], where: 'kind=down', after: '15m' },
     ]);

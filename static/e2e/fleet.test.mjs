@@ -200,13 +200,41 @@ describe('a known fleet', () => {
     await heading('label:role').getByRole('button').click();
     await beginsWith(named('api-1', 'api-2'));
     await filter().fill('worker-2');
-    for (const width of [980, 700, 360]) {
+    for (const width of [980, 700]) {
       await page.setViewportSize({ width, height: 800 });
       const [longest] = named('worker-20');
       await row(longest).getByRole('link', { name: 'worker', exact: true }).waitFor();
       await until(() => link(longest).evaluate((name) => name.scrollWidth <= name.clientWidth));
       await heading('label:role').waitFor({ state: 'detached' });
     }
+    // On a phone the status shares the name's line, so the domain may be cut.
+    await page.setViewportSize({ width: 360, height: 800 });
+    await until(() =>
+      link(named('worker-20')[0]).evaluate(
+        (name) => name.firstElementChild.offsetWidth < name.clientWidth,
+      ),
+    );
+  });
+
+  it('has eight healthy hosts on a phone’s first screen', async () => {
+    const page = await stage.useNewPage();
+    await page.setViewportSize({ width: 390, height: 844 });
+    await load('/?q=role:worker');
+    await hasRows(20);
+    const navigation = await page.getByRole('navigation').first().boundingBox();
+    const { y, height } = await page.locator('[data-host]').nth(7).boundingBox();
+    assert.ok(y + height <= navigation.y, `${y + height} px of ${navigation.y}`);
+  });
+
+  it('has the actions of a host in its row', async () => {
+    await load(`/?q=${DB_1}`);
+    await row(DB_1)
+      .getByRole('button', { name: `Actions for ${DB_1}` })
+      .click();
+    await row(DB_1)
+      .getByRole('button', { name: /^Silence/ })
+      .click();
+    await stage.page.getByRole('dialog').getByText(DB_1).first().waitFor();
   });
 
   it('returns to the same scroll position and focus', async () => {

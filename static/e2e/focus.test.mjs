@@ -130,7 +130,7 @@ describe('going from view to view', () => {
   });
 
   it('names each value of a row for screen readers', async () => {
-    await open(`/?q=${MATCH}`);
+    await open(`/?q=${MATCH}&columns=name,cpu,memory,disk,load,received`);
     const row = stage.page.getByRole('row').first();
     for (const name of ['CPU', 'Memory', 'Disk', 'Load', 'Net in']) {
       await row.getByRole('gridcell', { name: new RegExp(`^${name} .*\\d`) }).waitFor();

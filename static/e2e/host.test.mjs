@@ -40,8 +40,10 @@ const DAY_MS = 86_400_000;
  */
 const AFTER_MS = 1_000;
 
-/** The RGB colour of a chart's first line in the light theme, which is also used for printing. */
-const LINE_ON_PAPER = [0x1f, 0x6f, 0xb2];
+/** The colours of lines in the light theme, which is also used for printing. */
+const LINES_ON_PAPER = ['1f6fb2', '1f7d57', '7d4bb3', 'a8356f', '008b9a', '8f8500'].map((hex) =>
+  Buffer.from(hex, 'hex'),
+);
 
 describe('the page of a host', () => {
   const stage = useStage({ sharesPage: true });
@@ -404,13 +406,22 @@ describe('the page of a host', () => {
       // Charts are printed as vector lines in the light colours, not as images of the screen.
       const images = sheets.reduce((sum, { pictures }) => sum + pictures, 0);
       assert.equal(images, 0);
-      const isFirstLine = ({ colour }) =>
-        colour.every((part, i) => Math.abs(part * 255 - LINE_ON_PAPER[i]) < 2);
+      const isOfResource = ({ colour }) =>
+        LINES_ON_PAPER.some((rgb) => colour.every((part, i) => Math.abs(part * 255 - rgb[i]) < 2));
       const drawn = sheets.flatMap((sheet) =>
-        sheet.lines.filter(isFirstLine).map((line) => ({ ...line, sheet })),
+        sheet.lines.filter(isOfResource).map((line) => ({ ...line, sheet })),
       );
       const wide = drawn.filter(({ left, right, sheet }) => right - left > sheet.width / 2);
-      assert.equal(wide.length, headings.length, 'a line over most of the sheet for each chart');
+      // A line belongs to the nearest heading above it.
+      const headingOf = ({ top, sheet }) =>
+        sheet.texts
+          .filter(({ words, bottom }) => headings.includes(words.trim()) && bottom > top)
+          .sort((a, b) => a.bottom - b.bottom)[0];
+      assert.equal(
+        new Set(wide.map(headingOf)).size,
+        headings.length,
+        'a line over most of the sheet for each chart',
+      );
       for (const { left, right, bottom, top, sheet } of wide) {
         assert.ok(left >= 0 && right <= sheet.width, `from ${left} to ${right}`);
         assert.ok(bottom >= 0 && top <= sheet.height, `from ${bottom} to ${top}`);

@@ -81,7 +81,7 @@ describe('jobs', () => {
     assert.equal(await page.locator('[aria-invalid="true"]').count(), 0);
     await stage.isAccessible('job-form-phone');
     await button('Save').click();
-    await shows('0 3 * * SAT#1 (America/New_York)');
+    await shows('(0 3 * * SAT#1, America/New_York)');
   });
 
   journey('shows runs and their alert, and output as text and only to operators', async () => {
@@ -134,10 +134,10 @@ describe('jobs', () => {
     assert.equal(await statusOf(first), 404);
     await button('Done').click();
 
-    await choose('sync', 'Pause');
+    await button('Pause').click();
     await shows('This job is paused');
     await verdict('unknown');
-    await choose('sync', 'Resume');
+    await button('Resume').click();
     await shows('waiting for its next run');
     await choose('sync', 'Remove');
     await shows('There is no job with this name');
@@ -151,7 +151,7 @@ describe('jobs', () => {
     await until(async () => /sync/.test(await (await fetch(`${hub.url}status/`)).text()));
     await control('link', 'Change log').click();
     await shows('Replaced the ping URL of the job sync.');
-    await shows('Removed the job sync (interval: 24h, POST-only mode: on).');
+    await shows('Removed the job sync (interval: 24 h, POST-only mode: on).');
     await stage.picture('job-changes');
     await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
     await button('Actions for sync').waitFor();

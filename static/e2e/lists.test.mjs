@@ -218,7 +218,7 @@ describe('lists', () => {
   it('say in two clicks which container of the fleet uses the most memory', async () => {
     const { page } = stage;
     await open('/');
-    await page.getByRole('link', { name: /^Containers/ }).click();
+    await page.getByRole('link', { name: /^Services/ }).click();
     await page.getByRole('heading', { name: 'Containers' }).waitFor();
     await page.getByRole('button', { name: 'Memory' }).click();
     await lists(page, 'item', 'db', 'db', 'web', HOSTILE, 'mail');

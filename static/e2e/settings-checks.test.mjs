@@ -90,7 +90,7 @@ describe('checks and the status page in the settings', () => {
     await verdict('up');
     await stage.picture('check-setup');
 
-    await choose('api', 'Edit…');
+    await button('Edit…').click();
     await page.getByRole('dialog').getByText('Request and connection').click();
     assert.doesNotMatch(await page.content(), /hunter2/);
     await field('Address').fill(`http://${target}/down`);
@@ -106,10 +106,10 @@ describe('checks and the status page in the settings', () => {
     assert.equal(keys.get('/down'), 'other');
     assert.doesNotMatch(await page.content(), /private text/);
 
-    await choose('api', 'Pause');
+    await button('Pause').click();
     await shows('This check is paused');
-    await page.locator('.head:not([data-verdict])').waitFor();
-    await choose('api', 'Resume');
+    await page.locator('.head').getByText('Paused', { exact: true }).waitFor();
+    await button('Resume').click();
     await verdict('down');
     await choose('api', 'Remove');
     await shows('No location runs a check with this name');

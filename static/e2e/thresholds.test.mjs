@@ -101,7 +101,7 @@ describe('thresholds and levels', () => {
     await openHost(hands, 'web-1');
     await hands.use(chartMenu(chart('cpu')));
     await hands.use(button(/^Edit threshold/, chart('cpu')));
-    await shows(form(), /at or above 99% for 5m.*from rules.toml/);
+    await shows(form(), /at or above 99% for 5 min.*from rules.toml/);
     await shows(form(), /Would not have fired in .* of history/);
     await hands.use(form().getByRole('radio', { name: 'role=web' }));
     await hands.type(form().getByLabel('Alert at'), '90');
@@ -165,7 +165,7 @@ describe('thresholds and levels', () => {
   });
 
   it('shows a host, its cell and its gauge in the colour of its alert', async () => {
-    await hub.open('viewer');
+    await hub.open('viewer', '#/?columns=name,level,load');
     await row('db-1').locator('[data-cell="load"] [data-alert-level="HIGH"]').waitFor();
     await row('db-1').and(stage.page.locator('[data-status="critical"]')).waitFor();
     await hub.open('viewer', '#/wall');
@@ -210,7 +210,7 @@ describe('thresholds and levels', () => {
     const page = await stage.useNewPage({ width: 390, theme: 'dark' });
     const item = (text) => page.getByRole('row').filter({ hasText: text });
     await hub.open('operator', '#/settings?tab=limits');
-    await shows(item('Memory on all hosts'), 'at or above 90% for 2m');
+    await shows(item('Memory on all hosts'), 'at or above 90% for 2 min');
 
     await stage.picture('limits-settings-top');
     await button('Add threshold').click();
@@ -237,7 +237,7 @@ describe('thresholds and levels', () => {
     await button('Turn off', form()).click();
     await reported('db-1', 'cpu', undefined);
     await cpu.click();
-    await button('Reset to: at or above 99% for 5m').click();
+    await button('Reset to: at or above 99% for 5 min').click();
     await reported('db-1', 'cpu', 99);
 
     await button('Add level').click();

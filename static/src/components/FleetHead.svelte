@@ -3,6 +3,8 @@
   actions, the most urgent alerts, the search field and the state filters.
 -->
 <script lang="ts">
+  import { alerts } from '../lib/alerts/alerts.svelte';
+  import { clock } from '../lib/clock.svelte';
   import { withStates } from '../lib/filter/filter';
   import { selection } from '../lib/filter/selection.svelte';
   import { firstScreen } from '../lib/first-screen.svelte';
@@ -68,6 +70,7 @@
       explanations={STATUS_EXPLANATIONS}
       chosen={states}
       {toggle}
+      isQuiet={(status: Status) => alerts.areAllQuiet(status, clock.serverNowMs)}
       isLive={fleet.canDetectLateness}
     />
   </FilterBar>
@@ -90,7 +93,8 @@
     }
 
     .cluster :global(:is(.button, .primary)) {
-      padding-inline: var(--gap-small);
+      padding-inline: 0.4rem;
+      font-size: var(--text-small);
     }
   }
 </style>

@@ -1,6 +1,6 @@
 <!--
-  This virtual list scrolls with the window and renders only the visible lines. All lines have the
-  same height, which style sheets can read from `--line-height`.
+  This virtual list scrolls with the window and renders only the visible lines. Most lines have
+  the same height, which style sheets can read from `--line-height`.
 -->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
@@ -80,7 +80,7 @@
   export function scrollTo(at: number, align: 'nearest' | 'center' = 'nearest') {
     if (list === undefined) return;
     const top = frame.getBoundingClientRect().top + list.getItemOffset(at);
-    if (align === 'nearest' && top + linePx > window.innerHeight - coveredBottom) {
+    if (align === 'nearest' && top + list.getItemSize(at) > window.innerHeight - coveredBottom) {
       list.scrollToIndex(at, { align: 'end', offset: coveredBottom });
       return;
     }

@@ -1,6 +1,6 @@
 <!--
-  This thin bar illustrates a percentage. It is hidden from screen readers, which read the number
-  beside it.
+  This bar illustrates a percentage, with the height `--meter-height`. It is hidden from screen
+  readers, which read the number beside it.
 -->
 <script lang="ts">
   import type { AlertLevel } from '../lib/alerts/colour';
@@ -9,28 +9,34 @@
   interface Props {
     /** 0–100; `NaN` leaves the bar empty. */
     percentage: number;
-    /** Usage only makes the bar darker. Without a level it is grey. */
+    /** Without a level the bar is grey. */
     level?: Level | undefined;
-    /** Only an alert makes the bar amber or red. */
+    /** An open alert makes the bar amber or red. */
     alertLevel?: AlertLevel | undefined;
+    /** The percentage from which an alert is raised. */
+    threshold?: number | undefined;
+    /** Whether the hold time of that alert is running, which gives the bar amber stripes. */
+    isPending?: boolean;
   }
-  const { percentage, level, alertLevel }: Props = $props();
+  const { percentage, level, alertLevel, threshold, isPending = false }: Props = $props();
 </script>
 
 <span class="track" aria-hidden="true">
   <span
     class="fill"
+    class:pending={isPending}
     data-level={level}
     data-alert-level={alertLevel}
-    style:transform="scaleX({(percentage / 100 || 0).toFixed(3)})"
+    style:transform="scaleX({Math.min(1, percentage / 100 || 0).toFixed(3)})"
   ></span>
+  {#if threshold !== undefined}<i style:left="{Math.min(threshold, 100)}%"></i>{/if}
 </span>
 
 <style>
   .track {
+    position: relative;
     display: block;
-    height: 5px;
-    overflow: hidden;
+    height: var(--meter-height, 5px);
     background: var(--track);
     border-radius: 3px;
   }
@@ -39,15 +45,33 @@
     display: block;
     height: 100%;
     background: var(--control);
+    border-radius: inherit;
     transform-origin: left;
   }
 
   .fill[data-level='LOW'] {
-    background: var(--chart-low);
+    background: var(--usage-low);
   }
 
-  .fill:is([data-level='MEDIUM'], [data-level='HIGH']) {
-    background: var(--accent);
+  .fill[data-level='MEDIUM'] {
+    background: var(--usage-medium);
+  }
+
+  .fill[data-level='HIGH'] {
+    background: var(--usage-high);
+  }
+
+  .fill.pending {
+    background: var(--chart-medium)
+      repeating-linear-gradient(120deg, transparent 0 7px, var(--medium-soft) 7px 9px);
+  }
+
+  i {
+    position: absolute;
+    inset-block: -2px;
+    width: 2px;
+    background: var(--control);
+    box-shadow: 0 0 0 1px var(--surface);
   }
 
   .fill[data-alert-level='MEDIUM'] {

@@ -1,50 +1,41 @@
 <!--
-  This shows the analyzer's level of usage as a word and as one to three bars. It is never red or
-  amber, because a busy host is not an unhealthy one.
+  This shows the analyzer's level of usage as a word, and as a circle that is empty, half or full. It
+  is never red or amber, because a busy host is not an unhealthy one.
 -->
 <script lang="ts">
-  import { LEVELS } from '../lib/fleet/levels';
   import type { Level } from '../lib/generated';
   import { LEVEL_NAMES } from '../lib/messages/common';
 
   const { level }: { level: Level | undefined } = $props();
 </script>
 
-{#if level !== undefined}
-  <span class="usage" data-level={level}>
-    <svg viewBox="0 0 14 12" aria-hidden="true">
-      {#each LEVELS as one, i (one)}
-        <path d="M{2 + 5 * i} 10.5V{8 - 3.25 * i}" class:lit={i <= LEVELS.indexOf(level)} />
-      {/each}
-    </svg>
-    {LEVEL_NAMES[level]}
-  </span>
-{/if}
+{#if level !== undefined}<span class="usage" data-level={level}>{LEVEL_NAMES[level]}</span>{/if}
 
 <style>
   span {
-    display: inline-flex;
-    gap: 0.4em;
-    align-items: baseline;
+    color: var(--ink-soft);
     white-space: nowrap;
   }
 
-  [data-level='LOW'] {
-    color: var(--ink-soft);
+  span::before {
+    display: inline-block;
+    width: 0.75em;
+    height: 0.75em;
+    margin-right: 0.35em;
+    content: '';
+    background: linear-gradient(to right, currentColor var(--filled, 0%), transparent 0);
+    border: 1.5px solid;
+    border-radius: 50%;
+  }
+
+  [data-level='MEDIUM'] {
+    --filled: 50%;
+    color: var(--usage-medium);
   }
 
   [data-level='HIGH'] {
-    font-weight: 600;
-  }
-
-  svg {
-    width: 0.95em;
-    stroke: var(--line-strong);
-    stroke-width: 3;
-    stroke-linecap: round;
-  }
-
-  .lit {
-    stroke: var(--accent);
+    --filled: 100%;
+    font-weight: 700;
+    color: var(--usage-high);
   }
 </style>

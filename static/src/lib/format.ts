@@ -119,6 +119,15 @@ export function duration(milliseconds: number): string {
   return age(milliseconds);
 }
 
+/** Writes a duration from the settings like all others: `1h30m` is `1 h 30 min`. Other text stays. */
+export function typedDuration(text: string): string {
+  if (!/^([\d.]+ ?(ms|[smhd]) ?)+$/.test(text)) return text;
+  return text
+    .replace(/([\d.]+) ?(ms|\w) ?/g, '$1 $2 ')
+    .replaceAll(' m ', ' min ')
+    .trim();
+}
+
 /** A long duration in a suitable unit: `25 min`, `2.5 h`, `12 d`. */
 export function seconds(value: number): string {
   const [size, symbol] =
@@ -158,7 +167,12 @@ export function milliseconds(value: number): string {
 
 const DECIMAL = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
 
-const LOCAL = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+/** Every time of day has this format, as in notifications and schedules: `03:05`. */
+export const CLOCK = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const;
+export const SECONDS = { ...CLOCK, second: '2-digit' } as const;
+export const DAY = { day: 'numeric', month: 'short' } as const;
+
+const LOCAL = new Intl.DateTimeFormat(undefined, { ...DAY, year: 'numeric', ...SECONDS });
 
 /** Stands for a time outside the range of `Date`, which the browser's formatters would throw on. */
 const NO_DATE = '–';
@@ -172,7 +186,7 @@ export function localTime(timeMs: number): string {
 export function recentTime(timeMs: number, nowMs: number): string {
   const time = new Date(timeMs);
   const isToday = time.toDateString() === new Date(nowMs).toDateString();
-  return isToday ? time.toLocaleTimeString() : localTime(timeMs);
+  return isToday ? time.toLocaleTimeString(undefined, SECONDS) : localTime(timeMs);
 }
 
 /** `2026-11-20 19:45:03 UTC` */

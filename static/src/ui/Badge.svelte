@@ -11,11 +11,13 @@
     tone?: Tone | undefined;
     /** Omits the shape, for a badge that shows only a number. */
     isCount?: boolean;
+    /** Takes the colour from a problem that is acknowledged or silenced. */
+    isQuiet?: boolean;
   }
-  const { tone, isCount = false, children, ...others }: Props = $props();
+  const { tone, isCount = false, isQuiet = false, children, ...others }: Props = $props();
 </script>
 
-<span {...others} class="badge" data-tone={tone}>
+<span {...others} class="badge" class:quiet={isQuiet} data-tone={tone}>
   {#if tone && !isCount}<Shape {tone} />{/if}
   {@render children?.()}
 </span>
@@ -52,6 +54,12 @@
     color: var(--medium);
     background: var(--medium-soft);
     border-color: color-mix(in srgb, var(--medium) 35%, transparent);
+  }
+
+  .quiet:is([data-tone='bad'], [data-tone='warning']) {
+    color: var(--ink-soft);
+    background: none;
+    border-color: var(--line-strong);
   }
 
   [data-tone='unknown'] {

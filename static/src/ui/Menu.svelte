@@ -57,6 +57,16 @@
     requestAnimationFrame(position);
   }
 
+  // Entries may arrive after the menu has opened.
+  $effect(() => {
+    if (!isOpen) return undefined;
+    const observer = new MutationObserver(position);
+    observer.observe(panel, { childList: true });
+    return () => {
+      observer.disconnect();
+    };
+  });
+
   function onclick({ target }: MouseEvent) {
     if ((target as Element).closest('a, button')?.parentElement === panel) close();
   }

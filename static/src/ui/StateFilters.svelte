@@ -18,9 +18,21 @@
     toggle: (state: State | undefined) => void;
     /** Stale counts lose their colours. */
     isLive: boolean;
+    /** So does a state whose entries are all acknowledged or silenced. */
+    isQuiet?: (state: State) => boolean;
   }
-  const { total, states, countOf, names, tones, explanations, chosen, toggle, isLive }: Props =
-    $props();
+  const {
+    total,
+    states,
+    countOf,
+    names,
+    tones,
+    explanations,
+    chosen,
+    toggle,
+    isLive,
+    isQuiet,
+  }: Props = $props();
 </script>
 
 <div role="group" aria-label={COUNTS_LABEL}>
@@ -38,7 +50,7 @@
           toggle(state);
         }}
       >
-        {#if state}<Shape tone={tones[state]} isColoured={isLive} />{/if}
+        {#if state}<Shape tone={tones[state]} isColoured={isLive && !isQuiet?.(state)} />{/if}
         {state ? names[state] : ALL}
         <b data-count={state ?? 'total'}>{format.count(count)}</b>
       </button>

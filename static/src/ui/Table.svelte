@@ -198,7 +198,7 @@
       tr {
         display: grid;
         grid-auto-flow: dense;
-        grid-template-columns: repeat(auto-fill, minmax(4.3rem, 1fr));
+        grid-template-columns: repeat(auto-fill, minmax(5.2rem, 1fr));
         gap: 0.3rem var(--gap-small);
         padding-block: 0.6rem;
       }
@@ -243,15 +243,19 @@
         grid-column: 1 / -1;
       }
 
-      /* The state shares the name's line, at the right. */
-      tbody .state {
+      /* A state before the name shares its line, at the right. */
+      tbody .state:first-child {
         grid-area: 1 / -3 / 2 / -1;
         justify-self: end;
       }
 
+      tbody .state:not(:first-child) {
+        grid-column: span 2;
+      }
+
       tbody .state + .name {
         grid-row: 1;
-        padding-right: 5.5rem;
+        padding-right: 6.5rem;
       }
 
       .number {
@@ -259,10 +263,7 @@
       }
 
       :global(td[data-label]) {
-        overflow: hidden;
         font-size: var(--text-small);
-        text-overflow: ellipsis;
-        white-space: nowrap;
       }
 
       :global([data-label]:not(:empty)::before) {

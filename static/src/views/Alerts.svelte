@@ -41,7 +41,7 @@
   const list = $derived(active ?? past);
   const maySilence = $derived(fleet.known && visitor.may('operator'));
   const counts = $derived({
-    active: alerts.total,
+    active: alerts.urgentCount,
     history: 0,
     silences: alerts.silencesOf().length,
   });

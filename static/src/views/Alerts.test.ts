@@ -85,9 +85,9 @@ describe('the list of active alerts', () => {
     expect(document.title).toMatch(/^\(12 alerts/);
   });
 
-  it('says when a value was measured, and shows the current one', async () => {
+  it('shows the current value', async () => {
     await openList();
-    expect(text(row('cpu'))).toMatch(/now 12% · as of .*\d:\d\d/);
+    expect(text(row('cpu'))).toMatch(/CPU at 96% now 12% web-1/);
     expect(text(row('disk'))).toContain('fullest disk now 20%');
     await go('#/hosts/db-1');
     expect(text(row('disk'))).toMatch(/93% now 20% /);
@@ -121,7 +121,7 @@ describe('the list of active alerts', () => {
       failed('service:nginx.service', 'nginx.service failed', ''),
     );
     const server = await openList('', [down, unit]);
-    expect(text(row('unit'))).toMatch(/^Failed/);
+    expect(text(row('unit'))).toMatch(/^Critical/);
     expect(names('gridcell', row('down')).slice(1, 4)).toEqual([
       'Down',
       'shop is down status 503',
@@ -274,7 +274,7 @@ describe('acknowledging', () => {
   });
 
   it('chosen rows says which part failed, and retries only that', async () => {
-    const { api } = await openList();
+    const { api } = await openList('?by=newest');
     const box = (id: string) => within(row(id)).getByRole('checkbox');
     await click(box('cpu'));
     await click(box('offline'), 'Shift');
@@ -399,5 +399,32 @@ describe('past alerts', () => {
     await click(button('Try again'));
     await pass();
     expect(listed()).toHaveLength(12);
+  });
+});
+
+describe('an alert that somebody handles', () => {
+  it('is quiet, is not counted, and can be unacknowledged', async () => {
+    const { api } = await openList(
+      '',
+      changed('cpu', { acknowledged: { by: 'Ada', at_ms: NOW_MS } }),
+    );
+    expect([...listed().slice(0, 2), listed().at(-1)]).toEqual(['offline', 'disk', 'cpu']);
+    expect(all('.badge.quiet').map((badge) => badge.closest('[data-alert]'))).toEqual([row('cpu')]);
+    expect([text(link(/^Active/)), document.title]).toEqual(['Active 11', '(11 alerts) Resources']);
+    api.on('DELETE alerts/*/acknowledgement', () => ({}));
+    await click(button(/^Unacknowledge/));
+    expect(api.sent('DELETE alerts/cpu/acknowledgement')).toHaveLength(1);
+  });
+
+  it('offers to end its silence', async () => {
+    const { api } = await open('#/alerts', {
+      alerts: [{ ...CPU, silenced_until_ms: NOW_MS + HOUR_MS }],
+      silences: [silenceOf('web-1'), silenceOf('web-1', { id: 'other', resource: 'memory' })],
+    });
+    api.on('DELETE silences/*', () => ({}));
+    await click(button(/^End silence/));
+    await click(button(/^End the silence/, dialog()));
+    expect(api.sent('DELETE silences/of-web-1')).toHaveLength(1);
+    expect(screen.queryByRole('dialog')).toBeNull();
   });
 });

@@ -14,24 +14,26 @@
   import { exportRequests } from '../lib/charts/export';
   import { HOUR_MS } from '../lib/charts/range';
   import {
+    CHECK_STATES,
     found,
     lastKnown,
     needsAttention,
-    VERDICTS,
-    VOTE_TONES,
+    STATE_TONES,
+    stateOf,
     worstFirst,
+    type CheckState,
   } from '../lib/checks/checks';
   import {
     checksVersion,
     detailsOf,
+    isQuiet,
     LiveLoader,
     RESULTS_EVERY_MS,
   } from '../lib/checks/live-loader.svelte';
-  import { hubChecks } from '../lib/checks/saving';
   import { PERIODS } from '../lib/checks/uptime';
   import { clock } from '../lib/clock.svelte';
   import type { CsvFile } from '../lib/csv';
-  import type { Check, Checks, Verdict } from '../lib/generated';
+  import type { Check, Checks } from '../lib/generated';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { LOADING, NO_SERVER } from '../lib/messages/app';
@@ -40,7 +42,7 @@
   import * as uptimeMessages from '../lib/messages/uptime';
   import { openDialog } from '../lib/open-dialog';
   import { FreezableList, OrderFreeze } from '../lib/order-freeze.svelte';
-  import { link, route } from '../lib/route.svelte';
+  import { route } from '../lib/route.svelte';
   import { PARTS } from '../lib/settings/part.svelte';
   import { focusNewView } from '../lib/view-focus';
   import { visitor } from '../lib/visitor.svelte';
@@ -56,7 +58,7 @@
   let shownCount = $state(ROWS_AT_A_TIME);
   let field: { focus: () => void } | undefined = $state();
 
-  const wanted = $derived(VERDICTS.find((one) => one === route.query.state));
+  const wanted = $derived(CHECK_STATES.find((one) => one === route.query.state));
   const text = $derived(route.query.find ?? '');
   const hasHistory = $derived(connection.history?.state !== 'off');
   /**
@@ -68,14 +70,14 @@
 
   const isAdmin = $derived(visitor.may('admin'));
   const mayAdd = $derived(isAdmin && part.state?.is_present && !part.isLocked);
-  const paused = $derived(isAdmin ? hubChecks(part).filter((one) => one.isPaused).length : 0);
 
   const states = new LiveLoader<Checks>(() => 'checks', checksVersion);
   const isLive = $derived(connection.isLive && states.problem === undefined);
   const sorted = $derived(worstFirst(states.response?.checks ?? []));
   const all = $derived(isLive ? sorted : sorted.map(lastKnown));
+  const inState = (state: CheckState) => all.filter((check) => stateOf(check) === state);
   const matching = $derived(
-    found(all, text).filter(({ verdict }) => verdict === (wanted ?? verdict)),
+    found(all, text).filter((check) => wanted === undefined || stateOf(check) === wanted),
   );
 
   const orderFreeze = new OrderFreeze();
@@ -207,12 +209,14 @@
       {/if}
       <StateFilters
         total={all.length}
-        states={VERDICTS}
-        countOf={(state: Verdict) => all.filter(({ verdict }) => verdict === state).length}
+        states={CHECK_STATES}
+        countOf={(state: CheckState) => inState(state).length}
+        isQuiet={(state: CheckState) =>
+          state === 'down' && inState(state).every(({ name }) => isQuiet(name))}
         names={messages.VOTE_NAMES}
-        tones={VOTE_TONES}
+        tones={STATE_TONES}
         chosen={[wanted]}
-        toggle={(state: Verdict | undefined) => {
+        toggle={(state: CheckState | undefined) => {
           route.change({ state: state === wanted ? undefined : state });
         }}
         {isLive}
@@ -270,7 +274,5 @@
       >
       <span class="soft">{messages.ALL.listed(rows.length, listed.length)}</span>
     {/if}
-    {#if paused > 0}<a href={link('settings', { tab: 'checks' })}>{messages.ALL.paused(paused)}</a
-      >{/if}
   </div>
 </div>

@@ -31,3 +31,31 @@ it.each([1, 2])('the command of a result has a Copy button, with %i locations', 
   expect(text(button('Copy').parentElement ?? undefined)).toBe(`${command} Copy`);
   expect(text()).toContain(`ping is not allowed; run: ${command} Copy`);
 });
+
+it('a paused check is listed and filtered as Paused', async () => {
+  const checks = [
+    sampleCheck([{}]),
+    sampleCheck([], { name: 'old', verdict: 'unknown', is_paused: true }),
+  ];
+  await open('#/checks?state=paused', {
+    routes: (api) => {
+      api.on<Checks>('GET checks', () => ({ checks }));
+    },
+  });
+  expect(all('[data-check] .badge').map((badge) => text(badge))).toEqual(['Paused']);
+  expect(all('[data-state]').map((filter) => text(filter))).toEqual(['Paused 1', 'Up 1']);
+});
+
+it.each([
+  ['https://shop.example.com/', 1],
+  ['javascript:alert(1)', 0],
+  ['https://shop.example.com/…', 0],
+])('the address %s gives %i links', async (target, count) => {
+  await open('#/checks/shop', {
+    routes: (api) => {
+      api.on('GET checks/shop', () => sampleCheck([{ target }], { every_ms: 30_000 }));
+    },
+  });
+  expect(all('main header a[target]')).toHaveLength(count);
+  expect(text()).toContain('Interval 30 s');
+});

@@ -23,7 +23,15 @@ import {
   text,
   within,
 } from '../testing/dashboard';
-import { alertOf, hostOf, PROBLEMS, silenceOf } from '../testing/fixtures';
+import {
+  ALERTING,
+  alertOf,
+  hostOf,
+  MINUTE_MS,
+  NOW_MS,
+  PROBLEMS,
+  silenceOf,
+} from '../testing/fixtures';
 
 const FLEET = {
   hosts: [
@@ -82,16 +90,16 @@ describe('the table', () => {
   it('remembers order, columns and theme, unless the address names them', async () => {
     const state = () => [
       sortColumn(),
-      columns().includes('load'),
+      columns().includes('chart'),
       document.documentElement.dataset.theme,
     ];
     await openFleet();
     await sortBy('disk');
-    await toggleColumn(/^Load/);
+    await toggleColumn(/^Recent CPU/);
     await click(button('More views'));
     await click(button('Switch to the dark theme'));
 
-    await openFleet('#/?sort=name&columns=name,load&theme=light');
+    await openFleet('#/?sort=name&columns=name,chart&theme=light');
     expect(state()).toEqual(['name', true, 'light']);
     await openFleet();
     expect(state()).toEqual(['disk', false, 'dark']);
@@ -243,7 +251,7 @@ describe('every view of the fleet', () => {
     for (const view of ['#/', '#/wall']) {
       await open(view, { hosts });
       const usage = all('[data-host][data-status=ok] .usage').map((level) => text(level));
-      expect(usage, view).toEqual(['Low', 'Medium', 'High']);
+      expect([...new Set(usage)], view).toEqual(['Low', 'Medium', 'High']);
       expect(all('[data-tone=bad], [data-tone=warning], [data-alert-level]'), view).toEqual([]);
       expect(all('[data-count=critical], [data-count=warning]'), view).toEqual([]);
       expect(document.title).toBe('Resources');
@@ -261,10 +269,10 @@ describe('every view of the fleet', () => {
   });
 
   it('counts the alerts of a host in the table if some of them are not named', async () => {
-    const problems = [PROBLEMS.cpu, PROBLEMS.disk, PROBLEMS.clock];
+    const problems = [PROBLEMS.cpu, PROBLEMS.memory, PROBLEMS.disk, PROBLEMS.clock];
     const alerts = problems.map((problem, i) => alertOf(`a${i}`, 'web-1', problem));
     const server = await open('#/', { alerts });
-    expect(within(row('web-1')).getByText('3 alerts').title).toContain('The clock is wrong');
+    expect(within(row('web-1')).getByText('4 alerts').title).toContain('The clock is wrong');
     server.update({ alerts: alerts.slice(1) });
     await pass();
     expect(text(row('web-1'))).not.toContain('alerts');
@@ -348,5 +356,38 @@ describe('the wall display', () => {
     });
     expect(text()).toContain('1 open alert');
     expect(text(one('[data-alert]'))).toContain('web-0');
+  });
+});
+
+describe('a bar beyond its threshold', () => {
+  const hostsAt = (cpu: number) =>
+    ['web-1', 'web-2'].map((name) => hostOf(name, { cpu, info: { thresholds: [90, null, 95] } }));
+  const pending = [{ host: 'web-1', resource: 'cpu', due_ms: NOW_MS + 4.5 * MINUTE_MS }];
+  const state = { hosts: hostsAt(96), alertsMessage: { alerting: { ...ALERTING, pending } } };
+
+  it('is amber while the hold time runs, and its host says until when', async () => {
+    const { api } = await open('#/', state);
+    expect(all('[data-host=web-1] .track i').map(({ style }) => style.left)).toEqual([
+      '90%',
+      '95%',
+    ]);
+    expect(all('.pending')).toEqual([one('[data-host=web-1] [data-cell=cpu] .fill')]);
+    const rules = [{ name: 'cpu', text: '', limit: { resource: 'cpu', from: 90 } }];
+    api.on('GET hosts/*/rules', () => ({ rules, notifications: [], timestamp_ms: NOW_MS }));
+    await go('#/hosts/web-1');
+    expect(text()).toContain('of 90%. If that lasts, an alert follows in 4 min, at 12:04.');
+  });
+
+  it('is quiet once the value is back, or its alert is silenced or acknowledged', async () => {
+    const acknowledged = { by: 'Ada', at_ms: NOW_MS };
+    for (const change of [
+      { hosts: hostsAt(50) },
+      { silences: [silenceOf('web-1', { resource: 'cpu', kind: 'level' })] },
+      { alerts: [{ ...alertOf('cpu', 'web-1', PROBLEMS.cpu), acknowledged }] },
+    ]) {
+      await open('#/', { ...state, ...change });
+      expect(all('.pending, [data-alert-level], .badge[data-tone=bad]:not(.quiet)')).toEqual([]);
+    }
+    expect(text(row('web-1'))).toMatch(/Critical.*acknowledged/);
   });
 });

@@ -106,3 +106,9 @@
     }}
   />
 {/if}
+
+<style>
+  select {
+    max-width: 12rem;
+  }
+</style>

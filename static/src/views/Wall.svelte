@@ -10,13 +10,14 @@
   import WallTile from '../components/wall/WallTile.svelte';
   import { alerts } from '../lib/alerts/alerts.svelte';
   import { isRealHost } from '../lib/alerts/kinds';
+  import { CHECKS_HOST } from '../lib/alerts/kinds';
   import { isOpen, ordered } from '../lib/alerts/list';
   import { isDormant } from '../lib/alerts/recurrence';
   import { clock } from '../lib/clock.svelte';
   import { alertMatcher } from '../lib/filter/match';
   import { selection } from '../lib/filter/selection.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
-  import { STATUSES } from '../lib/fleet/status';
+  import { drawnStatus, STATUSES } from '../lib/fleet/status';
   import * as format from '../lib/format';
   import { connection } from '../lib/live/connection.svelte';
   import { alertingProblem } from '../lib/messages/alerting';
@@ -123,12 +124,13 @@
         {[route.query.q, tiles < total && messages.worstOf(tiles)].filter(Boolean).join(' · ')}
       </span>
       {#each STATUSES as status (status)}
-        {#if counts[status]}<span data-count={status}
+        {#if counts[status]}<span
+            data-count={drawnStatus(status, alerts.areAllQuiet(status, clock.serverNowMs))}
             ><b>{format.count(counts[status])}</b> {STATUS_NAMES[status]}</span
           >{/if}
       {/each}
       {#if connection.checks.down > 0}
-        <span data-count="critical"
+        <span data-count={alerts.isQuiet(CHECKS_HOST) ? 'paused' : 'critical'}
           ><b>{format.count(connection.checks.down)}</b>
           {messages.checksDown(connection.checks.down)}</span
         >

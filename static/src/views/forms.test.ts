@@ -170,3 +170,22 @@ it("a server's errors name fields by their labels", async () => {
     expect(all('.form-problem').map((one) => text(one))).toEqual([shown]);
   }
 });
+
+it.each([
+  [0, 'Asia/Tokyo'],
+  [2, undefined],
+])('a status page with %i earlier changes gets the time zone %s', async (revision, zone) => {
+  const { api } = await open('#/settings?tab=status', {
+    login: LOGINS.admin,
+    hosts: [hostOf('db')],
+    routes: (api) => {
+      api.on('GET settings/rules', () => settingsOf({ page: { time_zone: 'Asia/Tokyo' } }));
+      api.on('GET settings/status', () => settingsOf({ revision }));
+      api.on('POST settings/status/changes', () => ({ id: 3, at_ms: NOW_MS, by: 'a', edits: [] }));
+    },
+  });
+  await click(field(/^db/));
+  await click(button('Publish'));
+  const [{ edits }] = api.sent('POST settings/status/changes') as [{ edits: Edit[] }];
+  expect(edits.find(({ path }) => path[0] === 'time_zone')?.value).toBe(zone);
+});

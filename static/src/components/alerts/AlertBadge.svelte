@@ -1,8 +1,9 @@
 <!--
-  This badge names an alert's problem, such as Down or Offline. It turns grey when the alert ends.
+  This badge names an alert's severity. It turns grey when the alert is handled or ends.
 -->
 <script lang="ts">
   import { badgeOf } from '../../lib/alerts/badge';
+  import { isUrgent } from '../../lib/alerts/colour';
   import type { AlertEntry } from '../../lib/generated';
   import Badge from '../../ui/Badge.svelte';
 
@@ -11,4 +12,6 @@
   const { label, tone } = $derived(badgeOf(alert));
 </script>
 
-<Badge tone={isOver || alert.cleared_ms !== undefined ? undefined : tone}>{label}</Badge>
+<Badge tone={isOver || alert.cleared_ms !== undefined ? undefined : tone} isQuiet={!isUrgent(alert)}
+  >{label}</Badge
+>

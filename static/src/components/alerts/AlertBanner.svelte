@@ -63,7 +63,7 @@
         {messages.BANNER.calm(alerts.total, alerts.count, connection.alerting.state)}
       </p>
     {/each}
-    <a class="end" href={link('alerts')}><b>{messages.BANNER.all(alerts.count)}</b></a>
+    <a class="end" href={link('alerts')}><b>{messages.BANNER.all(alerts.urgentCount)}</b></a>
   </section>
 {/if}
 

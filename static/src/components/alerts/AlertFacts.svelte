@@ -28,9 +28,8 @@
   const { since_ms: startMs, cleared_ms: endMs, acknowledged } = $derived(latestEpisode(alert));
   const recurrence = $derived(messages.recurrence(alert, nowMs));
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
-  const cause = $derived(
-    joined([messages.cause(alert), messages.asOf(alert, nowMs), currentValue(alert, fleet, nowMs)]),
-  );
+  const cause = $derived(messages.cause(alert));
+  const value = $derived(currentValue(alert, fleet, nowMs));
   const status = $derived(
     joined([
       isActive ? messages.presence(alert) || ALERT.active : messages.end(alert.reason, alert),
@@ -61,8 +60,10 @@
 <dl class="card">
   <dt>{ALERT.status}</dt>
   <dd><span role="status">{status}</span></dd>
-  {#if cause}<dt>{messages.cause(alert) ? ALERT.cause : ALERT.value}</dt>
-    <dd>{cause}</dd>{/if}
+  {#if value}<dt>{ALERT.value}</dt>
+    <dd>{value}</dd>{/if}
+  {#if cause}<dt>{ALERT.cause}</dt>
+    <dd>{joined([cause, messages.asOf(alert, nowMs)])}</dd>{/if}
   <dt>{recurrence ? ALERT.returned : ALERT.started}</dt>
   <dd>
     {@render time(startMs)}

@@ -51,9 +51,9 @@
   const joined = (parts: unknown[]) => parts.filter(Boolean).join(' · ');
   const details = $derived(
     joined([
-      currentValue(alert, fleet, nowMs),
+      currentValue(alert, fleet, nowMs) || (recurrence ? '' : messages.asOf(alert, nowMs)),
       messages.cause(alert),
-      recurrence || messages.asOf(alert, nowMs),
+      recurrence,
     ]),
   );
   const state = $derived(
@@ -76,7 +76,7 @@
     </div>
     <div role={cell} class="what" data-heading={COLUMNS.condition}>
       <a href={link({ alert: alert.id })} {tabindex} title={messages.condition(alert)}
-        ><AlertTitle {alert} /></a
+        >{#if isOver}<s><AlertTitle {alert} /></s>{:else}<AlertTitle {alert} />{/if}</a
       >
       {#if details}<small title={details}>{details}</small>{/if}
     </div>
@@ -153,7 +153,7 @@
   /* Both last columns have the same width, so that active and resolved alerts line up. */
   .actions,
   .ending {
-    flex: 0 0 15rem;
+    flex: 0 0 18.5rem;
     justify-content: end;
     text-align: right;
   }

@@ -10,15 +10,19 @@
 
 <script lang="ts">
   import { openDismissDialog } from '../../lib/alerts/actions';
+  import { unacknowledge } from '../../lib/alerts/api';
   import { LIST } from '../../lib/alerts/kinds';
   import { historyLink } from '../../lib/alerts/list';
   import type { AlertEntry } from '../../lib/generated';
   import { about, ROW } from '../../lib/messages/alert-list';
   import { OFFLINE_ALERT } from '../../lib/messages/alert-actions';
+  import { END_SILENCE } from '../../lib/messages/common';
   import { openDialog } from '../../lib/open-dialog';
+  import { attempt } from '../../lib/settings/saved';
   import { openOfflineForm, openThresholdForm } from '../../lib/thresholds/open';
   import { metricsOfAlert } from '../../lib/thresholds/target';
   import Menu from '../../ui/Menu.svelte';
+  import { openEndSilence } from '../hosts/dialogs';
   import ActionDialog from './ActionDialog.svelte';
 
   interface Props {
@@ -29,7 +33,8 @@
   }
   const { alert, tabindex = 0, isFull = false }: Props = $props();
 
-  const { host, resource = '' } = $derived(alert);
+  const { host, resource = '', acknowledged } = $derived(alert);
+  const isSilenced = $derived(alert.silenced_until_ms !== undefined);
   const metrics = $derived(metricsOfAlert(alert));
   const open = (kind: 'acknowledge' | 'silence') =>
     openDialog(ActionDialog, { action: { kind, alerts: [alert] } });
@@ -42,11 +47,17 @@
 {/snippet}
 
 {#snippet common()}
-  {@render button(alert.acknowledged ? ROW.editNote : ROW.acknowledge, () => open('acknowledge'))}
-  {@render button(ROW.silence, () => open('silence'))}
+  {@render button(acknowledged ? ROW.unacknowledge : ROW.acknowledge, () =>
+    acknowledged ? attempt(() => unacknowledge(alert.id)) : open('acknowledge'),
+  )}
+  {@render button(isSilenced ? END_SILENCE : ROW.silence, () =>
+    isSilenced ? openEndSilence({ host, resource }) : open('silence'),
+  )}
 {/snippet}
 
 {#snippet special()}
+  {#if isSilenced}{@render button(ROW.silenceLonger, () => open('silence'))}{/if}
+  {#if acknowledged}{@render button(ROW.editNote, () => open('acknowledge'))}{/if}
   {#if metrics.length > 0}
     {@render button(ROW.threshold, () =>
       openThresholdForm({ metrics, scope: { kind: 'host', host } }),
@@ -76,7 +87,7 @@
   /* The width does not depend on the labels, so that the columns of all rows line up. */
   span {
     display: grid;
-    grid-template-columns: 7.6rem auto;
+    grid-template-columns: 8.7rem 6.9rem;
     gap: 0.3rem;
   }
 </style>

@@ -7,6 +7,7 @@
   import { alertLevelOf } from '../../lib/alerts/colour';
   import type { Chart } from '../../lib/charts/charts';
   import type { Summary } from '../../lib/charts/chart-data';
+  import { colourNumber } from '../../lib/charts/palette';
   import { legendFormat } from '../../lib/charts/units';
   import type { AlertEntry } from '../../lib/generated';
   import { SUMMARY } from '../../lib/messages/host-page';
@@ -59,6 +60,7 @@
         <span title={line?.name}>
           <LineSwatch
             {index}
+            colour={colourNumber(chart, index)}
             isArea={chart.stack !== undefined}
             isOthers={line?.isOthers ?? false}
           />

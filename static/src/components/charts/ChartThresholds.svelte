@@ -1,7 +1,7 @@
 <!-- This part of a chart's legend names its thresholds. A click on one edits it. -->
 <script lang="ts">
   import type { Chart } from '../../lib/charts/charts';
-  import { lineColour } from '../../lib/charts/palette';
+  import { colourNumber, lineColour } from '../../lib/charts/palette';
   import type { ThresholdLine } from '../../lib/charts/thresholds';
   import { THRESHOLDS } from '../../lib/messages/host-page';
 
@@ -17,7 +17,9 @@
 {#each thresholds as threshold (`${threshold.isBelow} ${threshold.value}`)}
   {@const { text, names, lines, metric } = threshold}
   <small title={text}>
-    <span style:color={names.length === 1 ? lineColour(lines[0] ?? 0) : undefined}></span>
+    <span
+      style:color={names.length === 1 ? lineColour(colourNumber(chart, lines[0] ?? 0)) : undefined}
+    ></span>
     {#if change}
       <button
         type="button"

@@ -4,17 +4,18 @@
 
   interface Props {
     index: number;
+    colour?: number;
     /** `isArea` marks an area of a stacked chart, and `isOthers` the area that sums up the rest. */
     isArea?: boolean;
     isOthers?: boolean;
   }
-  const { index, isArea = false, isOthers = false }: Props = $props();
+  const { index, colour = index, isArea = false, isOthers = false }: Props = $props();
 </script>
 
 <svg
   viewBox="0 0 15 10"
   aria-hidden="true"
-  style:stroke={isOthers ? 'var(--ink-soft)' : lineColour(index)}
+  style:stroke={isOthers ? 'var(--ink-soft)' : lineColour(colour)}
   stroke-width={isArea ? 10 : 3}
   stroke-opacity={isArea ? 0.7 : 1}
 >

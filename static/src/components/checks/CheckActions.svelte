@@ -1,17 +1,19 @@
-<!-- This menu has all the actions that the visitor may take on a check or a job. -->
+<!-- These are all the actions that the visitor may take on a check or a job. -->
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import { CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
   import type { HubCheck } from '../../lib/checks/saving';
   import { homeOf } from '../../lib/jobs/saving';
   import { CHECK_ACTIONS as MESSAGES } from '../../lib/messages/check-form';
+  import { actionsFor, END_SILENCE } from '../../lib/messages/common';
   import { ACTIONS } from '../../lib/messages/hosts';
   import { REPLACE_URL } from '../../lib/messages/jobs';
   import type { Form } from '../../lib/settings/form.svelte';
   import { visitor } from '../../lib/visitor.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
-  import { openSilence } from '../hosts/dialogs';
+  import { openEndSilence, openSilence } from '../hosts/dialogs';
   import { openJob, openReplaceUrl } from '../jobs/dialogs';
   import CheckDialog from './CheckDialog.svelte';
 
@@ -31,6 +33,7 @@
 
   const { part, path } = $derived(homeOf(name));
   const isJob = $derived(jobOf(name) !== undefined);
+  const isEditable = $derived(hubCheck?.source === 'page' && !part.isLocked);
   let isEdited = $state(false);
   const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
 
@@ -43,23 +46,30 @@
   }
 </script>
 
-<Menu label={ACTIONS.of(title)} class={isRow ? 'quiet' : ''}>
-  {#snippet button()}
-    {#if isRow}<Icon name="more" />{:else}{ACTIONS.menu}<Icon name="down" />{/if}
-  {/snippet}
-  {@const isEditable = hubCheck?.source === 'page' && !part.isLocked}
-  {#if isEditable}
+{#snippet main()}
+  {#if isEditable && hubCheck}
     <button type="button" onclick={() => (isJob ? openJob(hubCheck) : (isEdited = true))}
       >{MESSAGES.edit}</button
     >
-    {#if isJob}
-      <button type="button" onclick={() => openReplaceUrl(hubCheck)}>{REPLACE_URL.action}</button>
-    {/if}
     <button type="button" onclick={() => set(['enabled'], hubCheck.isPaused ? null : false)}
       >{hubCheck.isPaused ? MESSAGES.resume : MESSAGES.pause}</button
     >
   {/if}
+{/snippet}
+
+{#if !isRow}{@render main()}{/if}
+<Menu label={actionsFor(title)} class={isRow ? 'quiet' : ''}>
+  {#snippet button()}
+    {#if isRow}<Icon name="more" />{:else}{ACTIONS.menu}<Icon name="down" />{/if}
+  {/snippet}
+  {#if isRow}{@render main()}{/if}
+  {#if isEditable && hubCheck && isJob}
+    <button type="button" onclick={() => openReplaceUrl(hubCheck)}>{REPLACE_URL.action}</button>
+  {/if}
   {#if visitor.may('operator')}
+    {#if alerts.isSilenced(subject.host, subject.resource, 'failed')}
+      <button type="button" onclick={() => openEndSilence(subject)}>{END_SILENCE}…</button>
+    {/if}
     <button type="button" onclick={() => openSilence(subject)}>{MESSAGES.silence}</button>
     <button type="button" onclick={() => openSilence(subject, true)}>{MESSAGES.maintenance}</button>
   {/if}

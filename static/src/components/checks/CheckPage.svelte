@@ -5,13 +5,17 @@
 <script lang="ts">
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
   import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
-  import { isWaiting, lastKnown, targetsOf } from '../../lib/checks/checks';
+  import { isLink, lastKnown, stateOf, targetsOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
-  import { checksVersion, LiveLoader, RESULTS_EVERY_MS } from '../../lib/checks/live-loader.svelte';
+  import {
+    checksVersion,
+    isQuiet,
+    LiveLoader,
+    RESULTS_EVERY_MS,
+  } from '../../lib/checks/live-loader.svelte';
   import { hubChecks } from '../../lib/checks/saving';
-  import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
-  import type { Check } from '../../lib/generated';
+  import type { Check, Uptime } from '../../lib/generated';
   import { MAX_CHECK_RESULTS } from '../../lib/generated/constants';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { connection } from '../../lib/live/connection.svelte';
@@ -49,6 +53,8 @@
   const { part } = $derived(homeOf(name));
   const form = new Form();
   let heading: HTMLElement;
+  let report: { uptime: () => Uptime | undefined } | undefined = $state();
+  const uptime = $derived(report?.uptime());
 
   const path = $derived(`checks/${encodeURIComponent(name)}`);
   const newest = new LiveLoader<Check>(
@@ -72,9 +78,12 @@
   const title = $derived(check?.display_name ?? hubCheck?.title ?? job ?? name);
   const target = $derived(hubCheck ? targetOf(hubCheck.table) : check && targetsOf(check)[0]);
 
+  /** An address with a secret links to the part that the locations report. */
+  const href = $derived([target ?? '', ...(check ? targetsOf(check) : [])].find(isLink));
+
   const notice = $derived.by(() => {
     if (check?.job?.is_paused) return JOB_PAGE.isPaused;
-    if (hubCheck?.isPaused && job === undefined) return HUB_CHECKS.isPaused;
+    if ((check?.is_paused ?? hubCheck?.isPaused) && job === undefined) return HUB_CHECKS.isPaused;
     if (newest.isMissing && hubCheck) return part.state?.is_present ? HUB_CHECKS.isWaiting : '';
     if (newest.isMissing && isAdmin && !part.state && !part.problem) return '';
     if (newest.isMissing) return job === undefined ? messages.ONE.gone : JOB_PAGE.gone;
@@ -118,16 +127,15 @@
       {#if check}
         <span role="status"
           ><VoteBadge
-            vote={check.verdict}
+            vote={stateOf(check)}
             locations={check.places}
-            isPaused={check.job?.is_paused}
-            isWaiting={isWaiting(check)}
+            isQuiet={isQuiet(name)}
           /></span
         >
         {#if check.in_maintenance}<Badge tone="warning">{messages.IN_MAINTENANCE}</Badge>{/if}
       {/if}
     </div>
-    <div>
+    <div class="cluster actions">
       <CheckActions {name} {title} {hubCheck} {form} removed={focusHeading}>
         <a href={link('alerts', { show: 'history', ...subject })}>{messages.ONE.past}</a>
         {#if check}
@@ -146,13 +154,9 @@
       </CheckActions>
     </div>
     <p class="cluster soft">
-      {#if check?.since_ms !== undefined && !check.job?.is_paused && !isWaiting(check)}
-        <b
-          >{messages.VOTE_NAMES[check.verdict]}
-          {messages.since(check.since_ms, clock.serverNowMs)}</b
-        >
-      {/if}
-      {check?.job ? scheduleOf(check.job) : target}
+      {#if check?.job}{scheduleOf(check.job)}
+      {:else if href}<a {href} target="_blank" rel="noreferrer">{target}</a>
+      {:else}{target}{/if}
       {#if locations.length === 1}
         {@const [host = ''] = locations}
         <span>{messages.ONE.from} <a href={link({ host })}><bdi>{hostTitle(host)}</bdi></a></span>
@@ -164,10 +168,11 @@
   </header>
 
   <FormProblem {form} />
+  {#if check}<CheckSummary {check} {uptime} slots={MAX_CHECK_RESULTS} {isLive} />{/if}
   <HostAlerts alerts={[...checkAlerts.active, ...certificateAlerts.active]} />
   <!-- An active alert already names the cause, so it is not repeated. -->
   {#if cause && checkAlerts.active.length === 0}<p
-      class={check && isWaiting(check) ? 'card' : 'callout'}
+      class="callout"
       class:bad={check?.verdict === 'down'}
     >
       <b>{messages.withoutCommand(cause, command)}</b>
@@ -182,7 +187,6 @@
     <EmptyState {...LOADING} quiet />
   {/if}
 
-  {#if check}<CheckSummary {check} slots={MAX_CHECK_RESULTS} {isLive} />{/if}
   <Silences {...subject} ended={focusHeading} />
   {#if check && job !== undefined}
     <JobRuns {job} condition={JSON.stringify([check.job, check.results?.at(-1)])} />
@@ -195,6 +199,7 @@
   {/if}
   {#if check ?? (newest.isMissing && (!hubCheck || hubCheck.isPaused))}
     <UptimeReport
+      bind:this={report}
       subject={{ check: name }}
       condition={[newest.response?.verdict, check?.in_maintenance].join()}
     />
@@ -228,5 +233,18 @@
   header > p {
     grid-column: 1 / -1;
     row-gap: 0;
+  }
+
+  [role='status'] {
+    --text-small: var(--text-large);
+    margin-left: 0.3rem;
+  }
+
+  @media (width <= 40rem) {
+    /* With Edit and Pause, the actions need a line of their own. */
+    .actions:has(> :global(button + button)) {
+      grid-area: 3 / 1 / 4 / -1;
+      margin-top: var(--gap-small);
+    }
   }
 </style>

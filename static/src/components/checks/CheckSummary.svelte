@@ -1,23 +1,48 @@
 <!--
-  This card at the top of a check's page shows its current values, such as the response time, beside
-  its latest results.
+  This card at the top of a check's page shows its uptime and current values above its latest
+  results.
 -->
 <script lang="ts">
   import { certificateOf, responseMs, titleOf } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
-  import type { Check } from '../../lib/generated';
-  import { HEADINGS, locationsPassing, responseTime } from '../../lib/messages/checks';
+  import type { Check, Uptime } from '../../lib/generated';
+  import {
+    HEADINGS,
+    locationsPassing,
+    responseTime,
+    runTime,
+    VOTE_NAMES,
+  } from '../../lib/messages/checks';
   import { jobFacts } from '../../lib/messages/jobs';
+  import { column, coverage, percent } from '../../lib/messages/uptime';
   import Certificate from './Certificate.svelte';
   import Results from './Results.svelte';
 
-  const { check, slots, isLive }: { check: Check; slots: number; isLive: boolean } = $props();
+  interface Props {
+    check: Check;
+    uptime: Uptime | undefined;
+    slots: number;
+    isLive: boolean;
+  }
+  const { check, uptime, slots, isLive }: Props = $props();
 
-  const { job, places: locations, results = [] } = $derived(check);
+  const { job, places: locations, results = [], verdict, since_ms: sinceMs } = $derived(check);
   const loss = $derived(Math.max(...locations.map((location) => location.loss ?? -1)));
   const facts = $derived(
     [
+      [
+        `${VOTE_NAMES[verdict]} for`,
+        sinceMs && verdict !== 'unknown' ? format.age(clock.serverNowMs - sinceMs) : '',
+      ],
+      ...(uptime?.periods ?? [])
+        .filter(({ period }) => period === '24h' || period === '30d')
+        .map(({ period, total }) => [
+          column(period),
+          total.percent === undefined ? '–' : percent(total),
+          coverage(total),
+        ]),
+      [HEADINGS.interval, check.every_ms ? runTime(check.every_ms) : ''],
       [HEADINGS.response, responseTime(responseMs(check))],
       [HEADINGS.loss, loss >= 0 ? format.wholePercentage(loss) : ''],
       [HEADINGS.locations, locations.length > 1 ? locationsPassing(check) : ''],
@@ -26,9 +51,9 @@
   );
 </script>
 
-<div class="card cluster">
-  {#each facts as [heading, value] (heading)}
-    <p><small>{heading}</small> <b>{value}</b></p>
+<div class="card">
+  {#each facts as [heading, value, note] (heading)}
+    <p><small>{heading}</small> <b>{value}</b> <small>{note}</small></p>
   {/each}
   {#if certificateOf(locations)}
     <p><small>{HEADINGS.certificate}</small> <b><Certificate {locations} /></b></p>
@@ -41,8 +66,9 @@
 
 <style>
   .card {
-    column-gap: calc(2 * var(--padding));
-    align-items: start;
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(clamp(5.4rem, 12vw, 10rem), 1fr));
+    gap: var(--gap);
   }
 
   b {
@@ -55,6 +81,6 @@
   }
 
   .results {
-    flex: 1 1 24rem;
+    grid-column: 1 / -1;
   }
 </style>

@@ -5,12 +5,13 @@
 <script lang="ts">
   import {
     certificateOf,
-    isWaiting,
     passing,
     responseMs,
+    stateOf,
     targetsOf,
     titleOf,
   } from '../../lib/checks/checks';
+  import { isQuiet } from '../../lib/checks/live-loader.svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { Check, Period } from '../../lib/generated';
   import * as messages from '../../lib/messages/checks';
@@ -74,12 +75,7 @@
   {#snippet cell(check: Check, column: string)}
     {@const { name, verdict, group, job, places: locations, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge
-        vote={verdict}
-        {locations}
-        isPaused={job?.is_paused}
-        isWaiting={isWaiting(check)}
-      />
+      <VoteBadge vote={stateOf(check)} {locations} isQuiet={isQuiet(name)} />
     {:else if column === 'name'}
       {@const cause = messages.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
@@ -91,9 +87,9 @@
         <p><small>{targetsOf(check)[0]}</small></p>
       {/if}
       {#if cause}
-        <p class={verdict === 'down' ? 'form-problem' : 'soft'}>
+        <p class={verdict === 'down' && !isQuiet(name) ? 'form-problem' : 'soft'}>
           {cause}
-          {#if verdict !== 'up' && since_ms !== undefined}
+          {#if verdict === 'down' && since_ms !== undefined}
             <small>{messages.since(since_ms, clock.serverNowMs)}</small>
           {/if}
         </p>

@@ -2,6 +2,7 @@
 <script lang="ts">
   import { CHECK } from '../../lib/alerts/kinds';
   import { certificateOf } from '../../lib/checks/checks';
+  import { isQuiet } from '../../lib/checks/live-loader.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import * as format from '../../lib/format';
@@ -40,7 +41,7 @@
 >
   {#snippet cell(location: CheckLocation, column: string)}
     {#if column === 'state'}
-      <VoteBadge vote={location.vote} locations={[location]} />
+      <VoteBadge isQuiet={isQuiet(check.name)} vote={location.vote} locations={[location]} />
     {:else if column === 'place'}
       <a href={link({ host: location.host }, { tab: 'lists', item: `${CHECK}:${name}` })}
         ><bdi>{hostTitle(location.host)}</bdi></a

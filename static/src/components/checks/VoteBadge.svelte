@@ -1,25 +1,21 @@
-<!-- This badge shows the verdict of a check, or the result from one location (its vote). -->
+<!-- This badge shows the state of a check, or the result from one location (its vote). -->
 <script lang="ts">
-  import { isSlow, VOTE_TONES } from '../../lib/checks/checks';
+  import { isSlow, STATE_TONES, type CheckState } from '../../lib/checks/checks';
   import type { CheckLocation, Vote } from '../../lib/generated';
-  import { SLOW, VOTE_NAMES, WAITING } from '../../lib/messages/checks';
-  import { PAUSED } from '../../lib/messages/common';
+  import { SLOW, VOTE_NAMES } from '../../lib/messages/checks';
   import Badge from '../../ui/Badge.svelte';
 
   interface Props {
-    vote: Vote;
+    vote: Vote | CheckState;
     /** The locations that `vote` is based on. If they are slow, the badge warns of that. */
     locations?: readonly CheckLocation[];
-    isPaused?: boolean | undefined;
-    isWaiting?: boolean;
+    isQuiet?: boolean;
   }
-  const { vote, locations = [], isPaused, isWaiting }: Props = $props();
+  const { vote, locations = [], isQuiet = false }: Props = $props();
 </script>
 
 {#if vote === 'up' && isSlow(locations)}
-  <Badge tone="warning">{SLOW}</Badge>
-{:else if isWaiting}
-  <Badge>{WAITING}</Badge>
+  <Badge tone="warning" {isQuiet}>{SLOW}</Badge>
 {:else}
-  <Badge tone={VOTE_TONES[vote]}>{isPaused ? PAUSED : VOTE_NAMES[vote]}</Badge>
+  <Badge tone={STATE_TONES[vote]} {isQuiet}>{VOTE_NAMES[vote]}</Badge>
 {/if}

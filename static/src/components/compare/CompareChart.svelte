@@ -127,7 +127,10 @@
       <LineSwatch {index} />
       <a href={link({ host: line.host }, rangeQuery(navigation.range))} dir="auto">{title}</a>
       {#if freshness !== 'fresh'}
-        <HostBadge status={freshness === 'late' ? lateStatusOf(line) : 'offline'} />
+        <HostBadge
+          host={line.host}
+          status={freshness === 'late' ? lateStatusOf(line) : 'offline'}
+        />
       {/if}
       {#if remove}
         <button

@@ -1,14 +1,36 @@
 <!-- These gauges on a host's page show the main metrics of the latest sample. -->
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
+  import { thresholdsOf } from '../../lib/charts/thresholds';
+  import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/fleet/detail';
+  import type { RuleText } from '../../lib/generated';
   import { coresOf, gaugesOf } from '../../lib/host-page/gauges';
   import * as messages from '../../lib/messages/host-page';
   import Shape from '../../ui/Shape.svelte';
   import Meter from '../Meter.svelte';
   import UsageLevel from '../UsageLevel.svelte';
 
-  const { detail, isFresh }: { detail: Detail; isFresh: boolean } = $props();
+  interface Props {
+    detail: Detail;
+    isFresh: boolean;
+    rules: readonly RuleText[];
+  }
+  const { detail, isFresh, rules }: Props = $props();
+
+  const { host } = $derived(detail.analysis);
+
+  function thresholdOf(resource = ''): number | undefined {
+    const active = { rules, levelThresholds: detail.thresholds ?? [], cores: 1, duplicates: [] };
+    return thresholdsOf(resource, active).find(({ isBelow }) => !isBelow)?.value;
+  }
+
+  const pending = $derived(
+    alerts.pendingOf(host).filter(({ resource }) => {
+      const usage = detail.metrics?.[resource];
+      return isFresh && usage?.unit === '%' && usage.value >= (thresholdOf(resource) ?? NaN);
+    }),
+  );
 
   const gauges = $derived(
     gaugesOf(
@@ -25,7 +47,7 @@
   <section class="card" class:soft={!isFresh}>
     <h3 class:unseen={isFresh}>{isFresh ? messages.NOW : messages.LAST_KNOWN_VALUES}</h3>
     <dl>
-      {#each gauges as { id, name, value, note, filled, level, alert, reason } (id)}
+      {#each gauges as { id, resource, name, value, note, filled, level, alert, reason } (id)}
         <div data-gauge={id} data-level={alert ?? level}>
           <dt title={name}>{name}</dt>
           <dd class="value">
@@ -41,7 +63,12 @@
             {#if filled !== undefined}
               <Meter
                 percentage={filled}
-                {...isFresh && { level: level ?? 'LOW', alertLevel: alert }}
+                threshold={thresholdOf(resource)}
+                isPending={pending.some((one) => one.resource === resource)}
+                {...isFresh && {
+                  level: resource ? (level ?? 'LOW') : undefined,
+                  alertLevel: alert,
+                }}
               />
             {/if}
           </dd>
@@ -49,6 +76,11 @@
         </div>
       {/each}
     </dl>
+    {#each pending as { resource, due_ms } (resource)}
+      <p class="callout">
+        {messages.pendingAlert(resource, thresholdOf(resource) ?? NaN, due_ms, clock.serverNowMs)}
+      </p>
+    {/each}
   </section>
 {/if}
 
@@ -67,6 +99,10 @@
 
   div {
     max-width: 16rem;
+  }
+
+  p {
+    margin-top: var(--gap);
   }
 
   dt {
@@ -92,11 +128,16 @@
   }
 
   .bar {
-    height: 4px;
+    --meter-height: 0.5rem;
+    height: var(--meter-height);
     margin-block: 0.2rem;
   }
 
   @media (width <= 40rem) {
+    .bar {
+      margin-block: 0;
+    }
+
     dl {
       grid-template-columns: repeat(3, minmax(0, 1fr));
       gap: var(--gap);

@@ -54,7 +54,7 @@
       >
     {/if}
     <h2 class="view"><bdi>{title}</bdi></h2>
-    <span role="status" data-freshness={state}><HostBadge {status} /></span>
+    <span role="status" data-freshness={state}><HostBadge {host} {status} /></span>
     {#if detail && state === 'fresh'}
       <span class="usage"><UsageLevel level={detail.analysis.level} /> {messages.USAGE}</span>
     {/if}

@@ -276,7 +276,7 @@
     {#if isOn('overview')}
       <HostProblems {detail} alerts={episodes.active} />
       <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
-      {#if detail}<Gauges {detail} {isFresh} />{/if}
+      {#if detail}<Gauges {detail} {isFresh} rules={rules.rules} />{/if}
       {#if detail && hasOnlyCpu(detail.analysis) && lists.length === 0 && charts.length <= 1}
         <p class="soft">
           {messages.PANELS[detail.analysis.cpu_percentage === undefined ? 'onlyLevel' : 'onlyCpu']}

@@ -12,7 +12,7 @@
   import * as messages from '../../lib/messages/host-page';
   import { PROBLEMS_LABEL, problemsOf } from '../../lib/messages/lists';
   import HistoryNotice from '../HistoryNotice.svelte';
-  import StateBadge from '../lists/StateBadge.svelte';
+  import HostBadge from '../HostBadge.svelte';
   import HostAlerts from './HostAlerts.svelte';
 
   const { detail, alerts }: { detail: Detail | null; alerts: readonly AlertEntry[] } = $props();
@@ -36,7 +36,11 @@
       {@const only = items.length === 1 && !hostList.unknown && !omitted ? items[0] : undefined}
       <li>
         <p class="cluster">
-          <StateBadge state={worstOf([hostList])} />
+          <!-- As in the host table, a failure is a warning until it has an alert. -->
+          <HostBadge
+            host={detail?.analysis.host ?? ''}
+            status={worstOf([hostList]) === 'unknown' ? 'unknown' : 'warning'}
+          />
           {#if only}
             <a href={itemLink(kind, only.name)}>{item_title} <bdi>{only.name}</bdi></a>
             <span class="soft">{only.text}</span>

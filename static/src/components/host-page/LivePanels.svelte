@@ -10,7 +10,7 @@
   import type { CsvFile } from '../../lib/csv';
   import type { Detail } from '../../lib/fleet/detail';
   import * as format from '../../lib/format';
-  import { fullnessOf, percentageOf } from '../../lib/host-page/analysis';
+  import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
   import type { HostTab } from '../../lib/host-page/tabs';
   import * as messages from '../../lib/messages/host-page';
   import Table, { type Column } from '../../ui/Table.svelte';
@@ -43,7 +43,11 @@
     ].flatMap(({ usage, ...rest }) => (usage === undefined ? [] : [{ ...rest, usage }])),
   );
 
-  const alertLevel = (resource: string) => alertLevelOf(alerts.of(analysis.host), resource);
+  function coloursOf(resource: string) {
+    const level = levelOf(analysis, resource);
+    const alertLevel = alertLevelOf(alerts.of(analysis.host), resource);
+    return { level: isFresh && level !== 'UNKNOWN' ? level : undefined, alertLevel };
+  }
 
   /** Describes a CSV download of this host's metrics whose names match `pattern`. */
   const file = (heading: string, pattern: RegExp): CsvFile => ({
@@ -93,7 +97,7 @@
           <li>
             <span class="soft">{messages.PANELS.core(i)}</span>
             <b>{format.wholePercentage(percentage)}</b>
-            <Meter {percentage} level="LOW" />
+            <Meter {percentage} />
           </li>
         {/each}
       </ul>
@@ -109,7 +113,7 @@
             <span>{name}</span>
             <span class="soft">{format.usedOfTotal(usage.used_bytes, usage.total_bytes)}</span>
             <b>{format.percentage(percentageOf(usage))}</b>
-            <Meter percentage={percentageOf(usage)} level="LOW" alertLevel={alertLevel(resource)} />
+            <Meter percentage={percentageOf(usage)} {...coloursOf(resource)} />
             {#if parts !== ''}<small>{parts}</small>{/if}
           </li>
         {/each}
@@ -125,11 +129,7 @@
             <span class="cut" title={disk.mount_point}>{disk.mount_point}</span>
             <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>
             <b>{format.percentage(fullnessOf(disk))}</b>
-            <Meter
-              percentage={fullnessOf(disk)}
-              level="LOW"
-              alertLevel={alertLevel(`disk:${disk.mount_point}`)}
-            />
+            <Meter percentage={fullnessOf(disk)} {...coloursOf(`disk:${disk.mount_point}`)} />
             {#if disk.inodes}<small>{messages.inodes(disk.inodes)}</small>{/if}
           </li>
         {/each}
@@ -145,7 +145,7 @@
             <span class="cut" title={device.name}>{device.name}</span>
             <span class="soft">{messages.PANELS.busy}</span>
             <b>{format.percentage(device.busy_percentage)}</b>
-            <Meter percentage={device.busy_percentage} level="LOW" />
+            <Meter percentage={device.busy_percentage} />
             <small>{messages.diskTraffic(device)}</small>
           </li>
         {/each}

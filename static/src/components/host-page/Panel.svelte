@@ -50,6 +50,7 @@
 
     :global(dt) {
       color: var(--ink-soft);
+      overflow-wrap: break-word;
     }
   }
 

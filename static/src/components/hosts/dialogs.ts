@@ -35,3 +35,6 @@ export const openSilence = async (
   openDialog((await import('../alerts/ActionDialog.svelte')).default, {
     action: { kind: 'silence' as const, alerts: [], subject, isMaintenance },
   });
+
+export const openEndSilence = async (subject: { host: string; resource?: string }) =>
+  openDialog((await import('../alerts/EndSilenceDialog.svelte')).default, subject);

@@ -4,6 +4,7 @@
   `lib/lists/kinds.ts`).
 -->
 <script lang="ts">
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import type { HostList } from '../../lib/generated';
   import { titleOf } from '../../lib/lists/kinds';
   import { itemLink } from '../../lib/lists/links';
@@ -58,7 +59,12 @@
         <div data-item={row.name} data-state={row.state}>
           <p class="cluster">
             <a href={itemLink(row.kind, row.name)}>{label}</a>
-            <span class="end"><StateBadge state={row.state} /></span>
+            <span class="end"
+              ><StateBadge
+                state={row.state}
+                isQuiet={alerts.isQuiet(host, `${row.kind}:${row.name}`)}
+              /></span
+            >
           </p>
           {#if row.text}<small>{row.text}</small>{/if}
           <ItemText values={row.values} facts={row.facts} />

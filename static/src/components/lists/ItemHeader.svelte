@@ -3,6 +3,7 @@
 -->
 <script lang="ts">
   import { onDestroy, tick } from 'svelte';
+  import { alerts } from '../../lib/alerts/alerts.svelte';
   import { CHECK, partsOf } from '../../lib/alerts/kinds';
   import type { HostList } from '../../lib/generated';
   import { hasParts } from '../../lib/lists/kinds';
@@ -72,6 +73,7 @@
     </h3>
     <StateBadge
       state={row?.state}
+      isQuiet={alerts.isQuiet(host, item)}
       isRunning={usesHost && Object.keys(row?.values ?? {}).length > 0}
     />
     <span class="soft">{stateText(row?.text)}</span>

@@ -4,6 +4,7 @@
 -->
 <script lang="ts">
   import { openDismissDialog } from '../../lib/alerts/actions';
+  import { alerts as allAlerts } from '../../lib/alerts/alerts.svelte';
   import { alertLevelOf } from '../../lib/alerts/colour';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { AlertEntry, Column as ValueColumn } from '../../lib/generated';
@@ -111,7 +112,11 @@
         {/if}
         <ItemText facts={row.facts} values={summary?.(row) ?? {}} without={[...without, fact]} />
       {:else if id === 'state'}
-        <StateBadge state={row.state} isRunning={usesHost(row)} />
+        <StateBadge
+          state={row.state}
+          isRunning={usesHost(row)}
+          isQuiet={allAlerts.isQuiet(row.host, `${row.kind}:${row.name}`)}
+        />
       {:else if id === 'host'}
         <a href={link({ host: row.host }, { kind: row.kind, tab: 'lists' })}
           ><bdi>{hostTitle(row.host)}</bdi></a

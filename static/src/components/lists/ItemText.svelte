@@ -1,7 +1,7 @@
 <!-- This component shows an item's values and facts on one line, as pairs of name and text. -->
 <script lang="ts">
   import type { ItemRow } from '../../lib/lists/rows';
-  import { factName, itemValue } from '../../lib/messages/lists';
+  import { factPair, itemValue } from '../../lib/messages/lists';
   import { columnName } from '../../lib/messages/metrics';
 
   interface Props {
@@ -15,14 +15,14 @@
   const pairs = $derived([
     ...Object.entries(values).map(([name, metric]) => [columnName(name), itemValue(metric)]),
     ...Object.entries(facts).flatMap(([name, text]) =>
-      without.includes(name) ? [] : [[factName(name), text]],
+      without.includes(name) ? [] : [factPair(name, text)],
     ),
   ]);
 </script>
 
 {#if pairs.length > 0}
   <small class="cluster">
-    {#each pairs as [name, text], position (position)}<span>{name} <bdi>{text}</bdi></span>{/each}
+    {#each pairs as [name, text], position (position)}<span>{name}: <bdi>{text}</bdi></span>{/each}
   </small>
 {/if}
 

@@ -5,12 +5,16 @@
   import { RUNNING, STATE_NAMES } from '../../lib/messages/lists';
   import Badge from '../../ui/Badge.svelte';
 
-  const { state, isRunning = false }: { state: ItemState | undefined; isRunning?: boolean } =
-    $props();
+  interface Props {
+    state: ItemState | undefined;
+    isRunning?: boolean;
+    isQuiet?: boolean;
+  }
+  const { state, isRunning = false, isQuiet = false }: Props = $props();
 </script>
 
 {#if state}
-  <Badge tone={STATE_TONES[state]}
+  <Badge tone={STATE_TONES[state]} {isQuiet}
     >{state === 'ok' && isRunning ? RUNNING : STATE_NAMES[state]}</Badge
   >
 {/if}

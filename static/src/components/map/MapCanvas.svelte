@@ -7,12 +7,14 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
+  import { drawnStatus } from '../../lib/fleet/status';
   import type { MapLayout } from '../../lib/map/layout';
   import { leadingResource } from '../../lib/map/look';
   import { Painter, type CellSource } from '../../lib/map/painter';
   import { readPalette, type MapPalette } from '../../lib/map/palette';
   import type { MapScreen } from '../../lib/map/screen.svelte';
   import { tileName } from '../../lib/map/tile';
+  import { STATUS_NAMES } from '../../lib/messages/common';
   import { ALERT_SIGN } from '../../lib/messages/map';
   import { printing } from '../../lib/printing.svelte';
   import { theme } from '../../lib/theme.svelte';
@@ -34,22 +36,27 @@
   /** Cached in plain variables, because the painter reads them for every cell on every repaint. */
   let alertedHosts = alerts.indices;
   let silencedHosts = alerts.silencedIndices;
+  let quietHosts = alerts.quietIndices;
+
+  const statusOf = (index: number) => fleet.store.status(index, clock.serverNowMs);
 
   const source: CellSource = {
-    status: (index) => fleet.store.status(index, clock.serverNowMs),
+    status: (index) => drawnStatus(statusOf(index), quietHosts.has(index)),
     cpu: (index) => fleet.store.columns.cpu[index] ?? NaN,
     isLate: (index) => fleet.store.freshness(index, clock.serverNowMs) === 'late',
     hasAlerts: (index) => alertedHosts.has(index),
     isSilenced: (index) => silencedHosts.has(index),
     tile: (index) => {
       const resource = leadingResource(fleet.store.columns, index);
-      const status = source.status(index);
+      const status = statusOf(index);
       // Low usage beside a problem would read as its cause.
       const isUnrelated =
-        ['critical', 'warning'].includes(status) && !fleet.store.columns.level[index];
+        status === 'offline' ||
+        (['critical', 'warning'].includes(status) && !fleet.store.columns.level[index]);
       return {
         name: tileName(fleet.store, index),
-        status,
+        status: source.status(index),
+        label: STATUS_NAMES[status],
         resource,
         percentage: isUnrelated ? NaN : (fleet.store.columns[resource][index] ?? NaN),
         isLate: source.isLate(index),
@@ -88,6 +95,7 @@
     $effect(() => {
       alertedHosts = alerts.indices;
       silencedHosts = alerts.silencedIndices;
+      quietHosts = alerts.quietIndices;
       painter.refresh();
     });
     // Repaint on each clock tick too, because a host becomes late without any update. The condition

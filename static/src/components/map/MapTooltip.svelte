@@ -62,7 +62,7 @@
 >
   <b class="name" dir="auto">{host.title}</b>
   <p class="cluster">
-    <HostBadge status={host.status} />
+    <HostBadge host={host.host} status={host.status} />
     <small>{[host.alerts, host.silence].filter(Boolean).join(', ')}</small>
   </p>
   {#if host.problem}<p>{host.problem}</p>{/if}

@@ -43,7 +43,11 @@
   const { hasLogLines, summary, summaryAt } = $derived(extrasOf(channel));
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
-  const condition = $derived(status && channelCondition(status, connection.alerting));
+  const condition = $derived.by(() => {
+    const known = status && channelCondition(status, connection.alerting);
+    const isTested = typeof result === 'object' && result.ok && known?.health === 'unknown';
+    return isTested ? ({ health: 'good', text: MESSAGES.tested } as const) : known;
+  });
   const hasFailed = $derived(condition?.health === 'bad' || condition?.health === 'waiting');
   const atMs = $derived(hasFailed ? status?.last_failure_ms : status?.last_success_ms);
 

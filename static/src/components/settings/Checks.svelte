@@ -3,8 +3,9 @@
   operator's files or in the dashboard.
 -->
 <script lang="ts">
+  import { stateOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
-  import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
+  import { checksVersion, isQuiet, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
@@ -48,16 +49,16 @@
 <ul class="card entries">
   {#each checks as check (`${check.source} ${check.name}`)}
     {@const { name, title, source, isPaused } = check}
-    {@const { verdict, job } = byName.get(name) ?? {}}
+    {@const reported = byName.get(name)}
     <li data-check={name}>
       <div class="cluster">
-        {#if isPaused || verdict === undefined}
+        {#if isPaused || reported === undefined}
           <Badge tone="unknown">{isPaused ? PAUSED : MESSAGES.waiting}</Badge>
         {:else}
-          <VoteBadge vote={isLive ? verdict : 'unknown'} />
+          <VoteBadge vote={isLive ? stateOf(reported) : 'unknown'} isQuiet={isQuiet(name)} />
         {/if}
         <a href={link({ check: name })}><b><bdi>{title}</bdi></b></a>
-        <small>{job ? scheduleOf(job) : targetOf(check.table)}</small>
+        <small>{reported?.job ? scheduleOf(reported.job) : targetOf(check.table)}</small>
         {#if source === 'file'}<Origin part={homeOf(name).part} {source} />{/if}
       </div>
       <CheckActions {name} {title} hubCheck={check} {form} removed={() => head?.focus()} isRow />

@@ -57,15 +57,14 @@
 
   @media (width <= 40rem) {
     .head {
+      display: flex;
+      flex-wrap: wrap;
       row-gap: 0.35rem;
-    }
-
-    .cluster {
-      grid-row: 1;
+      justify-content: space-between;
     }
 
     p {
-      grid-column: 1 / -1;
+      width: 100%;
     }
   }
 </style>

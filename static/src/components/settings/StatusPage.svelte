@@ -3,12 +3,18 @@
   notes and withdraw incidents.
 -->
 <script lang="ts">
+  import { CHECK, CHECKS_HOST } from '../../lib/alerts/kinds';
   import { manualLink } from '../../lib/manual/link';
+  import { hostName } from '../../lib/messages/alerts';
+  import { FORM } from '../../lib/messages/schedule';
   import { ENTRIES, NOTES, STATUS_PAGE as MESSAGES } from '../../lib/messages/status-page';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { entriesOf, rowOf, type StatusEntry } from '../../lib/status-page/entries';
   import { statusPageUrl } from '../../lib/status-page/incidents';
   import { visitor } from '../../lib/visitor.svelte';
+  import Icon from '../../ui/Icon.svelte';
+  import Menu from '../../ui/Menu.svelte';
+  import { openSilence } from '../hosts/dialogs';
   import EntriesForm from '../status-page/EntriesForm.svelte';
   import IncidentList from '../status-page/IncidentList.svelte';
   import NoteDialog from '../status-page/NoteDialog.svelte';
@@ -43,6 +49,19 @@
   manual={manualLink('status-page', 'make-it-public')}
   bind:this={head}
 >
+  {#if isOn}
+    <Menu label={FORM.planHeading} class="">
+      {#snippet button()}{FORM.planHeading}<Icon name="down" />{/snippet}
+      {#each [...operatorEntries, ...chosen] as { name, check, host }, index (index)}
+        {@const subject = host ? { host } : { host: CHECKS_HOST, resource: `${CHECK}:${check}` }}
+        <button type="button" onclick={() => openSilence(subject, true)}><bdi>{name}</bdi></button>
+      {/each}
+      <hr />
+      <button type="button" onclick={() => openSilence({ host: CHECKS_HOST }, true)}
+        >{hostName(CHECKS_HOST)}</button
+      >
+    </Menu>
+  {/if}
   {#if (isOn || part.state?.is_present === false) && !part.isLocked}
     <button type="button" class="primary" onclick={() => (isPosting = true)}>{NOTES.post}</button>
   {/if}

@@ -5,14 +5,16 @@
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
   import { jobOf } from '../../lib/alerts/kinds';
+  import { localZone } from '../../lib/alerts/plan';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { wordsTest } from '../../lib/filter/search-words';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
   import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/messages/status-page';
+  import { zoneOf } from '../../lib/notifications/zone';
   import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
-  import type { Part } from '../../lib/settings/part.svelte';
+  import { settingsOf, type Part } from '../../lib/settings/part.svelte';
   import { rebased, valueAt } from '../../lib/settings/values';
   import {
     editsFor,
@@ -107,6 +109,15 @@
     key,
   ];
 
+  const rules = settingsOf('rules');
+  /** The time zone that a new page gets with its first save. The times of any other must not move. */
+  const firstZone = $derived.by(() => {
+    const isSet = (key: string) => part.value([key]) !== undefined;
+    if (part.state?.revision || ['show', 'note', 'time_zone'].some(isSet)) return '';
+    const zone = rules.state ? zoneOf(rules.state) || localZone() : 'UTC';
+    return zone === 'UTC' ? '' : zone;
+  });
+
   const edits = $derived.by(() => {
     const typed = KEYS.map((key) => ({ key, text: (texts[key] ?? '').trim() }));
     const changed = typed.filter(({ key, text }) => text !== textIn(dashboardFile, key).trim());
@@ -120,6 +131,7 @@
     event.preventDefault();
     await form.run(() => {
       if (edits.length === 0) throw validationError([], MESSAGES.unchanged);
+      if (firstZone && !texts.time_zone?.trim()) texts.time_zone = firstZone;
       return part.change(edits);
     });
   }
@@ -129,7 +141,9 @@
   <Field
     label={PAGE_TEXTS[key].label}
     path={[key]}
-    placeholder={textIn(part.state?.own, key) || PAGE_TEXTS[key].example}
+    placeholder={textIn(part.state?.own, key) ||
+      (key === 'time_zone' && firstZone) ||
+      PAGE_TEXTS[key].example}
     bind:value={() => texts[key] ?? '', (text: string) => (texts[key] = text)}
   />
 {/snippet}

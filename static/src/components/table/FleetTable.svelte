@@ -13,7 +13,14 @@
   import * as messages from '../../lib/messages/table';
   import { route } from '../../lib/route.svelte';
   import { restoreScrollPosition } from '../../lib/scroll-restoration.svelte';
-  import { cardHeightRem, GAP_REM, layOutTable, LINE_REM } from '../../lib/table/layout';
+  import {
+    CARD_REM,
+    cardMetrics,
+    GAP_REM,
+    METRICS_PER_LINE,
+    layOutTable,
+    LINE_REM,
+  } from '../../lib/table/layout';
   import { LiveRows } from '../../lib/table/live-rows';
   import { table } from '../../lib/table/table.svelte';
   import { remPx, textWidth } from '../../lib/text-size.svelte';
@@ -38,6 +45,9 @@
    */
   const BAR_REM = 4;
 
+  /** A row's menu handles its own keys and clicks. */
+  const MENU = '[data-cell=menu]';
+
   const { orderFreeze } = table;
   const id = $props.id();
   const rows = new LiveRows(fleet);
@@ -53,7 +63,9 @@
     layOutTable(columns, selection.catalogue, width / remPx() - PADDING_REM, textWidth),
   );
   const shown = $derived(isCards ? columns.filter((column) => column !== 'labels') : layout.shown);
-  const lineRem = $derived(isCards ? cardHeightRem(columns) : LINE_REM);
+  const lineRem = $derived(isCards ? CARD_REM : LINE_REM);
+  const headings = $derived(isCards ? cardMetrics(columns) : shown);
+  const hasHeadings = $derived(!isCards || headings.length <= METRICS_PER_LINE);
   const coveredRem = $derived((picked.length > 0 ? BAR_REM : 0) + (isCards ? BAR_REM : 0));
   const selected = $derived.by(() => {
     const name = route.query.selected;
@@ -127,6 +139,7 @@
 
   function onkeydown(event: KeyboardEvent) {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if ((event.target as Element).closest(MENU)) return;
     if (event.key === 'Enter' || event.key === ' ') {
       // The filter may hide the selected host.
       if (selected === undefined || !hosts.includes(selected)) return;
@@ -150,7 +163,7 @@
   function onclick(event: MouseEvent) {
     if (!(event.target instanceof Element) || event.ctrlKey || event.metaKey || event.shiftKey)
       return;
-    if (event.target.closest('label') !== null) return;
+    if (event.target.closest(`label, ${MENU}`) !== null) return;
     const q = event.target.getAttribute('data-filter');
     if (q !== null) {
       event.preventDefault();
@@ -173,8 +186,8 @@
   style:--template={layout.template}
   style:--column-gap="{GAP_REM}rem"
 >
-  <div class="head not-on-phone" bind:clientHeight={headHeight}>
-    {#each shown as column (column)}<SortHeading {column} />{/each}
+  <div class="head" hidden={!hasHeadings} bind:clientHeight={headHeight}>
+    {#each headings as column (column)}<SortHeading {column} />{/each}
   </div>
 
   <div
@@ -184,7 +197,7 @@
     aria-label={messages.TABLE_LABEL}
     aria-describedby="{id}-keys"
     aria-rowcount={hosts.length}
-    aria-colcount={shown.length}
+    aria-colcount={-1}
     aria-activedescendant={selected !== undefined && inSight.includes(selected)
       ? `${id}-${selected}`
       : undefined}
@@ -214,6 +227,7 @@
             id="{id}-{index}"
             columns={shown}
             hasLabels={columns.includes('labels')}
+            {hasHeadings}
             {picked}
             {rows}
             {unalerted}
@@ -248,6 +262,13 @@
     padding-inline: var(--padding);
     background: var(--surface-raised);
     border-bottom: 1px solid var(--line);
+
+    @media (width <= 40rem) {
+      grid-template-columns: repeat(3, minmax(0, 1fr));
+      column-gap: var(--gap);
+      height: auto;
+      padding-inline: var(--gap);
+    }
   }
 
   /* The negative margin hides the top border of the first row. */

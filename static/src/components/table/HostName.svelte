@@ -35,7 +35,12 @@
       disabled={!isPicked && picked.length >= MAX_PICKED}
     />
   </label>
-  <a href={link({ host })} title={host} tabindex="-1" dir="auto"><b>{name}</b>{domain}</a>
+  <a
+    href={link({ host })}
+    title={titleOf(info) === host ? host : `${titleOf(info)} (${host})`}
+    tabindex="-1"
+    dir="auto"><b>{name}</b>{domain}</a
+  >
   {#if labels.length > 0}
     <span
       >{#each labels as [name, value] (name)}<LabelValue {name} {value} />{/each}</span
@@ -97,15 +102,28 @@
       grid-column: 1 / -1;
       gap: var(--gap-small);
       align-items: center;
-      padding: 0 1.6rem 0 0;
+      padding: 0 9.5rem 0 0;
     }
 
     label {
-      inset: -0.5rem -0.6rem -0.5rem auto;
+      inset: 0 1.5rem 0 auto;
+      width: 1.8rem;
+      padding: 0;
     }
 
     span {
       flex: 1;
+
+      /* This lets the first label wrap too. */
+      &::before {
+        height: 100%;
+        content: '';
+      }
+
+      > :global(*) {
+        flex: none;
+        max-width: none;
+      }
     }
   }
 </style>

@@ -7,7 +7,7 @@
   import { levelOfNumber } from '../../lib/fleet/levels';
   import { STATUS_NAMES } from '../../lib/messages/common';
   import * as messages from '../../lib/messages/table';
-  import { cellText, type ValueColumn } from '../../lib/table/cells';
+  import { cellText, isBackFilling, type ValueColumn } from '../../lib/table/cells';
   import {
     isLabelColumn,
     isMetricColumn,
@@ -20,12 +20,14 @@
     type LabelColumn,
   } from '../../lib/table/columns';
   import type { LiveRows } from '../../lib/table/live-rows';
-  import Meter from '../Meter.svelte';
+  import HostBadge from '../HostBadge.svelte';
   import UsageLevel from '../UsageLevel.svelte';
   import HostName from './HostName.svelte';
-  import HostStatus from './HostStatus.svelte';
+  import HostProblemLine from './HostProblemLine.svelte';
   import LabelValue from './LabelValue.svelte';
+  import RowMenu from './RowMenu.svelte';
   import Sparkline from './Sparkline.svelte';
+  import UsageCell from './UsageCell.svelte';
 
   interface Props {
     /** Index of the host in the store. */
@@ -36,6 +38,8 @@
     columns: readonly (HostColumn | LabelColumn)[];
     /** Whether labels without a column of their own are shown beside the host's name. */
     hasLabels: boolean;
+    /** Whether the table shows the headings of its columns. */
+    hasHeadings: boolean;
     /** The hosts that are picked for a comparison. */
     picked: readonly string[];
     rows: LiveRows;
@@ -43,8 +47,18 @@
     /** Returns those problems of a host that have not raised an alert. */
     unalerted: (host: string) => string[];
   }
-  const { index, position, id, columns, hasLabels, picked, rows, isSelected, unalerted }: Props =
-    $props();
+  const {
+    index,
+    position,
+    id,
+    columns,
+    hasLabels,
+    hasHeadings,
+    picked,
+    rows,
+    isSelected,
+    unalerted,
+  }: Props = $props();
 
   /** For each column, the series or series prefix whose alerts colour its value. */
   const SERIES: Partial<Record<ValueColumn, string>> = {
@@ -113,17 +127,18 @@
   {:else}
     {@const series = isMetricColumn(column) ? metricOf(column) : SERIES[column]}
     {@const alertLevel = series === undefined ? undefined : alertLevelOf(raised, series)}
-    <span class="figure" data-alert-level={alertLevel}>{text}</span>
-    {#if alertLevel}
-      <span class="unseen">{STATUS_NAMES[alertLevel === 'HIGH' ? 'critical' : 'warning']}</span>
-    {/if}
-    {#if column === 'memory' && info.memory_total_bytes !== undefined}
-      <small class="total not-on-phone">{messages.totalNote(info.memory_total_bytes)}</small>
-    {/if}
-    {#if isUsage(column)}
-      {@const { columns } = live.store}
-      {@const level = levelOfNumber(columns[`${column}Level`][index])}
-      <Meter percentage={columns[column][index] ?? NaN} {level} {alertLevel} />
+    {#snippet figure()}
+      <span class="figure" data-alert-level={alertLevel}>{text}</span>
+      {#if alertLevel}
+        <span class="unseen">{STATUS_NAMES[alertLevel === 'HIGH' ? 'critical' : 'warning']}</span>
+      {/if}
+    {/snippet}
+    {#if series && isUsage(column)}
+      {@const percentage = live.store.columns[column][index] ?? NaN}
+      {@const level = levelOfNumber(live.store.columns[`${column}Level`][index])}
+      <UsageCell {info} {series} {percentage} {level} {alertLevel} children={figure} />
+    {:else}
+      {@render figure()}
     {/if}
   {/if}
 {/snippet}
@@ -145,7 +160,15 @@
     {#if column === 'name'}
       <HostName {info} {showsLabel} {picked} />
     {:else if column === 'level'}
-      <HostStatus {info} {status} {problems} />
+      <div role="gridcell" data-cell="level">
+        <HostBadge host={info.host} {status} />
+        {#if live.canDetectLateness && isBackFilling(info.late_ms, clock.serverNowMs)}
+          <small class="not-on-phone" title={messages.backFilling(info.late_samples)}
+            >{messages.BACK_FILLING}</small
+          >
+        {/if}
+      </div>
+      <HostProblemLine host={info.host} {problems} />
     {:else if column === 'chart'}
       <div role="gridcell" class="chart" data-cell="chart">
         <Sparkline {index} tick={live.tick} />
@@ -161,23 +184,23 @@
         <!--
           Each cell repeats its heading, because screen readers do not get it from the column.
         -->
-        <small class="label">{messages.heading(column)}</small>
+        <small class="label" class:unseen={hasHeadings}>{messages.heading(column)}</small>
         {@render value(column, textOf(column))}
       </div>
     {/if}
   {/each}
+  <RowMenu host={info.host} {isSelected} />
 </div>
 
 <style>
   .row {
     display: grid;
-    grid-template-columns: var(--template);
+    grid-template: calc(var(--line-height) - 1px) / var(--template);
     column-gap: var(--column-gap);
     align-items: center;
-    height: var(--line-height);
     padding-inline: var(--padding);
     /* Containment lets the browser lay out and paint each row independently. */
-    contain: strict;
+    contain: content;
     border-top: 1px solid var(--line);
     cursor: pointer;
   }
@@ -195,8 +218,9 @@
     white-space: nowrap;
   }
 
-  .value > :global(.track) {
-    margin-top: 0.2rem;
+  [data-cell='level'] {
+    display: grid;
+    justify-items: start;
   }
 
   .figure {
@@ -220,17 +244,16 @@
     color: var(--ink-soft);
   }
 
+  .stale :global(.track) {
+    opacity: 0.5;
+  }
+
   .stale:not([data-status='offline']) :global(.badge),
   .stale :is(.chart, .value) {
     filter: grayscale(1);
   }
 
   @media (width > 40rem) {
-    .label {
-      position: absolute;
-      clip-path: inset(50%);
-    }
-
     .number {
       text-align: right;
     }
@@ -240,13 +263,28 @@
     }
   }
 
-  /* These heights must add up to `cardHeightRem` in lib/table/layout.ts. */
+  /* The name, the status and the menu share the first line, whatever the width of the metrics. */
   @media (width <= 40rem) {
+    .row > :global([data-cell='menu']) {
+      position: absolute;
+      inset: 0 0.3rem auto auto;
+    }
+
+    [data-cell='level'] {
+      position: absolute;
+      inset: 0.15rem 4.2rem auto auto;
+    }
+
+    .row > :global([data-cell='problems']) {
+      margin-block: 0.1rem 0.3rem;
+    }
+
     .row {
-      grid-template: 1.4rem 1.9rem / repeat(4, minmax(0, 1fr));
-      grid-auto-rows: 2.5rem;
+      grid-template: 1.65rem / repeat(3, minmax(0, 1fr));
+      column-gap: var(--gap);
       align-items: start;
-      padding: 0.55rem var(--gap) 0.35rem;
+      min-height: var(--line-height);
+      padding: 0 var(--gap) 0.3rem;
       font-size: var(--text-small);
       line-height: 1.2;
     }

@@ -42,11 +42,11 @@
     {
       id: 'values',
       heading: condition,
-      kind: 'state',
+      kind: 'wide',
       text: (one: EffectiveThreshold) => messages.entryText(topic, one),
     },
     ...(mayChange
-      ? [{ id: 'actions', heading: messages.SECTION.actions, kind: 'state' } as const]
+      ? [{ id: 'actions', heading: messages.SECTION.actions, kind: 'wide' } as const]
       : []),
   ]);
 

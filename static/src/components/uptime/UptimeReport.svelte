@@ -41,6 +41,8 @@
   const shown = $derived(
     periods.find(({ period }) => period === (route.query.period ?? '24h')) ?? periods.at(-1),
   );
+
+  export const uptime = (): Uptime | undefined => report.response;
 </script>
 
 <section class="card stack" data-uptime>

@@ -21,9 +21,10 @@
 <ul>
   {#each shown as alert (alert.id)}
     {@const time = asOf(alert, nowMs)}
+    {@const problem = alert.text?.predicate ?? condition(alert)}
     <li data-alert={alert.id} data-status={statusOfAlert(alert) ?? 'ok'}>
-      <b><bdi>{subjectName(alert)}</bdi></b>
-      <p>{alert.text?.predicate ?? condition(alert)}</p>
+      <b title={subjectName(alert)}><bdi>{subjectName(alert)}</bdi></b>
+      <p title={problem}>{problem}</p>
       <small>
         {recurring(alert, nowMs) || lasting(nowMs - alert.since_ms)}
         {#if time}· {time}{/if}

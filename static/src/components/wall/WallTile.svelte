@@ -5,6 +5,7 @@
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import { levelOfNumber } from '../../lib/fleet/levels';
+  import { drawnStatus } from '../../lib/fleet/status';
   import * as format from '../../lib/format';
   import { alerts as countOfAlerts, silenceMark } from '../../lib/messages/alerts';
   import { STATUS_NAMES } from '../../lib/messages/common';
@@ -38,7 +39,7 @@
     const levelOf = (number?: number) =>
       freshness === 'fresh' ? levelOfNumber(number) : undefined;
     return {
-      status,
+      status: drawnStatus(status, alerts.isQuiet(host)),
       silence: silenceMark(alerts.silencesOf(host)),
       text: [STATUS_NAMES[status], ...notes].filter(Boolean).join(' · '),
       level: levelOf(columns.level[index]),
@@ -54,7 +55,7 @@
 
 <li data-host={host} data-status={shown.status} style:--letters={hostTitle(host).length}>
   <div class="tile">
-    <h3><bdi>{hostTitle(host)}</bdi></h3>
+    <h3 title={hostTitle(host)}><bdi>{hostTitle(host)}</bdi></h3>
     <p><span>{shown.text}</span><UsageLevel level={shown.level} /></p>
     {#if shown.silence}<small>{shown.silence}</small>{/if}
     {#each shown.metrics as { name, percentage, level, alertLevel }, i (i)}

@@ -6,16 +6,20 @@
  */
 
 import { fleet } from '../fleet/fleet.svelte';
+import type { Status } from '../fleet/status';
 import type {
   AlertEntry,
   Alerting,
+  AlertKind,
   AlertsStatus,
   EndReason,
   HostStatus,
+  PendingAlert,
   Silence,
   StorageProblem,
 } from '../generated';
 import { UNKNOWN_ALERTING, type ActiveAlerts } from './alert-mirror';
+import { alertsAbout, isUrgent } from './colour';
 import { isOpen } from './list';
 import { isDormant } from './recurrence';
 
@@ -122,6 +126,51 @@ export class Alerts {
   /** The listed alerts of a host. */
   of(host: string): readonly AlertEntry[] {
     return this.#byHost.get(host) ?? [];
+  }
+
+  /** Whether a silence covers all alerts of a host, or those of one `resource` and `kind`. */
+  isSilenced(host: string, resource?: string, kind?: AlertKind): boolean {
+    return this.silencesOf(host).some(
+      (one) => (one.kind ?? kind) === kind && (one.resource ?? resource) === resource,
+    );
+  }
+
+  /** Whether the problems of a host, or of its `resource`, are all acknowledged or silenced. */
+  isQuiet(host: string, resource?: string): boolean {
+    if (this.isSilenced(host, resource)) return true;
+    const listed = this.of(host);
+    const meant = listed.filter(
+      (one) => !isDormant(one) && (resource ?? one.resource) === one.resource,
+    );
+    return meant.length > 0 && !meant.some(isUrgent) && listed.length >= this.countOf(host);
+  }
+
+  /** The fleet indices of the hosts whose problems are all acknowledged or silenced. */
+  readonly quietIndices = $derived(
+    indicesOf(
+      [...this.#byHost.keys(), ...this.#silences.keys()].filter((one) => this.isQuiet(one)),
+    ),
+  );
+
+  /** Whether `status` is a problem, and all hosts that have it are quiet. */
+  areAllQuiet(status: Status, nowMs: number): boolean {
+    const quiet = [...this.quietIndices].filter((one) => fleet.store.status(one, nowMs) === status);
+    return status !== 'ok' && quiet.length >= fleet.counts[status];
+  }
+
+  /**
+   * The unsilenced alerts of a host whose hold time was running at the observer's last heartbeat.
+   * The caller must check that the value is still beyond the threshold.
+   */
+  pendingOf(host: string): PendingAlert[] {
+    return (this.alerting.pending ?? []).filter(
+      (one) =>
+        one.host === host &&
+        !this.isSilenced(host, one.resource, 'level') &&
+        alertsAbout(this.of(host), one.resource).every(
+          (alert) => alert.kind !== 'level' || isDormant(alert),
+        ),
+    );
   }
 
   /** The fleet indices of the hosts with active alerts. */

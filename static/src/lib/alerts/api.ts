@@ -56,6 +56,10 @@ export async function acknowledge(id: string, by: string, note?: string): Promis
   await send('POST', `${alertPath(id)}/acknowledgement`, { by, note });
 }
 
+export async function unacknowledge(id: string): Promise<void> {
+  await send('DELETE', `${alertPath(id)}/acknowledgement`);
+}
+
 export async function silence(wanted: NewSilence): Promise<void> {
   await send('POST', 'silences', wanted);
 }

@@ -43,27 +43,26 @@ export function isAbout({ resource, details }: AlertEntry, series: string): bool
   return shows(series, sensor === undefined ? (resource ?? '') : `temperature:${sensor}`);
 }
 
-/** The highest level among the alerts that are failing now and match `isMeant`. */
-function highestLevel(
-  alerts: readonly AlertEntry[],
-  isMeant: (alert: AlertEntry) => boolean,
-): AlertLevel | undefined {
-  const levels = alerts.filter(
-    (one) => one.cleared_ms === undefined && !isDormant(one) && isMeant(one),
+/** Whether an alert is failing now, and is neither acknowledged nor silenced. */
+export const isUrgent = (alert: AlertEntry): boolean =>
+  (alert.cleared_ms ?? alert.acknowledged ?? alert.silenced_until_ms) === undefined &&
+  !isDormant(alert);
+
+/** The alerts about `series`. A prefix such as `disk:` means all disks. */
+export function alertsAbout(alerts: readonly AlertEntry[], series: string): AlertEntry[] {
+  // The free and used bytes of a disk are about its usage too.
+  const family = ({ resource = '' }: AlertEntry) => resource.replace(/^disk_(free|used):/, 'disk:');
+  return alerts.filter(
+    (alert) =>
+      isAbout(alert, series) || (series.endsWith(':') && `${family(alert)}:`.startsWith(series)),
   );
-  return (['HIGH', 'MEDIUM'] as const).find((level) => levels.map(levelOfAlert).includes(level));
 }
 
-/** The highest level of the alerts about `series`. A prefix such as `disk:` means all disks. */
+/** The highest level of the urgent alerts about `series`. */
 export function alertLevelOf(
   alerts: readonly AlertEntry[],
   series: string,
 ): AlertLevel | undefined {
-  // The free and used bytes of a disk are about its usage too.
-  const family = ({ resource = '' }: AlertEntry) => resource.replace(/^disk_(free|used):/, 'disk:');
-  return highestLevel(
-    alerts,
-    (alert) =>
-      isAbout(alert, series) || (series.endsWith(':') && `${family(alert)}:`.startsWith(series)),
-  );
+  const levels = alertsAbout(alerts, series).filter(isUrgent).map(levelOfAlert);
+  return (['HIGH', 'MEDIUM'] as const).find((level) => levels.includes(level));
 }

@@ -44,8 +44,8 @@ describe('the order of alerts', () => {
 
   it('is the first one unless a known order is named', () => {
     expect(oneOrFirst(ORDERS, 'host')).toBe('host');
-    expect(oneOrFirst(ORDERS, 'colour')).toBe('newest');
-    expect(oneOrFirst(ORDERS)).toBe('newest');
+    expect(oneOrFirst(ORDERS, 'colour')).toBe('level');
+    expect(oneOrFirst(ORDERS)).toBe('level');
   });
 });
 

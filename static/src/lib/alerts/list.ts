@@ -16,7 +16,7 @@ import { isDormant, latestEpisode, startOf } from './recurrence';
 export const TABS = ['active', 'history', 'silences'] as const;
 export type AlertTab = (typeof TABS)[number];
 
-export const ORDERS = ['newest', 'oldest', 'level', 'host', 'rule'] as const;
+export const ORDERS = ['level', 'newest', 'oldest', 'host', 'rule'] as const;
 export type Order = (typeof ORDERS)[number];
 
 /** A list with at most this many alerts is shown without filters. */
@@ -56,8 +56,7 @@ export function isSilenced({ silenced_until_ms }: AlertEntry, serverNowMs: numbe
 }
 
 /**
- * The grade of an alert (its level, or else offline or unknown), for sorting and for the filter
- * term `level:`.
+ * The grade of an alert (its level, or else offline or unknown), for the filter term `level:`.
  */
 export function gradeOf(alert: AlertEntry): Grade {
   if (isDormant(alert)) return 'LOW';
@@ -65,15 +64,12 @@ export function gradeOf(alert: AlertEntry): Grade {
   return kind === 'silent' || kind === 'stopped' ? 'OFFLINE' : (levelOfAlert(alert) ?? 'UNKNOWN');
 }
 
-const RANK = { OFFLINE: 0, HIGH: 1, MEDIUM: 2, LOW: 3 } as const;
+const RANK = { offline: 0, critical: 1, warning: 2, dormant: 3 } as const;
 
-/**
- * The sort rank of an alert. An alert without a level counts as HIGH. A pipeline alert affects all
- * hosts, so it ranks with offline hosts at the top.
- */
+/** Ranks an alert by its severity. A pipeline alert affects all hosts, so it ranks as offline. */
 function rank(alert: AlertEntry): number {
-  const grade = alert.kind === 'pipeline' && !isDormant(alert) ? 'OFFLINE' : gradeOf(alert);
-  return RANK[grade === 'UNKNOWN' ? 'HIGH' : grade];
+  const status = statusOfAlert(alert) ?? 'dormant';
+  return RANK[alert.kind === 'pipeline' && status === 'critical' ? 'offline' : status];
 }
 
 const ruleOf = ({ kind, resource = '' }: AlertEntry) => `${kind} ${resource}`;

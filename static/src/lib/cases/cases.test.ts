@@ -7,9 +7,11 @@ import { matcher } from '../filter/match';
 import { amount } from '../format';
 import type { AlertEntry } from '../generated';
 import { storeOf } from '../live/fixtures';
+import { percent } from '../messages/uptime';
 import { filters, hosts } from './filters.json';
 import quantities from './quantities.json';
 import statuses from './statuses.json';
+import uptimes from './uptimes.json';
 
 type Quantity = [value: number, unit: string, text: string];
 
@@ -46,4 +48,10 @@ it.each(Object.entries(filters))('%s finds what a route does', (text, expected) 
 
 it.each(statuses as [AlertEntry, string | null][])('the alert %j is %s', (alert, status) => {
   expect(statusOfAlert(alert) ?? null).toBe(status);
+});
+
+it.each(uptimes as [number, number, string][])('%d ms at %d%% are %s', (up_ms, value, text) => {
+  expect(percent({ up_ms, down_ms: 0, unknown_ms: 0, maintenance_ms: 0, percent: value })).toBe(
+    text,
+  );
 });

@@ -9,7 +9,7 @@ import type { AlertEntry } from '../generated';
 import { printing } from '../printing.svelte';
 import type { Chart } from './charts';
 import { edgesOfStack, peaksOfStack, type ChartData } from './chart-data';
-import { dashesOf, faded, type ChartPalette } from './palette';
+import { colourNumber, dashesOf, faded, type ChartPalette } from './palette';
 import { HOUR_MS, type Span } from './range';
 import type { ThresholdLine } from './thresholds';
 import { axisLabels } from './times';
@@ -255,7 +255,7 @@ function softFill({ ctx, bbox }: uPlot, colour: string, lines: number): CanvasGr
 
 function colourOf({ chart, palette }: Picture, line: number): string {
   if (chart.lines[line]?.isOthers) return palette.ink;
-  return palette.lines[line % palette.lines.length] ?? palette.ink;
+  return palette.lines[colourNumber(chart, line) % palette.lines.length] ?? palette.ink;
 }
 
 function isAverage(seriesIndex: number): boolean {

@@ -114,7 +114,7 @@ export function isAcross(
   return extremeOf(true) >= extremeOf(false);
 }
 
-function thresholdsOf(
+export function thresholdsOf(
   series: string,
   { rules, levelThresholds, cores, duplicates }: ActiveRules,
 ): Omit<ThresholdLine, 'names' | 'lines'>[] {

@@ -1,14 +1,14 @@
 /** Formats times for charts and time fields, in the user's time zone or in UTC. */
 
-import { utcTime } from '../format';
+import { CLOCK, DAY, SECONDS, utcTime } from '../format';
 
 export { iso } from '../format';
 
 const DAY_MS = 86_400_000;
 
-const clockWithSeconds = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
-const clock = new Intl.DateTimeFormat(undefined, { timeStyle: 'short' });
-const dayAndMonth = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short' });
+const clockWithSeconds = new Intl.DateTimeFormat(undefined, SECONDS);
+const clock = new Intl.DateTimeFormat(undefined, CLOCK);
+const dayAndMonth = new Intl.DateTimeFormat(undefined, DAY);
 const monthAndYear = new Intl.DateTimeFormat(undefined, { month: 'short', year: 'numeric' });
 
 /** `18:20:11 UTC`, for use beside a date. */

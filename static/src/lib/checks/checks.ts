@@ -89,11 +89,23 @@ export function certificateOf(locations: readonly CheckLocation[]): Certificate 
 export const isWaiting = ({ job, verdict }: Check): boolean =>
   verdict === 'unknown' && job?.next_ms !== undefined && job.pinged_ms === undefined;
 
+/** The states by which checks are shown, counted and filtered, the worst first. */
+export const CHECK_STATES = ['down', 'unknown', 'waiting', 'paused', 'up'] as const;
+export type CheckState = (typeof CHECK_STATES)[number];
+
+export const STATE_TONES = { ...VOTE_TONES, waiting: 'unknown', paused: 'unknown' } as const;
+
+export const stateOf = (check: Check): CheckState =>
+  check.is_paused ? 'paused' : isWaiting(check) ? 'waiting' : check.verdict;
+
+/** Whether a target is a whole web address. In a shortened one, `…` stands for a secret. */
+export const isLink = (target: string): boolean => /^https?:\/\/[^\s…]+$/.test(target);
+
 const HEALTHY_RANK = 5;
 
 function rank(check: Check): number {
   if (check.verdict === 'down') return check.in_maintenance ? 1 : 0;
-  if (check.job?.is_paused || isWaiting(check)) return HEALTHY_RANK;
+  if (check.is_paused || isWaiting(check)) return HEALTHY_RANK;
   if (check.verdict !== 'up') return 2;
   if (locationsWithProblems(check).length > 0) return 3;
   return certificateOf(check.places)?.needsRenewal ? 4 : HEALTHY_RANK;
@@ -103,7 +115,7 @@ export const needsAttention = (check: Check): boolean => rank(check) < HEALTHY_R
 
 /**
  * Sorts checks: down, unknown, up with a problem at some location, and up with a certificate to
- * renew. Healthy checks, and paused and new jobs, follow by group, with ungrouped ones last.
+ * renew. Healthy checks, paused ones and new jobs follow by group, with ungrouped ones last.
  */
 export function worstFirst(checks: readonly Check[]): Check[] {
   const groups = sortByName([...new Set(checks.flatMap(({ group }) => group ?? []))], String);

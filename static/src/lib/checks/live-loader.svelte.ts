@@ -1,7 +1,7 @@
 /** Loads checks and uptime for a view, and keeps them up to date. */
 
 import { alerts } from '../alerts/alerts.svelte';
-import { CHECKS_HOST } from '../alerts/kinds';
+import { CHECK, CHECKS_HOST } from '../alerts/kinds';
 import { clock } from '../clock.svelte';
 import { fleet } from '../fleet/fleet.svelte';
 import type { Checks } from '../generated';
@@ -76,3 +76,6 @@ export function checksVersion(): string {
   const silences = alerts.silencesOf(CHECKS_HOST).map(({ id }) => id);
   return [connection.checks.revision, ...silences].join();
 }
+
+/** Whether the problem of a check is acknowledged or silenced. */
+export const isQuiet = (name: string): boolean => alerts.isQuiet(CHECKS_HOST, `${CHECK}:${name}`);

@@ -27,6 +27,10 @@ export const STATUS_TONES: Readonly<Record<Status, Tone>> = {
   ok: 'good',
 };
 
+/** The status whose colours a tile gets. An acknowledged or silenced problem looks like a pause. */
+export const drawnStatus = (status: Status, isQuiet: boolean): Status =>
+  isQuiet && ['bad', 'warning'].includes(STATUS_TONES[status]) ? 'paused' : status;
+
 /** Higher for a worse status; 0 for OK. */
 export const urgency = (status: Status): number => STATUSES.length - 1 - STATUSES.indexOf(status);
 

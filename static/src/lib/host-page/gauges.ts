@@ -10,6 +10,8 @@ import { fullnessOf, levelOf, percentageOf } from './analysis';
 
 export interface Gauge {
   readonly id: string;
+  /** The resource of a percentage, such as `disk:/var`. */
+  readonly resource?: string;
   readonly name: string;
   readonly value: string;
   readonly note: string;
@@ -17,7 +19,7 @@ export interface Gauge {
   readonly filled?: number;
   /** The level of usage, if it is above Low. */
   readonly level?: Level;
-  /** The level of an active alert about the metric. Only this makes a gauge amber or red. */
+  /** The level of an open alert about the metric. */
   readonly alert: AlertLevel | undefined;
   /** Says from which usage the level starts. */
   readonly reason?: string | undefined;
@@ -46,7 +48,15 @@ export function gaugesOf(
   const { cpu_percentage: cpu, load_average: load } = analysis;
   const share = (id: string, name: string, filled: number, note: string, resource = id): Gauge => {
     const alert = alertLevelOf(alerts, resource);
-    const gauge = { id, name, filled, note, alert, value: format.wholePercentage(filled) };
+    const gauge = {
+      id,
+      resource,
+      name,
+      filled,
+      note,
+      alert,
+      value: format.wholePercentage(filled),
+    };
     const level = levelOf(analysis, resource);
     if (level !== 'MEDIUM' && level !== 'HIGH') return gauge;
     const levels = levelThresholds.find((one) => one.resource === resource);

@@ -4,7 +4,6 @@ import { nameParts } from '../fleet/names';
 import { STATUS_TONES, type Status } from '../fleet/status';
 import type { Store } from '../fleet/store';
 import * as format from '../format';
-import { STATUS_NAMES } from '../messages/common';
 import { LATE } from '../messages/map';
 import { COLUMN_NAMES } from '../messages/table';
 import { textWidth } from '../text-size.svelte';
@@ -17,6 +16,7 @@ import { drawShape, drawStripes } from './shapes';
 export interface Tile {
   readonly name: string;
   readonly status: Status;
+  readonly label: string;
   /** The resource that gives the host its level of usage. */
   readonly resource: Resource;
   /** The usage of that resource; `NaN` if it is missing. */
@@ -162,11 +162,8 @@ export function drawTile(
   context.fillStyle = labelColour;
   const labelLeft = left + shape + Math.round(0.35 * rem);
   // In a narrow tile, shape and colour alone show the status.
-  if (
-    context.measureText(`${STATUS_NAMES[status]} ${usageText(tile)}`).width <=
-    right - labelLeft
-  ) {
-    context.fillText(STATUS_NAMES[status], labelLeft, labelBaseline);
+  if (context.measureText(`${tile.label} ${usageText(tile)}`).width <= right - labelLeft) {
+    context.fillText(tile.label, labelLeft, labelBaseline);
   }
   context.textAlign = 'right';
   context.fillStyle = ink;

@@ -14,7 +14,7 @@ export const GROUPS = {
   link: {
     heading: 'Read-only links',
     add: 'Create link',
-    help: 'A link shows the dashboard without a password, for a wall display or a customer.',
+    help: 'A link shows everything without a password: all hosts, processes, checks and alerts. It suits a wall display.',
   },
   token: {
     heading: 'API tokens',

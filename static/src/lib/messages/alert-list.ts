@@ -43,8 +43,10 @@ export const COLUMNS = {
 export const ROW = {
   select: 'Select',
   acknowledge: 'Acknowledge',
+  unacknowledge: 'Unacknowledge',
   editNote: 'Edit note',
   silence: 'Silence',
+  silenceLonger: 'Silence for longer',
   more: 'More actions',
   threshold: 'Edit threshold',
   dismiss: 'Dismiss',

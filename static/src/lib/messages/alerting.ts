@@ -51,7 +51,7 @@ export function channelCondition(channel: ChannelStatus, { state }: Alerting): H
   if (isFailing(channel)) return { health: 'bad', text: 'keeps failing' };
   if (last_failure_ms > last_success_ms) return { health: 'waiting', text: 'last attempt failed' };
   return last_success_ms < 0
-    ? { health: 'unknown', text: 'nothing sent yet' }
+    ? { health: 'unknown', text: 'no alert sent yet' }
     : { health: 'good', text: 'delivered' };
 }
 

@@ -89,9 +89,8 @@ export function end(
 }
 
 const HALF_A_YEAR_MS = 182 * 86_400_000;
-const CLOCK = { hour: '2-digit', minute: '2-digit' } as const;
-const TODAY = new Intl.DateTimeFormat(undefined, CLOCK);
-const OTHER_DAY = new Intl.DateTimeFormat(undefined, { ...CLOCK, day: 'numeric', month: 'short' });
+const TODAY = new Intl.DateTimeFormat(undefined, format.CLOCK);
+const OTHER_DAY = new Intl.DateTimeFormat(undefined, { ...format.DAY, ...format.CLOCK });
 
 /** `03:12`, with the day unless it is today. */
 export function moment(atMs: number, nowMs: number): string {

@@ -22,7 +22,7 @@ export const NAVIGATION = {
   label: 'Main',
   sections: {
     host: 'Hosts',
-    container: 'Containers',
+    container: 'Services & hardware',
     check: 'Checks',
     alert: 'Alerts',
     settings: SETTINGS_LABEL,

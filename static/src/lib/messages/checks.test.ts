@@ -51,8 +51,8 @@ describe('a check in words', () => {
 describe('uptime in words', () => {
   it('is 100% only without an outage, and unknown without a percentage', () => {
     expect(uptime.percent(sampleTimes({ up_ms: 1, percent: 100 }))).toBe('100%');
-    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 99.999 }))).toBe('99.999%');
-    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 100 }))).toBe('99.999%');
+    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 99.999 }))).toBe('99%');
+    expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 100 }))).toBe('99%');
     expect(uptime.percent(sampleTimes({ down_ms: 1, percent: 0 }))).toBe('0%');
     expect(uptime.percent(sampleTimes({ unknown_ms: 1 }))).toBe('unknown');
   });

@@ -1,22 +1,28 @@
 /** Defines the texts of the Checks view and of a check's page. */
 
-import { passing, locationsWithProblems, VERDICTS, type Certificate } from '../checks/checks';
+import {
+  passing,
+  locationsWithProblems,
+  VERDICTS,
+  isWaiting,
+  type Certificate,
+  type CheckState,
+} from '../checks/checks';
 import { hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
 import type { Check, CheckLocation, CheckResult, Vote } from '../generated';
-import { withoutStop } from './common';
+import { PAUSED, withoutStop } from './common';
 
-export const VOTE_NAMES: Readonly<Record<Vote, string>> = {
+export const VOTE_NAMES: Readonly<Record<Vote | CheckState, string>> = {
   up: 'Up',
   down: 'Down',
   cut_off: 'No connectivity',
   unknown: 'Unknown',
+  waiting: 'Waiting',
+  paused: PAUSED,
 };
 
 export const SLOW = 'Slow';
-
-/** The state of a job before its first run. */
-export const WAITING = 'Waiting';
 
 export const IN_MAINTENANCE = 'In maintenance';
 
@@ -28,6 +34,7 @@ export const HEADINGS = {
   location: 'Location',
   results: 'Latest results',
   response: 'Response',
+  interval: 'Interval',
   loss: 'Packet loss',
   certificate: 'Certificate',
 } as const;
@@ -67,7 +74,7 @@ export const RESULTS = {
 
 /** Why a check is not up, or else the problem of its worst location; empty when all pass. */
 export function causeOf(check: Check): string {
-  if (check.job?.is_paused) return '';
+  if (check.is_paused || isWaiting(check)) return '';
   if (check.cause !== undefined) return check.cause;
   const [worst, ...others] = locationsWithProblems(check);
   if (worst === undefined || (check.verdict !== 'up' && worst.text === undefined)) return '';
@@ -113,7 +120,6 @@ export const ALL = {
   listed: (shown: number, total: number) =>
     `${format.count(shown)} of ${format.count(total)} shown`,
   more: 'Show more',
-  paused: (count: number) => `${format.count(count)} paused ${count === 1 ? 'check' : 'checks'}`,
 } as const;
 
 export const NO_SERVER = 'Checks appear here as soon as the dashboard is connected to the server.';

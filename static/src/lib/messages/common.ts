@@ -24,8 +24,8 @@ export const lastSeen = (ageMs: number): string => `Last seen ${format.age(ageMs
 
 /** Shown beside a list whose order is frozen. */
 export const ORDER_PAUSED = {
-  text: 'Order paused',
-  explanation: 'The order is paused while the pointer or the focus is in the list.',
+  text: 'Rows stay in place',
+  explanation: 'The rows are not sorted again while the pointer or the focus is in the list.',
 } as const;
 
 export function hosts(count: number): string {
@@ -51,3 +51,7 @@ export const CSV = {
 
 /** The badge of a paused host, check or job. */
 export const PAUSED = 'Paused';
+
+export const END_SILENCE = 'End silence';
+
+export const actionsFor = (name: string) => `Actions for ${name}`;

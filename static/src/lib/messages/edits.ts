@@ -3,6 +3,7 @@
 import { partsOf } from '../alerts/kinds';
 import { FIELDS } from '../checks/fields';
 import { labelText } from '../fleet/label';
+import { typedDuration } from '../format';
 import type { Changed, SettingsPart } from '../generated';
 import { hasKeys, isHidden, isSame, keysOf, tableAt, valueAt, type Path } from '../settings/values';
 import { metricTitle, unitOf } from './thresholds';
@@ -59,7 +60,7 @@ function shown(value: unknown, key = ''): string {
   if (isHidden(value)) return value.hint ?? 'a secret';
   if (Array.isArray(value)) return value.map((one) => shown(one)).join(' and ');
   if (typeof value === 'boolean') return value ? 'on' : 'off';
-  if (!hasKeys(value)) return String(value);
+  if (!hasKeys(value)) return typedDuration(String(value));
   return Object.entries(value)
     .map(([inner, one]) => `${nounOf([inner])}: ${shown(one, inner)}`)
     .join(', ');

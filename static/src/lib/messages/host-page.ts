@@ -15,6 +15,7 @@ import type {
   UnreadableSource,
 } from '../generated';
 import type { HostTab } from '../host-page/tabs';
+import { moment, resourceName } from './alerts';
 import { withoutStop } from './common';
 
 export const LABEL = 'Label';
@@ -455,16 +456,22 @@ export function span(fromMs: number, toMs: number): string {
   return `${format.localTime(fromMs)} – ${format.localTime(toMs)}`;
 }
 
-const SHORT_TIME = new Intl.DateTimeFormat(undefined, {
-  month: 'short',
-  day: 'numeric',
-  hour: 'numeric',
-  minute: '2-digit',
-});
+const SHORT_TIME = new Intl.DateTimeFormat(undefined, { ...format.DAY, ...format.CLOCK });
 
 /** `20 Nov, 18:20 – 19:20` */
 export const shortSpan = (fromMs: number, toMs: number) => SHORT_TIME.formatRange(fromMs, toMs);
 
 export function spanUtc(fromMs: number, toMs: number): string {
   return `${format.utcTime(fromMs)} – ${format.utcTime(toMs)}`;
+}
+
+export function pendingAlert(
+  resource: string,
+  threshold: number,
+  dueMs: number,
+  nowMs: number,
+): string {
+  const beyond = `${resourceName(resource)} is beyond its threshold of ${format.amount(threshold, '%')}.`;
+  const when = dueMs > nowMs ? ` in ${format.age(dueMs - nowMs)}, at ${moment(dueMs, nowMs)}` : '';
+  return `${beyond} If that lasts, an alert follows${when}.`;
 }

@@ -7,7 +7,6 @@ import { hosts } from './common';
 
 export const ACTIONS = {
   menu: 'Actions',
-  of: (host: string) => `Actions for ${host}`,
   silence: 'Silence…',
   pause: 'Pause alerts',
   pauseHint: 'Raises no alerts for this host until you resume them',

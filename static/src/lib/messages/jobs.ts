@@ -16,7 +16,7 @@ export const JOB_FORM = {
   examples: 'Examples',
   zone: 'Time zone',
   grace: 'Grace time',
-  graceDefault: { every: '10% of the interval, at most 2h', cron: '1h' },
+  graceDefault: { every: '10% of the interval, at most 2 h', cron: '1 h' },
   graceHint: 'How late a ping may be. Allow for how long the job runs.',
   nextRuns: 'Next runs',
   postOnly: 'Accept only POST (curl -X POST), so that link previews cannot send a ping',
@@ -35,7 +35,7 @@ export const EXAMPLES = {
 /** `Sat, 2 Jan 2027, 03:00` in `timeZone`, or in UTC if this browser does not know that zone. */
 export function timeIn(timeZone: string, atMs: number): string {
   const day = { weekday: 'short', day: 'numeric', month: 'short', year: 'numeric' } as const;
-  const options = { ...day, hour: '2-digit', minute: '2-digit', timeZone } as const;
+  const options = { ...day, ...format.CLOCK, timeZone } as const;
   try {
     return new Date(atMs).toLocaleString(undefined, options);
   } catch {
@@ -69,7 +69,7 @@ export const JOB_PAGE = {
   isPaused: 'This job is paused. Its runs are recorded, but raise no alert.',
 } as const;
 
-/** `Job, every 24h, grace time 1h` */
+/** `Job, every 24 h, grace time 1 h` */
 export const scheduleOf = ({ schedule }: CheckJob): string => `Job, ${schedule}`;
 
 const ago = (atMs: number, nowMs: number) => `${format.age(nowMs - atMs)} ago`;

@@ -22,6 +22,12 @@ export const stateText = (text = '') => (text === RUNNING.toLowerCase() ? '' : t
 
 export const factName = (name: string) => name.replaceAll('_', ' ');
 
+/** The name and the text of a fact, as they are shown: `every_ms` becomes `every` and `30 s`. */
+export const factPair = (name: string, text: string): string[] =>
+  name.endsWith('_ms') && /^\d{1,9}$/.test(text)
+    ? [factName(name.slice(0, -3)), format.duration(Number(text))]
+    : [factName(name), text];
+
 /** Lower-cases a title for use in a sentence, but keeps acronyms: `containers`, `ZFS pools`. */
 const inSentence = (title: string) => title.replace(/^.(?![A-Z])/, (first) => first.toLowerCase());
 
@@ -67,8 +73,9 @@ export const PANEL = {
 } as const;
 
 const DATE_AND_HOUR = new Intl.DateTimeFormat(undefined, {
-  dateStyle: 'medium',
-  timeStyle: 'short',
+  ...format.DAY,
+  year: 'numeric',
+  ...format.CLOCK,
 });
 
 export const REMOVED = {

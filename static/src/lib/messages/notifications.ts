@@ -1,6 +1,7 @@
 /** Defines the texts of notification channels. The texts of each service are in `services.json`. */
 
 import { hostTitle } from '../fleet/display-names.svelte';
+import { typedDuration } from '../format';
 import type { TrialResult } from '../generated';
 import type { RequestError } from '../request';
 
@@ -13,6 +14,7 @@ export const NOTIFICATIONS = {
   },
   text: 'Where alerts are sent when they start and when they end.',
   menu: (name: string) => `Actions for ${name}`,
+  tested: 'test delivered',
   test: 'Test',
   edit: 'Edit',
   remove: 'Remove',
@@ -108,7 +110,7 @@ export const EXTRAS = {
   afterHint: 'Send an alert only if nobody has acknowledged it by then.',
   noDelay: 'no delay',
   delayed: (after = '') =>
-    /[1-9]/.test(after) ? `, if nobody has acknowledged after ${after}` : '',
+    /[1-9]/.test(after) ? `, if nobody has acknowledged after ${typedDuration(after)}` : '',
   logLines: 'Include the last log lines of failures',
   logLinesHint:
     'Logs may contain secrets. This service and everybody who reads the channel will see them.',

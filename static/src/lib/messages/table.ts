@@ -104,10 +104,16 @@ export const SORT = {
 
 export const TABLE_LABEL = 'Hosts';
 export const TABLE_KEYS =
-  'Arrow keys choose a host, Enter opens it, Space selects it for comparison, / searches.';
+  'Arrow keys choose a host, Enter opens it, Space selects it for comparison, Tab reaches its menu, / searches.';
 
 /** Shown in the row of a removed host while the order is frozen. */
 export const HOST_REMOVED = 'This host was removed.';
+
+export const PAST_ALERTS = 'Past alerts';
+export const ACKNOWLEDGED = 'acknowledged';
+
+export const thresholdNote = (threshold: number, isPending: boolean) =>
+  `${isPending ? 'Beyond the alert threshold of' : 'Alert threshold:'} ${format.amount(threshold, '%')}`;
 
 export const CHART_LABEL = 'Chart of recent CPU';
 export const NOT_SENT = 'not reported';

@@ -81,15 +81,16 @@ export const OFFLINE = {
   oftenOff: 'This host is often switched off',
   allOftenOff: 'All hosts are often switched off',
   oftenOffHint: 'For laptops and desktops. No offline alert is raised, and an open one ends.',
-  delay: { label: 'Alert after', hint: 'Such as 5m. Ten samples must also be missing.' },
+  delay: { label: 'Alert after', hint: 'Such as 5 min. Ten samples must also be missing.' },
   shutdownDelay: { label: 'After a shutdown', hint: 'Leave time for a reboot.' },
 } as const;
 
 export function offlineText(offline: Offline): string {
   if (offline.isOftenOff) return 'Often switched off: no offline alert';
   const parts = [
-    offline.isEnabled && `at least ${offline.delay} after the last sample`,
-    offline.isEnabledForShutdown && `${offline.shutdownDelay} after a shutdown`,
+    offline.isEnabled && `at least ${format.typedDuration(offline.delay)} after the last sample`,
+    offline.isEnabledForShutdown &&
+      `${format.typedDuration(offline.shutdownDelay)} after a shutdown`,
   ].filter(Boolean);
   return parts.length > 0 ? `Alerts ${parts.join(', or ')}` : 'Turned off';
 }
@@ -163,7 +164,7 @@ function amountText(values: SettingsTable, key: string, unit: string): string {
   return value === undefined ? text : format.amount(value, unit);
 }
 
-/** `at or above 90% for 5m` */
+/** `at or above 90% for 5 min` */
 export function thresholdText(values: SettingsTable, metric: string): string {
   if (!isOn(values)) return values.enabled === false ? 'turned off' : 'no threshold';
   const sides = [
@@ -174,7 +175,7 @@ export function thresholdText(values: SettingsTable, metric: string): string {
     .filter(([, key]) => key in values)
     .map(([word, key]) => `${word} ${amountText(values, key, unitOf(metric))}`);
   const hold = textOf(values, 'hold');
-  return bounds.join(' or ') + (/^0\D*$/.test(hold) ? '' : ` for ${hold}`);
+  return bounds.join(' or ') + (/^0\D*$/.test(hold) ? '' : ` for ${format.typedDuration(hold)}`);
 }
 
 export const highFrom = (values: SettingsTable): string => amountText(values, 'high', '%');

@@ -41,10 +41,12 @@ export const NAMED_PARTS = Object.keys(PART_NAMES) as BarPart[];
 
 export const UNKNOWN = 'unknown';
 
-/** `99.987%`, already rounded down by the server. Only a time without an outage shows `100%`. */
-export function percent({ percent: value, down_ms }: Times): string {
+/** `99.98%`, rounded down. It gains a decimal with 1, 10 and 100 hours of data. */
+export function percent({ percent: value, up_ms, down_ms }: Times): string {
   if (value === undefined) return UNKNOWN;
-  return `${down_ms > 0 ? Math.min(value, 99.999) : value}%`;
+  const step = 10 ** [1, 10, 100].filter((hours) => up_ms + down_ms < hours * 3_600_000).length;
+  const thousandths = Math.min(Math.round(value * 1_000), down_ms > 0 ? 99_999 : Infinity);
+  return `${(thousandths - (thousandths % step)) / 1_000}%`;
 }
 
 /** `12 s`, `90 min`, `2.5 h` */

@@ -3,6 +3,7 @@
 import { mount, unmount } from 'svelte';
 import Saved from '../../components/settings/Saved.svelte';
 import { SAVED } from '../messages/settings';
+import { Form } from './form.svelte';
 
 let shown: ReturnType<typeof mount> | undefined;
 
@@ -27,4 +28,10 @@ export function announce(undo?: () => Promise<unknown>, warnings: readonly strin
 /** Says for a few seconds that an action succeeded. */
 export function confirm(text: string): void {
   show(text, undefined, true);
+}
+
+/** Runs the request of a control that has no form. The toast shows its error. */
+export async function attempt(work: () => unknown): Promise<void> {
+  const form = new Form();
+  if (!(await form.run(work))) show(form.problem);
 }

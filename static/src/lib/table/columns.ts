@@ -9,10 +9,10 @@ export const COLUMNS = [
   'level',
   'usage',
   'cpu',
-  'chart',
   'memory',
   'swap',
   'disk',
+  'chart',
   'load',
   'received',
   'sent',
@@ -64,20 +64,15 @@ export type Direction = 'ascending' | 'descending';
 export const DEFAULT_COLUMNS: readonly HostColumn[] = [
   'name',
   'level',
-  'usage',
   'cpu',
-  'chart',
   'memory',
   'disk',
-  'load',
-  'received',
+  'chart',
   'labels',
 ];
 
-/** The default columns on a phone, where a card fits four values in a line. */
-export const CARD_COLUMNS = DEFAULT_COLUMNS.filter(
-  (one) => !['chart', 'load', 'received'].includes(one),
-);
+/** The default columns on a phone, where a card fits three values in a line. */
+export const CARD_COLUMNS = DEFAULT_COLUMNS.filter((one) => one !== 'chart');
 
 /** A column's minimum width in rem, and its share of the remaining width. */
 interface Width {
@@ -85,15 +80,17 @@ interface Width {
   readonly share: number;
 }
 
+const BAR: Width = { min: 7.5, share: 14 };
+
 export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
   name: { min: 8, share: 13.5 },
-  level: { min: 7.5, share: 24 },
+  level: { min: 6.2, share: 0 },
   usage: { min: 5.2, share: 2 },
-  cpu: { min: 4, share: 4.5 },
+  cpu: BAR,
   chart: { min: 5, share: 5 },
-  memory: { min: 7.6, share: 5 },
-  swap: { min: 4.5, share: 3 },
-  disk: { min: 4, share: 4.5 },
+  memory: BAR,
+  swap: BAR,
+  disk: BAR,
   load: { min: 3, share: 1 },
   received: { min: 5, share: 1 },
   sent: { min: 5.5, share: 1 },
@@ -167,7 +164,7 @@ export function formatColumns(
   const text = [...inOrder(columns), ...(isStatusAlone ? [NO_USAGE] : [])]
     .map((column) => column.replace(/[,%]/g, encodeURIComponent))
     .join(',');
-  return text === defaults.join(',') ? undefined : text;
+  return inOrder(columns).join() === defaults.join() ? undefined : text;
 }
 
 /** The columns that fit into a width, in rem: the least important are left out first. */
@@ -194,9 +191,9 @@ const BY_IMPORTANCE: readonly HostColumn[] = [
   'level',
   'cpu',
   'memory',
+  'disk',
   'usage',
   'age',
-  'disk',
   'load',
   'chart',
   'received',

@@ -15,7 +15,7 @@ function layOut(host: string, widthRem: number, columns = COLUMNS) {
 
 it('labels get a column each while there is space', () => {
   expect(layOut('a', 60).shown).toEqual(['name', 'level', 'cpu', 'label:role', 'label:zone']);
-  expect(layOut('a', 44).shown).toEqual(['name', 'level', 'cpu', 'label:role']);
+  expect(layOut('a', 55).shown).toEqual(['name', 'level', 'cpu', 'label:role']);
   expect(layOut('a', 60, ['name', 'cpu']).shown).toEqual(['name', 'cpu']);
 });
 

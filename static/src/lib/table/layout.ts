@@ -10,22 +10,22 @@ import {
   type LabelColumn,
 } from './columns';
 
-/** Height of a row. */
+/** The height of a row without a problem. */
 export const LINE_REM = 3.25;
 
 /** The gap between two columns. */
 export const GAP_REM = 1;
 
-/** The height of a card without metrics: name, status and padding. */
-const CARD_REM = 1.4 + 1.9 + 0.9;
+/** The height of a card with one line of metrics, and without a problem. */
+export const CARD_REM = 3.65;
 
-const CARD_LINE_REM = 2.5;
-const METRICS_PER_LINE = 4;
+export const METRICS_PER_LINE = 3;
 
-/**
- * Labels get columns only if the status column keeps this much extra space to describe problems.
- */
-const STATUS_REM = 16;
+/** Labels get columns only if this much space remains to widen the bars. */
+const BARS_REM = 24;
+
+/** The width of the menu at the end of a row. */
+const MENU_REM = 1.8;
 
 /** The width of the checkbox before a host's name. */
 const PICK_REM = 1.6;
@@ -33,6 +33,10 @@ const PICK_REM = 1.6;
 /** One very long name or label must not push all metrics out of the table. */
 const MAX_NAME_REM = 32;
 const MAX_LABEL_REM = 12;
+
+/** A longer name is cut before it displaces the status, the three bars or the menu. */
+const LONG_NAME_REM = 19;
+const MAIN_REM = WIDTHS.level.min + 3 * WIDTHS.cpu.min + MENU_REM + 5 * GAP_REM + 0.1;
 
 /** Measures the width of a text at a font size of one rem. */
 export type TextWidth = (text: string, isBold?: boolean) => number;
@@ -58,13 +62,17 @@ export function layOutTable(
   widthRem: number,
   widthOf: TextWidth,
 ): TableLayout {
-  const name = nameRem(catalogue, widthOf);
+  const name = Math.min(nameRem(catalogue, widthOf), Math.max(LONG_NAME_REM, widthRem - MAIN_REM));
   const chosen = columns.filter((column) => column !== 'labels');
-  const metricColumns = fitting(chosen, widthRem - name + WIDTHS.name.min, GAP_REM);
+  const metricColumns = fitting(
+    chosen,
+    widthRem - MENU_REM - GAP_REM - name + WIDTHS.name.min,
+    GAP_REM,
+  );
   const hidden = chosen.filter((column) => !metricColumns.includes(column));
   const shown: (HostColumn | LabelColumn)[] = [...metricColumns];
   const tracks: string[] = [];
-  let available = widthRem + GAP_REM - STATUS_REM;
+  let available = widthRem - MENU_REM - BARS_REM;
   for (const column of metricColumns) {
     const min = column === 'name' ? name : widthOfColumn(column).min;
     available -= min + GAP_REM;
@@ -82,13 +90,9 @@ export function layOutTable(
     shown.push(labelColumn(label));
     tracks.push(`minmax(${min}rem, 3fr)`);
   }
-  return { shown, hidden, template: tracks.join(' ') };
+  return { shown, hidden, template: `${tracks.join(' ')} ${MENU_REM}rem` };
 }
 
-/** Height of a card with these columns. */
-export function cardHeightRem(columns: readonly HostColumn[]): number {
-  const metricColumns = columns.filter(
-    (column) => !['name', 'level', 'labels'].includes(column),
-  ).length;
-  return CARD_REM + Math.ceil(metricColumns / METRICS_PER_LINE) * CARD_LINE_REM;
-}
+/** The columns that a card shows below its first line. */
+export const cardMetrics = (columns: readonly HostColumn[]): HostColumn[] =>
+  columns.filter((column) => !['name', 'level', 'labels'].includes(column));

@@ -51,6 +51,7 @@
   {closed}
 >
   {#if secret === undefined}
+    {#if kind === 'link'}<p>{GROUPS.link.help}</p>{/if}
     <Field label={NEW.name} path={['name']} required bind:value={name} />
     {#if kind === 'user'}
       <Field
