@@ -33,6 +33,7 @@ node_fits() {
   have=$(node --version) && is_at_least "${have#v}" "$node_oldest"
 }
 
+has_font() { has fc-list && fc-list --quiet "$1"; }
 has_browser() { [ -n "${CHROMIUM:-}" ] || has chromium-headless-shell || has chromium || has chromium-browser; }
 
 has_broker() { [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ] || has rabbitmq-server; }
@@ -90,6 +91,8 @@ look() {
     has prometheus || { left_out+=('Prometheus'); packages+=(prometheus); }
   fi
   if [ "$what" = test ]; then
+    has_font 'DejaVu Sans' && has_font 'Liberation Sans' ||
+      { left_out+=('the fonts DejaVu Sans and Liberation Sans'); packages+=(fontconfig fonts-dejavu-core fonts-liberation); }
     has curl || { missing+=(curl); packages+=(curl); }
     has openssl || { left_out+=('openssl'); packages+=(openssl); }
     has_nginx || { left_out+=('nginx'); packages+=(nginx-light); }

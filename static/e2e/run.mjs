@@ -24,7 +24,15 @@ const FILES_AT_A_TIME = Number(process.env.E2E_FILES_AT_A_TIME ?? 4);
 const TIMEOUT_MS = 1_800_000;
 
 /** These files take longest, so they start early. */
-const SLOWEST = ['pipeline', 'broker', 'host-management', 'history', 'host', 'thresholds'];
+const SLOWEST = [
+  'layout',
+  'pipeline',
+  'broker',
+  'host-management',
+  'history',
+  'host',
+  'thresholds',
+];
 
 const SUFFIX = '.test.mjs';
 

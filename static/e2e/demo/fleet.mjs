@@ -60,8 +60,8 @@ export const HOSTS = [
   {
     name: 'db',
     labels: { role: 'database', site: 'cloud', prod: '' },
-    ...{ system: DEBIAN, model: 'AMD Ryzen 7 7700', cores: 8, cpu: [6, 22], memory: [64, 68] },
-    disks: { '/': [100, 22], '/var/lib/postgresql': [900, 58] },
+    ...{ system: DEBIAN, model: 'AMD Ryzen 7 7700', cores: 8, cpu: [6, 22], memory: [64, 80] },
+    disks: { '/': [100, 22], '/var/lib/postgresql': [900, 91] },
     processes: [
       ['postgres', 0.85, 38_000],
       ['pgbouncer', 0.05, 30],

@@ -23,6 +23,8 @@ const MONTH = [
   [30 * DAY, 10 * MINUTE],
   [26 * HOUR, MINUTE],
   [70 * MINUTE, 5000],
+  // A sparkline has gaps unless its samples are as close as the live ones.
+  [2 * MINUTE, 1000],
 ];
 const FIRST_DAY = [[20 * MINUTE, 5000]];
 
@@ -32,9 +34,17 @@ const LOAD_TIMEOUT_MS = 20 * MINUTE;
 /**
  * Starts a hub with its data in `dir`, or resumes the hub whose data is there. If `hosts` exceeds
  * the demo fleet, the rest are simulated. A single host is healthy; a larger fleet has the
- * incidents of `story.mjs`.
+ * incidents of `story.mjs`. A test may pass another `fleet`, and another way to `setUp` the hub.
  */
-export async function startDemo({ dir, hosts = 10, month = true, interval = 1000, listen }) {
+export async function startDemo({
+  dir,
+  hosts = 10,
+  month = true,
+  interval = 1000,
+  listen,
+  fleet = HOSTS.slice(0, hosts),
+  setUp = configure,
+}) {
   const running = [];
   const keep = (part) => (running.unshift(part), part);
   const startFile = join(dir, 'start');
@@ -50,7 +60,6 @@ export async function startDemo({ dir, hosts = 10, month = true, interval = 1000
     ({ until }) => !(until < past[0].time),
   );
   const world = { start, incidents, ...outlines };
-  const fleet = HOSTS.slice(0, hosts);
   const publish = ({ time, interval }, sequence, members, checkerItems) => {
     const samples = members.map((host) =>
       sampleOf(host, time, interval, { ...world, checkerItems }),
@@ -58,10 +67,16 @@ export async function startDemo({ dir, hosts = 10, month = true, interval = 1000
     const numbered = samples.filter(Boolean).map((one) => ({ ...one, run: 'demo', sequence }));
     return publisher.publish('measure', numbered);
   };
+  const currentStep = () => Math.floor((Date.now() - start) / interval);
+  let step = isNew ? 0 : currentStep();
+  // A late timer leaves out no sample, which would be a gap in the charts.
   const publishLive = () => {
-    const step = Math.floor((Date.now() - start) / interval);
-    const moment = { time: start + step * interval, interval };
-    return publish(moment, past.length + step, fleet, readChecker(dir));
+    const sent = [];
+    for (; step <= currentStep(); step += 1) {
+      const moment = { time: start + step * interval, interval };
+      sent.push(publish(moment, past.length + step, fleet, readChecker(dir)));
+    }
+    return Promise.all(sent);
   };
 
   // Publish the live sample first and then the past, newest first. The observer evaluates only a
@@ -69,12 +84,12 @@ export async function startDemo({ dir, hosts = 10, month = true, interval = 1000
   await publishLive();
   const timer = setInterval(publishLive, interval);
   keep({ stop: async () => clearInterval(timer) });
-  await configure(hub, fleet);
-  if (isNew) {
+  await setUp(hub, fleet);
+  if (isNew && fleet.length > 0) {
     const ended = incidents.filter(({ until }) => until).sort((a, b) => a.from - b.from);
     await publisher.publish('alert', ended.flatMap(alertMessages));
     for (let i = past.length - 1; i >= 0; i--) await publish(past[i], i, fleet);
-    const oldest = `hosts/nas/history?resource=cpu&points=1&from=${past[0].time}&to=${past[1].time}`;
+    const oldest = `hosts/${fleet[0].name}/history?resource=cpu&points=1&from=${past[0].time}&to=${past[1].time}`;
     const isStored = async () => (await hub.api('GET', oldest)).series[0].average[0] !== null;
     await until(isStored, LOAD_TIMEOUT_MS);
   }
@@ -85,7 +100,7 @@ export async function startDemo({ dir, hosts = 10, month = true, interval = 1000
   const stop = async () => {
     for (const part of running) await part.stop();
   };
-  return { ...hub, stop };
+  return { ...hub, publish: publisher.publish, stop };
 }
 
 function pastTimes(start, tiers) {

@@ -199,7 +199,7 @@ function checks({ host, time, days, start, incidents, ongoing, checkerItems }) {
       ...{ ...OK, since_ms: recovery ?? Math.min(time, start - 30 * DAY * (incidents.length > 0)) },
       ...failure(outage, outage?.cause),
       read_ms: time,
-      facts: { target, display_name: title, group },
+      facts: { target, display_name: title, group, every_ms: '30000' },
       values: {
         duration: ms,
         ...(target.startsWith('http') && phases),
