@@ -105,13 +105,13 @@ fn a_single_episode_is_not_counted() {
 
 #[test]
 fn a_problem_that_is_over_is_in_the_past_tense_and_keeps_its_names() {
-    let past = |host: &str, resource: &str| {
-        let alert = serde_json::json!({
+    let past = |host: &str, resource: &str, title: Option<&str>| {
+        let alert = json!({
             "id": "a", "host": host, "resource": resource, "kind": "failed", "state": "raised",
-            "since_ms": 1, "timestamp_ms": 1, "item": {"title": "Drive", "problem": "is down"},
+            "since_ms": 1, "timestamp_ms": 1, "item": {"title": title, "problem": "is down"},
         });
         AlertText::worded(&serde_json::from_value(alert).unwrap(), true)
     };
-    assert_eq!(past("resources.checks", "check:is").predicate.as_deref(), Some("was down"));
-    assert_eq!(&*past("nas", "smart:this is it").summary, "Drive this is it was down");
+    assert_eq!(past("resources.checks", "check:is", None).predicate.as_deref(), Some("was down"));
+    assert_eq!(&*past("nas", "smart:sda", Some("This is it")).summary, "This is it was down");
 }

@@ -24,7 +24,7 @@ async fn an_alert_is_pending_then_raised_and_its_acknowledgement_can_be_taken_ba
 
 #[tokio::test]
 async fn a_paused_check_is_listed_for_everybody_without_its_secrets() {
-    let hub = Hub::start("", &[]).await;
+    let hub = Hub::start("", &["--collectors-include=check", "--collectors-exclude="]).await;
     let table = json!({"url": "http://127.0.0.1:9/hunter2", "every": "2m", "display_name": "Shop"});
     hub.admin.set("checks", &["check", "shop"], table).await;
     let check = async || hub.link.get("checks").await.json()["checks"][0].clone();
