@@ -137,6 +137,7 @@ try {
       document.documentElement.style.fontFamily = 'Inter, system-ui';
     }),
   );
+  await context.addInitScript(() => localStorage.setItem('resources.first-steps', 'hidden'));
   const [name, value] = hub.cookie.split('=');
   await context.addCookies([{ name, value, url: hub.url }]);
   mkdirSync(IMAGES, { recursive: true });

@@ -41,7 +41,7 @@ export async function configure({ api, url, receiverUrl }, fleet) {
     ['host.nas.display_name', 'Büro NAS'],
     ['host.kiosk.display_name', 'Shop kiosk'],
     ['host.db.memory', { raise: 95 }],
-    ['host.db.disk', { raise: 96 }],
+    ['host.db.disk', { raise: 97 }],
     ['job.nightly-backup', { token, display_name: 'Nightly backup', cron: '0 3 * * *' }],
   );
   const ping = async (signal, body) =>
