@@ -146,7 +146,7 @@ describe('notifications in the settings', () => {
     assert.equal((await rules()).page.reaction, undefined, 'a test saves nothing');
     await hands.use(button('Save'));
     await row('gotify').getByText('Receives alerts about hosts and checks that are down').waitFor();
-    await row('gotify').getByText('test delivered').waitFor();
+    await row('gotify').getByText('no alert sent yet').waitFor();
     assert.doesNotMatch(JSON.stringify(await rules()), /secret-token|key-of-the-script/);
   });
 
