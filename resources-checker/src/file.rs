@@ -3,13 +3,11 @@
 //! The tables are read by hand instead of with serde, because the allowed keys depend on the URL,
 //! and because each error gets its own remedy.
 
+mod allowed;
 mod catalog;
-mod conditions;
 mod dashboard;
-mod keys;
-mod kinds;
+mod inherited;
 mod proxy;
-mod request;
 mod target;
 
 use std::collections::HashMap;
@@ -26,10 +24,13 @@ use resources_service::settings_file::{self, SettingsFileError, SpannedError};
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use self::keys::{Keys, Value};
-use self::kinds::{CaFiles, Inherited};
+use self::inherited::{CaFiles, Inherited};
 use self::target::Target;
 use crate::check::Check;
+use crate::keys::{self, Keys, Value, certificates};
+use crate::probe::Probe;
+use crate::probe::budget::Turn;
+use crate::protocol::spec::Definition;
 
 const EVERY: Duration = Duration::from_secs(30);
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -71,7 +72,7 @@ impl Format for ChecksFile {
         let table = |name| whole.get_ref().get(name).and_then(|value| value.get_ref().as_table());
         let checks = table("check").into_iter().flat_map(DeTable::values);
         let tables = checks.filter_map(|check| check.get_ref().as_table()).chain(table("default"));
-        let mut files: Vec<_> = tables.flat_map(keys::named_files).map(PathBuf::from).collect();
+        let mut files: Vec<_> = tables.flat_map(catalog::named_files).map(PathBuf::from).collect();
         files.sort();
         files.dedup();
         files
@@ -150,7 +151,7 @@ fn build(
     defaults: &Inherited,
     authorities: &mut CaFiles,
 ) -> Result<Check, SpannedError> {
-    keys.allow_for(target.scheme)?;
+    keys.allow_for(&target)?;
     let settings = defaults.with(keys, authorities)?;
     let every = settings.every.unwrap_or(EVERY);
     let (timeout, slow) = (settings.timeout.unwrap_or(TIMEOUT.min(every)), settings.slow.flatten());
@@ -162,17 +163,21 @@ fn build(
         );
         return Err(keys.error("slow", reason));
     }
+    let (route, shown) = (inherited::route(&target, keys, &settings)?, target.shown());
+    let tls = certificates::read(keys, settings.authority)?;
+    let client = (target.protocol.read)(Definition { url: target.url, keys, tls })?;
+    let certificate_days = settings.certificate_days.flatten();
     Ok(Check {
         name: name.into(),
         display_name: keys.read("display_name", Value::display_name)?,
         group: keys.read("group", Value::display_name)?,
-        target: target.shown().into(),
+        target: shown.into(),
         every,
         timeout,
         slow,
         failures: settings.failures.unwrap_or(1),
         retry: settings.retry.unwrap_or(Some(RETRY.min(every))),
-        probe: Arc::new(kinds::probe(target, keys, settings)?),
+        probe: Arc::new(Probe { route, client, certificate_days, turn: Turn::default() }),
     })
 }
 

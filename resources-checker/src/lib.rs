@@ -7,10 +7,14 @@
 mod check;
 mod command_line;
 mod file;
+#[doc(hidden)]
+pub mod fuzz;
+mod keys;
 mod list;
 mod outcome;
 mod output_dir;
 mod probe;
+mod protocol;
 mod schedule;
 mod service;
 
@@ -18,6 +22,5 @@ pub use self::check::Check;
 pub use self::command_line::{CommandLine, DEFAULT_FILE};
 pub use self::file::ChecksFile;
 pub use self::outcome::{Cause, Certificate, Outcome, Phases, Status};
-#[doc(hidden)]
-pub use self::probe::fuzz;
+pub use self::protocol::url_forms;
 pub use self::service::{Checker, allow_open_files};

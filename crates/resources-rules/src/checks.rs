@@ -34,11 +34,8 @@ const KEYS: [&str; 8] = [
 
 /// The keys of the checks file. People mix that file up with the rules file, as both have tables
 /// called `[check.NAME]`. So one of these keys in the rules file gets an error that names the right
-/// file.
-const CHECKER_KEYS: &str = "url every timeout retry address family authority verify server_name \
-    method headers body user password status redirects max_body contains lacks matches send json \
-    count type answers rcode display_name group secret_path slow failures certificate_days proxy source \
-    starttls client_certificate client_key";
+/// file. `make reference` writes the list.
+const CHECKER_KEYS: &str = include_str!("checks/checker_keys.txt");
 
 /// The rule that decides when one check raises alerts.
 #[derive(Debug, Clone)]
@@ -202,7 +199,7 @@ impl CheckTables {
             return Ok(());
         };
         let key = at.get_ref();
-        let reason = if CHECKER_KEYS.split(' ').any(|known| known == key) {
+        let reason = if CHECKER_KEYS.lines().any(|known| known == key) {
             format!(
                 "`{key}` belongs in the checks file, such as /etc/resources/checks.toml, on the \
                  host that runs the check; a rule has only {}",

@@ -7,9 +7,9 @@ use std::collections::HashSet;
 use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, overlay};
 use toml::{Table, Value};
 
-use super::catalog::{self, Holds, Key};
 use super::target::Target;
-use super::{ChecksFile, proxy};
+use super::{ChecksFile, catalog, proxy};
+use crate::keys::description::{Holds, Key};
 
 const CHECK: &str = "check";
 
@@ -40,8 +40,8 @@ impl Editable for ChecksFile {
             }
             // The dashboard may not name files. Test that here and not in the parser, which skips
             // the keys of a paused check.
-            let mut files = catalog::all().filter(|(key, _)| key.holds == Holds::File);
-            if let Some((key, _)) = files.find(|(key, _)| check.get(key.name).is_some()) {
+            let mut files = catalog::all().filter(|key| key.holds == Holds::File);
+            if let Some(key) = files.find(|key| check.get(key.name).is_some()) {
                 let key = key.name;
                 let reason = format!(
                     "a file cannot be chosen in the dashboard; set `{key}` in the checks file"

@@ -4,84 +4,46 @@ use resources_service::editing::Hint;
 use url::{Host, ParseError, Url};
 
 use super::nearest;
+use crate::protocol::spec::{Port, ProtocolSpec, UrlRest, has_credentials_or_query, is_dns_name};
+use crate::protocol::{PROTOCOLS, url_forms};
 
-const FORMS: &str = "https://host/path, http://host/path, tls://host:port, tcp://host:port, \
-                     ping://host or dns://server/name";
-
-/// The maximum length of a DNS name.
-const MAX_HOST_BYTES: usize = 253;
-
-/// The scheme of the URL, which selects the type of check.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Scheme {
-    Http,
-    Https,
-    Tls,
-    Tcp,
-    Ping,
-    Dns,
-}
-
-impl Scheme {
-    pub(super) const ALL: [Self; 6] =
-        [Self::Http, Self::Https, Self::Tls, Self::Tcp, Self::Ping, Self::Dns];
-
-    pub(super) const fn name(self) -> &'static str {
-        match self {
-            Self::Http => "http",
-            Self::Https => "https",
-            Self::Tls => "tls",
-            Self::Tcp => "tcp",
-            Self::Ping => "ping",
-            Self::Dns => "dns",
-        }
-    }
-
-    const fn usual_port(self) -> Option<u16> {
-        match self {
-            Self::Http => Some(80),
-            Self::Https | Self::Tls => Some(443),
-            Self::Dns => Some(53),
-            Self::Tcp | Self::Ping => None,
-        }
-    }
-
-    fn parse(word: &str) -> Result<Self, String> {
-        let word = word.to_ascii_lowercase();
-        if let Some(scheme) = Self::ALL.into_iter().find(|scheme| scheme.name() == word) {
-            return Ok(scheme);
-        }
-        let meant = match &*word {
-            "icmp" => Some("ping"),
-            "ssl" => Some("tls"),
-            "udp" | "ftp" | "ftps" => None,
-            _ => nearest(&word, Self::ALL.map(Self::name)),
-        };
-        Err(match meant {
-            Some(meant) => format!("the scheme is unknown; did you mean {meant}://?"),
-            None => format!("the scheme is unknown; write {FORMS}"),
-        })
-    }
-}
-
-/// A URL that is valid for its scheme.
+/// A URL that is valid for its protocol.
 pub(super) struct Target {
-    pub(super) scheme: Scheme,
+    pub(super) protocol: &'static ProtocolSpec,
     pub(super) url: Url,
     pub(super) host: Host,
-    /// The port; 0 for ping.
+    /// The port; 0 if the protocol has none.
     pub(super) port: u16,
-    /// The name that a DNS check queries, in lower-case ASCII.
-    pub(super) query_name: String,
+    /// The port and the path as far as they are shown, such as `:5353/example.com`.
+    shown_end: String,
+}
+
+fn find_scheme(word: &str) -> Result<(&'static ProtocolSpec, &'static str, Port), String> {
+    let word = word.to_ascii_lowercase();
+    let all = PROTOCOLS.iter().flat_map(|it| it.schemes.iter().map(move |one| (it, one.0, one.1)));
+    if let Some(found) = all.clone().find(|(_, scheme, _)| *scheme == word) {
+        return Ok(found);
+    }
+    let meant = match &*word {
+        "icmp" => Some("ping"),
+        "ssl" => Some("tls"),
+        "udp" | "ftp" | "ftps" => None,
+        _ => nearest(&word, all.map(|(_, scheme, _)| scheme)),
+    };
+    Err(match meant {
+        Some(meant) => format!("the scheme is unknown; did you mean {meant}://?"),
+        None => format!("the scheme is unknown; write {}", url_forms()),
+    })
 }
 
 impl Target {
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
         let Some((scheme, rest)) = text.split_once("://") else {
-            return Err(format!("the URL has no scheme; write {FORMS}"));
+            return Err(format!("the URL has no scheme; write {}", url_forms()));
         };
-        let scheme = Scheme::parse(scheme)?;
+        let (protocol, scheme, default_port) = find_scheme(scheme)?;
+        let invalid = |error| describe_error(error, scheme, protocol.form);
         // Check two things that the URL parser tolerates: it silently drops line breaks, and if the
         // host is missing it takes the path as the host.
         if text.contains(char::is_control) {
@@ -90,50 +52,46 @@ impl Target {
             );
         }
         let url = if rest.starts_with('/') { Err(ParseError::EmptyHost) } else { Url::parse(text) };
-        let url = url.map_err(|error| describe_error(error, scheme))?;
+        let url = url.map_err(invalid)?;
         // Parse the host again, as the URL parser decodes addresses and international names only
         // for HTTP(S).
         let host = Host::parse(url.host_str().unwrap_or_default());
-        let host = host.map_err(|error| describe_error(error, scheme))?;
-        if matches!(&host, Host::Domain(name) if !is_name(name)) {
-            return Err(describe_error(ParseError::InvalidDomainCharacter, scheme));
+        let host = host.map_err(invalid)?;
+        if matches!(&host, Host::Domain(name) if !is_dns_name(name)) {
+            return Err(invalid(ParseError::InvalidDomainCharacter));
         }
-        let port = match (scheme, url.port().or(scheme.usual_port())) {
-            (Scheme::Ping, None) => 0,
-            (Scheme::Ping, Some(_)) => {
-                return Err(
-                    "ping does not use a port; remove it, or use tcp://host:port".to_owned()
-                );
-            }
-            (_, None) => return Err("the port is missing; write tcp://host:port".to_owned()),
-            (_, Some(0)) => return Err(describe_error(ParseError::InvalidPort, scheme)),
-            (_, Some(port)) => port,
-        };
-        let path = url.path().trim_matches('/');
-        let has_more = url.authority().contains('@') || url.query().or(url.fragment()).is_some();
-        let query_name = match scheme {
-            Scheme::Http | Scheme::Https => String::new(),
-            Scheme::Dns if has_more => {
-                return Err(
-                    "write only dns://server/name; the kind of record has its own key".to_owned()
-                );
-            }
-            Scheme::Dns => parse_query_name(path)?,
-            _ if has_more || !path.is_empty() => {
+        let port = match (url.port(), default_port) {
+            (None, Port::Unused) => 0,
+            (_, Port::Unused) => {
                 return Err(format!(
-                    "{}:// takes no credentials, path or query; remove them",
-                    scheme.name()
+                    "{scheme} does not use a port; remove it, or use tcp://host:port"
                 ));
             }
-            _ => String::new(),
+            (None, Port::Required) => {
+                return Err(format!("the port is missing; write {}", protocol.form));
+            }
+            (Some(0), _) => return Err(invalid(ParseError::InvalidPort)),
+            (Some(port), _) | (None, Port::Standard(port) | Port::Assumed(port)) => port,
         };
-        Ok(Self { scheme, url, host, port, query_name })
+        let is_usual = port == 0 || default_port == Port::Standard(port);
+        let mut shown_end = if is_usual { String::new() } else { format!(":{port}") };
+        let has_rest = has_credentials_or_query(&url) || !url.path().trim_matches('/').is_empty();
+        match protocol.rest {
+            UrlRest::Name(name_in) => shown_end += &format!("/{}", name_in(&url)?),
+            UrlRest::Nothing if has_rest => {
+                return Err(format!(
+                    "{scheme}:// takes no credentials, path or query; remove them"
+                ));
+            }
+            _ => {}
+        }
+        Ok(Self { protocol, url, host, port, shown_end })
     }
 
     /// Whether the URL has more than the parts in [`shown`](Self::shown).
     pub(super) fn has_secret(&self) -> bool {
         let url = &self.url;
-        matches!(self.scheme, Scheme::Http | Scheme::Https)
+        matches!(self.protocol.rest, UrlRest::Request)
             && (url.path() != "/" || url.query().is_some() || url.authority().contains('@'))
     }
 
@@ -150,48 +108,14 @@ impl Target {
 
     /// The parts of the URL that are not secret.
     pub(super) fn shown(&self) -> String {
-        let mut shown = format!("{}://{}", self.scheme.name(), self.host);
-        let is_usual = Some(self.port) == self.scheme.usual_port() && self.scheme != Scheme::Tls;
-        if self.port != 0 && !is_usual {
-            shown += &format!(":{}", self.port);
-        }
-        if self.scheme == Scheme::Dns {
-            shown += &format!("/{}", self.query_name);
-        }
-        shown
+        format!("{}://{}{}", self.url.scheme(), self.host, self.shown_end)
     }
 }
 
-fn is_name(name: &str) -> bool {
-    let is_label = |label: &str| {
-        (1..=63).contains(&label.len())
-            && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte))
-    };
-    let name = name.strip_suffix('.').unwrap_or(name);
-    name.len() <= MAX_HOST_BYTES && name.split('.').all(is_label)
-}
-
-fn parse_query_name(path: &str) -> Result<String, String> {
-    if path.is_empty() {
-        return Err("the name to look up is missing; write dns://server/name".to_owned());
-    }
-    if let Ok(address) = path.parse::<std::net::IpAddr>() {
-        return Ok(address.to_string());
-    }
-    match Host::parse(path) {
-        Ok(Host::Domain(name)) if is_name(&name) => Ok(name.trim_end_matches('.').to_owned()),
-        _ => Err("the name to look up is not valid; write dns://server/example.com".to_owned()),
-    }
-}
-
-fn describe_error(error: ParseError, scheme: Scheme) -> String {
-    let scheme = scheme.name();
+fn describe_error(error: ParseError, scheme: &str, form: &str) -> String {
     match error {
-        ParseError::EmptyHost if scheme == "dns" => {
-            "the URL has no server; write dns://server/name".to_owned()
-        }
         ParseError::EmptyHost => {
-            format!("the URL has no host; write {scheme}://host, or for IPv6 {scheme}://[::1]")
+            format!("the URL has no host; write {form}, or for IPv6 {scheme}://[::1]")
         }
         ParseError::InvalidPort => format!(
             "the port is not a number from 1 to 65535; write IPv6 as {scheme}://[::1], and \

@@ -26,7 +26,7 @@ fn assert_rejected(text: &str, line: usize, words: &str) {
 #[test]
 fn the_example_is_valid_and_has_every_key() {
     assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 13);
-    for key in catalog::all().map(|(key, _)| key.name) {
+    for key in catalog::all().map(|key| key.name) {
         assert!(EXAMPLE_FILE.contains(&format!("\n{key} = ")), "{key}");
     }
 }
@@ -196,7 +196,7 @@ fn a_wrong_url_is_refused_without_being_quoted() {
         ("ping://hidden:1", "ping does not use a port"),
         ("ping://::1", "ping://[::1]"),
         ("dns://hidden", "name to look up is missing"),
-        ("dns:///hidden", "has no server"),
+        ("dns:///hidden", "has no host; write dns://server/name"),
         ("dns://h/hidden?type=MX", "has its own key"),
     ] {
         assert_rejected(&format!("[check.a]\nurl = '{url}'"), 2, words);
@@ -331,7 +331,7 @@ proptest! {
     #[test]
     fn any_value_of_any_key_is_read_or_refused_with_its_line(
         url in select(vec!["https://h", "tls://h:1", "ping://h", "dns://h/a"]),
-        key in select(catalog::all().map(|(key, _)| key.name).skip(1).collect::<Vec<_>>()),
+        key in select(catalog::all().map(|key| key.name).skip(1).collect::<Vec<_>>()),
         value in r#"-?[0-9]{1,20}|true|nan|'[a-z0-9é .:$\[\]-]{0,8}'|\[('[a-z0-9-]{0,3}',){0,2}\]|\{'[a-z0-9é.$"\[\]]{0,8}'=(1|'a'|\{\})\}"#,
     ) {
         let text = format!("[check.a]\nurl = '{url}'\n{key} = {value}");

@@ -30,7 +30,7 @@ pub(crate) static BUDGET: LazyLock<Budget> = LazyLock::new(|| Budget::new(POOLS)
 pub(crate) struct Budget([(usize, Arc<Semaphore>); 2]);
 
 impl Budget {
-    pub(super) fn new(pools: [(usize, usize); 2]) -> Self {
+    pub(crate) fn new(pools: [(usize, usize); 2]) -> Self {
         Self(pools.map(|(largest, total)| (largest, Arc::new(Semaphore::new(total)))))
     }
 
@@ -49,13 +49,6 @@ impl Budget {
 /// attempt. Without this, the searches of one check could take all memory and threads.
 #[derive(Default)]
 pub(crate) struct Turn(Arc<tokio::sync::Mutex<()>>);
-
-/// A turn is not a setting, so it never makes two checks differ.
-impl PartialEq for Turn {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
 
 /// One attempt's share of the budget, which is returned when this is dropped.
 pub(crate) struct Lease {
@@ -76,7 +69,7 @@ struct Usage {
 impl Lease {
     /// Waits for the check's turn. `refused` is the size that the previous lease could not reach.
     /// With it, this also waits for the largest lease of that size's pool.
-    pub(super) async fn take(
+    pub(crate) async fn take(
         budget: &'static Budget,
         turn: &Turn,
         refused: Option<usize>,
@@ -94,7 +87,7 @@ impl Lease {
     }
 
     /// A lease that belongs to no check, for tests and fuzz targets.
-    pub(super) fn detached() -> Self {
+    pub(crate) fn detached() -> Self {
         let turn = Turn::default().0.try_lock_owned().expect("nothing else has this turn");
         Self { budget: &BUDGET, usage: Mutex::default(), _turn: turn }
     }
@@ -104,7 +97,7 @@ impl Lease {
     }
 
     /// Records that the attempt holds `bytes` more. After an error, the attempt must end.
-    pub(super) fn add(&self, bytes: usize) -> Result<(), Status> {
+    pub(crate) fn add(&self, bytes: usize) -> Result<(), Status> {
         let mut usage = self.usage();
         let wanted = usage.bytes.saturating_add(bytes);
         let held = usage.permit.as_ref().map_or(0, OwnedSemaphorePermit::num_permits);
@@ -128,13 +121,13 @@ impl Lease {
     }
 
     /// Records that the attempt holds `bytes` less. They stay reserved for its next step.
-    pub(super) fn remove(&self, bytes: usize) {
+    pub(crate) fn remove(&self, bytes: usize) {
         let mut usage = self.usage();
         usage.bytes = usage.bytes.saturating_sub(bytes);
     }
 
     /// Runs `work`, which needs up to `bytes` while it runs.
-    pub(super) fn during<T>(&self, bytes: usize, work: impl FnOnce() -> T) -> Result<T, Status> {
+    pub(crate) fn during<T>(&self, bytes: usize, work: impl FnOnce() -> T) -> Result<T, Status> {
         self.add(bytes)?;
         let result = work();
         self.remove(bytes);
@@ -143,7 +136,7 @@ impl Lease {
 
     /// Ends the attempt, and keeps only what a search that outlives it still holds. Returns the
     /// size to which the lease could not grow, in which case the attempt's outcome is void.
-    pub(super) fn end(&self) -> Option<usize> {
+    pub(crate) fn end(&self) -> Option<usize> {
         let usage = &mut *self.usage();
         if let Some(permit) = &mut usage.permit {
             drop(permit.split(permit.num_permits().saturating_sub(usage.bytes)));
@@ -154,7 +147,7 @@ impl Lease {
 
 /// Makes room for `bytes` more. Unlike `Vec::reserve`, which doubles, it allocates at most an eighth
 /// more than the lease knows of.
-pub(super) fn make_room(buffer: &mut Vec<u8>, bytes: usize) {
+pub(crate) fn make_room(buffer: &mut Vec<u8>, bytes: usize) {
     if buffer.capacity() - buffer.len() < bytes {
         buffer.reserve_exact(bytes.max(buffer.len() / 8));
     }
@@ -168,7 +161,7 @@ fn exhausted() -> Status {
     )
 }
 
-pub(super) fn slow_search() -> Status {
+pub(crate) fn slow_search() -> Status {
     Status::Unknown(
         "the search in the body took too long; lower `max_body`, or simplify `matches`".into(),
     )

@@ -14,7 +14,7 @@ use crate::outcome::Status;
 const SHORT_BYTES: usize = 8 * 1024;
 
 /// One byte of a body becomes at most this many in UTF-8.
-pub(super) const DECODED_FACTOR: usize = 3;
+pub(crate) const DECODED_FACTOR: usize = 3;
 
 #[derive(PartialEq)]
 pub(crate) struct Content {
@@ -31,11 +31,11 @@ impl Content {
         self.awaits_text() || !self.lacks.is_empty() || !self.fields.is_empty()
     }
 
-    pub(super) fn awaits_text(&self) -> bool {
+    pub(crate) fn awaits_text(&self) -> bool {
         !self.contains.is_empty() || !self.matches.is_empty()
     }
 
-    pub(super) fn describe(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn describe(&self) -> impl Iterator<Item = String> {
         let contains = self.contains.iter().map(|text| format!("the text {text:?}"));
         let lacks = self.lacks.iter().map(|text| format!("not the text {text:?}"));
         let matches = self.matches.iter().map(|it| format!("a match of {:?}", it.0));
@@ -44,13 +44,13 @@ impl Content {
     }
 
     /// Whether `body` is examined so quickly that this needs no other thread.
-    pub(super) fn is_quick(&self, body: &[u8]) -> bool {
+    pub(crate) fn is_quick(&self, body: &[u8]) -> bool {
         body.len() <= SHORT_BYTES && self.matches.is_empty() && self.fields.is_empty()
     }
 
     /// Returns the first expectation that `body` does not meet. `is_cut` means that the body was
     /// truncated at the size limit.
-    pub(super) fn mismatch(
+    pub(crate) fn mismatch(
         &self,
         body: &[u8],
         is_cut: bool,
@@ -122,7 +122,7 @@ impl Content {
 
 /// Runs `work` on another thread, unless it `is_quick`. That thread keeps the lease, because it
 /// continues if the attempt times out.
-pub(super) async fn search<T: Send + 'static>(
+pub(crate) async fn search<T: Send + 'static>(
     is_quick: bool,
     lease: &Arc<Lease>,
     work: impl FnOnce(&Lease) -> Result<T, Status> + Send + 'static,

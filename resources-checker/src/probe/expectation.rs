@@ -17,17 +17,17 @@ const MAX_SEARCH_BYTES: usize = 16 << 20;
 
 /// An expectation that a body does not meet.
 #[derive(Debug, PartialEq)]
-pub(super) struct Mismatch {
+pub(crate) struct Mismatch {
     /// The short reason that is reported with the check's state.
-    pub(super) cause: String,
+    pub(crate) cause: String,
     /// The longer explanation, which `resources check` shows among the attempt's steps.
-    pub(super) step: String,
+    pub(crate) step: String,
     /// Whether the result is final, so that reading more of the body cannot change it.
-    pub(super) is_final: bool,
+    pub(crate) is_final: bool,
 }
 
 impl Mismatch {
-    pub(super) fn report(self, trace: &mut Trace) -> Status {
+    pub(crate) fn report(self, trace: &mut Trace) -> Status {
         trace.step(self.step);
         failed(self.cause)
     }
@@ -36,7 +36,7 @@ impl Mismatch {
 /// The text of a regular expression. Ten characters can compile to megabytes, so it is compiled for
 /// each search, within the attempt's lease.
 #[derive(PartialEq)]
-pub(crate) struct Pattern(pub(super) Box<str>);
+pub(crate) struct Pattern(pub(crate) Box<str>);
 
 impl Pattern {
     /// Checks only the syntax. An expression beyond the limits makes its check unknown, and does
@@ -54,7 +54,7 @@ impl Pattern {
         Ok(Self(text.into()))
     }
 
-    pub(super) fn is_match(&self, text: &str, lease: &Lease) -> Result<bool, Status> {
+    pub(crate) fn is_match(&self, text: &str, lease: &Lease) -> Result<bool, Status> {
         for size in COMPILED_BYTES.into_iter().filter(|_| self.0.len() <= MAX_PATTERN_BYTES) {
             let Ok(regex) = lease.during(2 * size, || compile(&self.0, size))? else { continue };
             // A search has a slot for each group in each state.

@@ -39,11 +39,11 @@ const KEPT: [&str; 9] = [
     "x-squid-error",
 ];
 
-pub(super) trait Input: AsyncBufRead + Unpin + Send {}
+pub(crate) trait Input: AsyncBufRead + Unpin + Send {}
 
 impl<T: AsyncBufRead + Unpin + Send> Input for T {}
 
-pub(super) fn request(method: &Method, target: &str, headers: &HeaderMap, body: &[u8]) -> Vec<u8> {
+pub(crate) fn request(method: &Method, target: &str, headers: &HeaderMap, body: &[u8]) -> Vec<u8> {
     let mut bytes = format!("{method} {target} HTTP/1.1\r\n").into_bytes();
     for (name, value) in headers {
         // Capitalise the name, as in `Content-Type`, because some embedded devices do not
@@ -58,14 +58,14 @@ pub(super) fn request(method: &Method, target: &str, headers: &HeaderMap, body: 
     [&bytes, &b"\r\n"[..], body].concat()
 }
 
-pub(super) struct Head {
-    pub(super) status: u16,
-    pub(super) headers: HeaderMap,
+pub(crate) struct Head {
+    pub(crate) status: u16,
+    pub(crate) headers: HeaderMap,
 }
 
 impl Head {
     /// Reads the status and the headers. Skips interim responses, and reads nothing of the body.
-    pub(super) async fn read(from: &mut impl Input, lease: &Lease) -> Result<Self, Status> {
+    pub(crate) async fn read(from: &mut impl Input, lease: &Lease) -> Result<Self, Status> {
         // Reject other protocols early, as they may never send a line ending.
         let start = from.fill_buf().await.or_else(|error| nothing_at_end(&error))?;
         if !start.trim_ascii_start().iter().zip(b"HTTP/").all(|(a, b)| a.eq_ignore_ascii_case(b)) {
@@ -95,13 +95,13 @@ impl Head {
     }
 
     /// The comma-separated values of a header, in lower case.
-    pub(super) fn list(&self, name: HeaderName) -> impl DoubleEndedIterator<Item = String> {
+    pub(crate) fn list(&self, name: HeaderName) -> impl DoubleEndedIterator<Item = String> {
         let lines = self.headers.get_all(name).into_iter().filter_map(|it| it.to_str().ok());
         lines.flat_map(|line| line.split(',')).map(|it| it.trim().to_ascii_lowercase())
     }
 
     /// Reads the body that follows this head into `body`, up to its limit.
-    pub(super) async fn read_body(
+    pub(crate) async fn read_body(
         &self,
         method: &Method,
         from: &mut impl Input,
@@ -129,7 +129,7 @@ impl Head {
     }
 }
 
-pub(super) fn no_response() -> Status {
+pub(crate) fn no_response() -> Status {
     failed_as(CauseKind::NoResponse, "connection closed without a response")
 }
 
@@ -189,12 +189,12 @@ fn header_of(line: &[u8]) -> Option<(HeaderName, HeaderValue)> {
 }
 
 /// A body that is read up to a size limit.
-pub(super) struct Body {
-    pub(super) limit: usize,
+pub(crate) struct Body {
+    pub(crate) limit: usize,
     /// The bytes read; `None` if they are only counted.
-    pub(super) kept: Option<Vec<u8>>,
+    pub(crate) kept: Option<Vec<u8>>,
     /// The number of bytes read. It exceeds `limit` if the body does.
-    pub(super) count: usize,
+    pub(crate) count: usize,
 }
 
 impl Body {

@@ -1,7 +1,7 @@
 //! Evaluates conditions on the fields of a JSON body. The cause that is reported for a failure
 //! never quotes a value from the body.
 
-pub(super) mod document;
+pub(crate) mod document;
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -64,7 +64,7 @@ impl Field {
     }
 
     /// Tests the document `json`, which must be valid, and have no whitespace around it.
-    pub(super) fn mismatch(&self, json: &str, lease: &Lease) -> Result<Option<Mismatch>, Status> {
+    pub(crate) fn mismatch(&self, json: &str, lease: &Lease) -> Result<Option<Mismatch>, Status> {
         let found = self.steps.iter().try_fold(json, |json, step| document::child(json, step));
         let mut remedy = "";
         let flaw = match found {

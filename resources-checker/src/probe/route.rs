@@ -15,7 +15,7 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::time::sleep;
 use url::Host;
 
-pub(super) use self::tunnel::Tunnel;
+pub(crate) use self::tunnel::Tunnel;
 use super::lookup;
 use super::trace::{Phase, Trace, cause, failed, unknown};
 use crate::outcome::{CauseKind, Status};
@@ -89,7 +89,7 @@ impl Route {
     }
 
     /// The addresses to try. There is at least one.
-    pub(super) async fn addresses(&self, trace: &mut Trace) -> Result<Vec<SocketAddr>, Status> {
+    pub(crate) async fn addresses(&self, trace: &mut Trace) -> Result<Vec<SocketAddr>, Status> {
         let mut found = match self.fixed_address() {
             Some(address) => vec![address],
             None => {
@@ -129,11 +129,11 @@ impl Route {
         Ok(alternating(found).map(|address| (address, self.port).into()).collect())
     }
 
-    pub(super) fn tunnel(&self) -> Option<Tunnel<'_>> {
+    pub(crate) fn tunnel(&self) -> Option<Tunnel<'_>> {
         self.proxy.as_deref().map(|proxy| Tunnel { route: self, proxy })
     }
 
-    pub(super) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
+    pub(crate) async fn connect(&self, trace: &mut Trace) -> Result<TcpStream, Status> {
         match self.tunnel() {
             // Box the tunnel's large future, so that checks without a proxy do not need memory for
             // it.
@@ -156,7 +156,7 @@ impl Route {
     }
 }
 
-pub(super) async fn connect(
+pub(crate) async fn connect(
     address: SocketAddr,
     source: Option<IpAddr>,
 ) -> Result<TcpStream, Status> {
@@ -184,7 +184,7 @@ fn alternating(mut addresses: Vec<IpAddr>) -> impl Iterator<Item = IpAddr> {
 
 /// Tries `call` on each address, starting the next when the previous one has failed or has had its
 /// head start. Returns the first success.
-pub(super) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
+pub(crate) async fn first_working<T, F: Future<Output = Result<T, Status>>>(
     addresses: &[SocketAddr],
     trace: &mut Trace,
     call: impl Fn(SocketAddr) -> F,

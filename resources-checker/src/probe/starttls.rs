@@ -11,7 +11,7 @@ use crate::outcome::Status;
 const MAX_BYTES: u64 = 64 * 1024;
 
 /// Opens a connection on which the TLS handshake can begin.
-pub(super) async fn connect(
+pub(crate) async fn connect(
     route: &Route,
     starttls: Option<StartTls>,
     trace: &mut Trace,
@@ -32,7 +32,7 @@ pub(crate) enum StartTls {
 }
 
 impl StartTls {
-    pub(super) const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Smtp => "SMTP",
             Self::Imap => "IMAP",
@@ -41,7 +41,7 @@ impl StartTls {
     }
 
     /// The command that ends a session. Without it, servers log an error and may block the client.
-    pub(super) const fn farewell(self) -> &'static [u8] {
+    pub(crate) const fn farewell(self) -> &'static [u8] {
         if matches!(self, Self::Imap) { b"z LOGOUT\r\n" } else { b"QUIT\r\n" }
     }
 

@@ -19,7 +19,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_rustls::TlsAcceptor;
 
-use super::stream::Connection;
+use super::connection::Connection;
 use super::trace::failed;
 use crate::{Check, ChecksFile, Outcome, Status};
 

@@ -2,10 +2,10 @@
 //! out whether the server is broken or only needs something that the checker does not support.
 
 mod cause;
-pub(super) mod certificate;
+pub(crate) mod certificate;
 mod chain;
 mod renegotiation;
-pub(super) mod survey;
+pub(crate) mod survey;
 mod verifier;
 
 use std::sync::{Arc, LazyLock};
@@ -26,7 +26,7 @@ use url::Host;
 
 use self::certificate::Fields;
 pub(crate) use self::chain::CaCertificates;
-pub(super) use self::renegotiation::Watched;
+pub(crate) use self::renegotiation::Watched;
 use self::survey::{SUPPORTED_CIPHERS, SUPPORTED_GROUPS, TLS_1_2};
 use self::verifier::{KEY_TYPE, RecordingVerifier};
 use super::route::Route;
@@ -85,7 +85,7 @@ pub(crate) struct Tls {
 }
 
 impl Tls {
-    pub(super) fn describe(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let expected = match (self.verify, &self.server_name) {
             (false, _) => "any certificate".to_owned(),
             (true, None) => "a valid certificate".to_owned(),
@@ -95,7 +95,7 @@ impl Tls {
     }
 
     /// Connects and performs the handshake. `protocol` is offered through ALPN.
-    pub(super) async fn connect(
+    pub(crate) async fn connect(
         &self,
         route: &Route,
         starttls: Option<StartTls>,

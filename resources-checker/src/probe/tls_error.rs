@@ -7,12 +7,12 @@ use rustls::{AlertDescription as Alert, Error, InvalidMessage, PeerIncompatible,
 use super::trace::{cause, failed, failed_as, unsupported};
 use crate::outcome::{CauseKind, Status};
 
-pub(super) const OLD_TLS: &str = "TLS older than 1.2";
-pub(super) const CERTIFICATE_REQUIRED: &str = "client certificate required";
-pub(super) const CERTIFICATE_REJECTED: &str = "client certificate rejected";
+pub(crate) const OLD_TLS: &str = "TLS older than 1.2";
+pub(crate) const CERTIFICATE_REQUIRED: &str = "client certificate required";
+pub(crate) const CERTIFICATE_REJECTED: &str = "client certificate rejected";
 
 /// Finds the cause of an error on a connection, with or without TLS.
-pub(super) fn connection_status(error: &io::Error) -> Status {
+pub(crate) fn connection_status(error: &io::Error) -> Status {
     match (rustls_error(error), error.raw_os_error()) {
         (Some(error), _) => protocol_status(error),
         (None, Some(code)) => cause(io::Error::from_raw_os_error(code)),
@@ -20,11 +20,11 @@ pub(super) fn connection_status(error: &io::Error) -> Status {
     }
 }
 
-pub(super) fn rustls_error(error: &io::Error) -> Option<&Error> {
+pub(crate) fn rustls_error(error: &io::Error) -> Option<&Error> {
     error.get_ref()?.downcast_ref()
 }
 
-pub(super) fn protocol_status(error: &Error) -> Status {
+pub(crate) fn protocol_status(error: &Error) -> Status {
     failed(match error {
         Error::AlertReceived(Alert::ProtocolVersion)
         | Error::PeerIncompatible(

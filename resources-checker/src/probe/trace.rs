@@ -26,22 +26,22 @@ pub(crate) enum Phase {
 }
 
 pub(crate) struct Trace {
-    pub(super) deadline: Instant,
-    pub(super) outcome: Outcome,
-    pub(super) lease: Arc<Lease>,
+    pub(crate) deadline: Instant,
+    pub(crate) outcome: Outcome,
+    pub(crate) lease: Arc<Lease>,
     /// The status to report if the current phase times out, instead of the default for the phase.
-    pub(super) timeout_status: Option<Status>,
-    pub(super) certificate_days: Option<u16>,
+    pub(crate) timeout_status: Option<Status>,
+    pub(crate) certificate_days: Option<u16>,
     /// The IP addresses that the attempt last tried to reach.
-    pub(super) called: Vec<IpAddr>,
+    pub(crate) called: Vec<IpAddr>,
     /// Set while a TLS 1.2 server is waiting for a renegotiation, which explains any failure.
-    pub(super) is_stalled: Option<Arc<AtomicBool>>,
+    pub(crate) is_stalled: Option<Arc<AtomicBool>>,
     phase: Phase,
     phase_began: Instant,
 }
 
 impl Trace {
-    pub(super) fn new(timeout: Duration, lease: Arc<Lease>) -> Self {
+    pub(crate) fn new(timeout: Duration, lease: Arc<Lease>) -> Self {
         let now = Instant::now();
         let (outcome, phase) = (Status::Passed.into(), Phase::Lookup);
         Self {
@@ -59,16 +59,16 @@ impl Trace {
 
     /// A separate trace with the same deadline, for an extra connection whose times and steps do
     /// not count.
-    pub(super) fn detached(&self) -> Self {
+    pub(crate) fn detached(&self) -> Self {
         Self::new(self.time_left(), Arc::clone(&self.lease))
     }
 
-    pub(super) fn begin(&mut self, phase: Phase) {
+    pub(crate) fn begin(&mut self, phase: Phase) {
         (self.phase, self.phase_began, self.timeout_status) = (phase, Instant::now(), None);
     }
 
     /// Completes the current phase, and adds its time.
-    pub(super) fn end(&mut self) {
+    pub(crate) fn end(&mut self) {
         let phases = &mut self.outcome.phases;
         let sum = match self.phase {
             Phase::Lookup => &mut phases.lookup,
@@ -80,17 +80,17 @@ impl Trace {
         *sum.get_or_insert_default() += self.phase_began.elapsed();
     }
 
-    pub(super) fn step(&mut self, text: impl Into<String>) {
+    pub(crate) fn step(&mut self, text: impl Into<String>) {
         self.outcome.steps.push(text.into());
     }
 
-    pub(super) fn time_left(&self) -> Duration {
+    pub(crate) fn time_left(&self) -> Duration {
         self.deadline.saturating_duration_since(Instant::now())
     }
 
     /// Records a certificate. Of several, as after a redirect, the one that is closest to its
     /// expiry alert is kept.
-    pub(super) fn see(&mut self, seen: Certificate) {
+    pub(crate) fn see(&mut self, seen: Certificate) {
         let now_ms = now_ms();
         let margin = |it: Certificate| {
             it.expiry(self.certificate_days, now_ms).margin(CERTIFICATE_LEFT_PERCENT)
@@ -100,7 +100,7 @@ impl Trace {
         }
     }
 
-    pub(super) fn timed_out(&mut self) -> Status {
+    pub(crate) fn timed_out(&mut self) -> Status {
         self.timeout_status.take().unwrap_or_else(|| {
             failed(match self.phase {
                 Phase::Lookup => "name lookup timed out",
@@ -112,7 +112,7 @@ impl Trace {
         })
     }
 
-    pub(super) fn finish(self, mut status: Status) -> Outcome {
+    pub(crate) fn finish(self, mut status: Status) -> Outcome {
         let is_stalled = self.is_stalled.is_some_and(|it| it.load(Ordering::Relaxed));
         if is_stalled && matches!(status, Status::Failed(_)) {
             status = unsupported("TLS renegotiation", "turn it off on the server");
@@ -128,21 +128,21 @@ impl Trace {
     }
 }
 
-pub(super) fn failed(cause: impl Into<Cause>) -> Status {
+pub(crate) fn failed(cause: impl Into<Cause>) -> Status {
     Status::Failed(cause.into())
 }
 
-pub(super) fn unknown(cause: impl Into<Cause>) -> Status {
+pub(crate) fn unknown(cause: impl Into<Cause>) -> Status {
     Status::Unknown(cause.into())
 }
 
 /// A failure with a `CauseKind`, for failures that other code must recognise.
-pub(super) fn failed_as(kind: CauseKind, text: impl Into<Box<str>>) -> Status {
+pub(crate) fn failed_as(kind: CauseKind, text: impl Into<Box<str>>) -> Status {
     failed(Cause::new(kind, text))
 }
 
 /// The status if the target refuses the connection, whether it is made directly or by a proxy.
-pub(super) fn refused() -> Status {
+pub(crate) fn refused() -> Status {
     failed_as(CauseKind::Refused, "refused")
 }
 
@@ -152,13 +152,13 @@ fn no_local_socket(text: &str) -> Status {
 }
 
 /// The status for a server that works, but needs something that the checker does not support.
-pub(super) fn unsupported(need: &str, remedy: &str) -> Status {
+pub(crate) fn unsupported(need: &str, remedy: &str) -> Status {
     unknown(format!("the checker does not support {need}; {remedy}, or check the port with tcp://"))
 }
 
 /// Turns a socket error into a status. It is unknown if this host is to blame, and otherwise
 /// failed.
-pub(super) fn cause(error: io::Error) -> Status {
+pub(crate) fn cause(error: io::Error) -> Status {
     match Errno::from_io_error(&error) {
         Some(Errno::MFILE | Errno::NFILE) => {
             return unknown("too many open files on this host; raise the checker's limit");

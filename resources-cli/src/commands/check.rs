@@ -31,9 +31,8 @@ const MAX_CONCURRENT: usize = 64;
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct CheckArgs {
-    /// A checks file, or a URL such as `https://shop.example.com/health`, `tls://HOST:PORT`,
-    /// `tcp://HOST:PORT`, `ping://HOST` or `dns://SERVER/NAME`.
     #[arg(value_name = "FILE|URL", default_value = DEFAULT_FILE)]
+    #[arg(help = format!("A checks file, or a URL: `{}`", resources_checker::url_forms()))]
     target: String,
 
     /// Run only these checks of the file.

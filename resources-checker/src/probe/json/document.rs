@@ -10,10 +10,10 @@ use serde_json::value::RawValue;
 
 /// The functions here need at most this many times the length of their text, for one unescaped
 /// string and its copy, or for the hashes of an object's keys.
-pub(in crate::probe) const MEMORY_FACTOR: usize = 2;
+pub(crate) const MEMORY_FACTOR: usize = 2;
 
 /// Checks that `text` is JSON, at most 127 levels deep. The other functions rely on that.
-pub(in crate::probe) fn validate(text: &str) -> serde_json::Result<()> {
+pub(crate) fn validate(text: &str) -> serde_json::Result<()> {
     serde_json::from_str(text).map(|Valid| ())
 }
 

@@ -5,7 +5,7 @@ use resources_service::reload::Format as _;
 
 use super::*;
 use crate::ChecksFile;
-use crate::probe::Kind;
+use crate::protocol::http::Http;
 
 const BODY: &str = r#"{"state": "ok", "n": 1.0, "big": 9007199254740993, "text": "12", "name": "Zoë",
     "items": [1, 2], "none": null, "up": true}"#;
@@ -38,7 +38,7 @@ fn each_operator_passes_or_names_its_flaw() {
         let text =
             format!("[check.a]\nurl = 'http://h'\njson = [{{ path = '{path}', {operators} }}]");
         let checks = ChecksFile.parse("checks.toml", &text).unwrap();
-        let Kind::Http(http) = &checks[0].probe.kind else { panic!("not HTTP") };
+        let http: &Http = <dyn std::any::Any>::downcast_ref(&*checks[0].probe.client).unwrap();
         let cause = http.content.mismatch(BODY.as_bytes(), false, &Lease::detached());
         let cause = cause.unwrap().map(|it| it.cause);
         let expected = (!flaw.is_empty()).then(|| format!("JSON field {path} {flaw}"));

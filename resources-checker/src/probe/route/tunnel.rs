@@ -22,7 +22,7 @@ const FORBIDDEN: &str = "the proxy does not allow this connection";
 
 /// A route that leads through a proxy.
 #[derive(Clone, Copy)]
-pub(in crate::probe) struct Tunnel<'a> {
+pub(crate) struct Tunnel<'a> {
     pub(super) route: &'a Route,
     pub(super) proxy: &'a Proxy,
 }
@@ -57,11 +57,11 @@ impl Tunnel<'_> {
 
     /// Whether plain HTTP requests are forwarded by the proxy instead of tunnelled. Many proxies
     /// allow no tunnel to port 80.
-    pub(in crate::probe) fn forwards(self) -> bool {
+    pub(crate) fn forwards(self) -> bool {
         self.proxy.protocol == Protocol::Http && self.resolves_remotely()
     }
 
-    pub(in crate::probe) fn authorize(self, headers: &mut HeaderMap) {
+    pub(crate) fn authorize(self, headers: &mut HeaderMap) {
         let Some((user, password)) = &self.proxy.credentials else { return };
         let credentials = BASE64_STANDARD.encode([&**user, &**password].join(&b':'));
         headers.extend(
@@ -79,10 +79,7 @@ impl Tunnel<'_> {
     }
 
     /// Connects to the proxy. It begins the connect phase, which the caller must end.
-    pub(in crate::probe) async fn connect_to_proxy(
-        self,
-        trace: &mut Trace,
-    ) -> Result<TcpStream, Status> {
+    pub(crate) async fn connect_to_proxy(self, trace: &mut Trace) -> Result<TcpStream, Status> {
         trace.begin(Phase::Connect);
         trace.timeout_status = Some(blame_proxy(failed("timed out")));
         let stream = self.dial(trace).await?;
@@ -146,7 +143,7 @@ impl Tunnel<'_> {
     }
 
     /// Reads a response from an HTTP proxy. An error page of the proxy itself becomes an error.
-    pub(in crate::probe) async fn response(
+    pub(crate) async fn response(
         self,
         from: &mut impl http1::Input,
         trace: &mut Trace,

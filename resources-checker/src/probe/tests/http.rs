@@ -3,7 +3,7 @@ use std::io::Write as _;
 use futures_util::future::join_all;
 
 use super::*;
-use crate::probe::Kind;
+use crate::protocol::http::Http;
 
 pub(super) fn gzip(text: &str) -> Vec<u8> {
     let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -225,9 +225,8 @@ async fn a_server_may_respond_before_it_has_read_the_request() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
     let mut check = check(&url, "method = 'POST'\ncontains = 'fine'");
-    let Kind::Http(http) = &mut Arc::get_mut(&mut check.probe).unwrap().kind else {
-        panic!("not HTTP")
-    };
+    let client = &mut *Arc::get_mut(&mut check.probe).unwrap().client;
+    let http: &mut Http = <dyn std::any::Any>::downcast_mut(client).unwrap();
     http.body = vec![0; 32 << 20].into();
     for closes in [false, true] {
         let respond = async {

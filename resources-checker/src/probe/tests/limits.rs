@@ -4,8 +4,8 @@ use hickory_proto::op::Message;
 
 use super::http::gzip;
 use super::*;
-use crate::probe::dns::{Reply, read_reply};
 use crate::probe::tls::certificate::Fields;
+use crate::protocol::dns::{Reply, read_reply};
 
 const PATIENT: &str = "timeout = '2m'";
 

@@ -33,7 +33,7 @@ const WEAK: [ObjectIdentifier; 4] = [
 ];
 
 /// The fields of a certificate. Extensions are parsed only on demand, so unusual ones do no harm.
-pub(in crate::probe) struct Fields<'a> {
+pub(crate) struct Fields<'a> {
     pub(super) der: &'a [u8],
     pub(super) validity: Certificate,
     pub(super) issuer: &'a [u8],
@@ -48,7 +48,7 @@ pub(in crate::probe) struct Fields<'a> {
 }
 
 impl<'a> Fields<'a> {
-    pub(in crate::probe) fn parse(der: &'a [u8]) -> Option<Self> {
+    pub(crate) fn parse(der: &'a [u8]) -> Option<Self> {
         let inside = |der: &'a [u8]| SliceReader::new(AnyRef::from_der(der).ok()?.value()).ok();
         let next = |from: &mut SliceReader<'a>| AnyRef::decode(from).ok();
         let mut outer = inside(der)?;
@@ -194,7 +194,7 @@ impl<'a> Fields<'a> {
 
     /// Whether the certificate is valid for `name`. As in curl, the common name counts if there is
     /// no alternative name.
-    pub(in crate::probe) fn is_for(&self, name: &ServerName<'_>) -> bool {
+    pub(crate) fn is_for(&self, name: &ServerName<'_>) -> bool {
         let text = name.to_str();
         let (text, is_dns) = (text.trim_end_matches('.'), matches!(name, ServerName::DnsName(_)));
         let fits = |pattern: &[u8]| match (pattern.strip_prefix(b"*."), text.split_once('.')) {

@@ -12,10 +12,10 @@ use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
 
 /// A TLS stream that records requests for a renegotiation.
-pub(in crate::probe) struct Watched {
-    pub(in crate::probe) stream: TlsStream<TcpStream>,
+pub(crate) struct Watched {
+    pub(crate) stream: TlsStream<TcpStream>,
     /// Whether the server has requested a renegotiation, and has sent no data since.
-    pub(in crate::probe) is_stalled: Arc<AtomicBool>,
+    pub(crate) is_stalled: Arc<AtomicBool>,
 }
 
 impl AsyncRead for Watched {

@@ -33,7 +33,7 @@ const KEY_SHARE: u16 = 51;
 
 /// The parameters that the server chose.
 #[derive(Default)]
-pub(in crate::probe) struct Choice {
+pub(crate) struct Choice {
     pub(super) version: u16,
     pub(super) cipher: u16,
     pub(super) group: Option<u16>,
@@ -80,7 +80,7 @@ pub(super) fn hello(name: &ServerName<'_>, schemes: &[u16]) -> Vec<u8> {
 }
 
 /// Reads the server's choice. Returns `None` if it rejects this offer too.
-pub(in crate::probe) async fn choice(from: &mut (impl AsyncRead + Unpin)) -> Option<Choice> {
+pub(crate) async fn choice(from: &mut (impl AsyncRead + Unpin)) -> Option<Choice> {
     let mut flight = Vec::new();
     while flight.len() < MAX_FLIGHT_BYTES {
         let mut header = [0; 5];

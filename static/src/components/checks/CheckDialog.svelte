@@ -2,11 +2,11 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
-  import { fieldsOf, KINDS, type CheckKind } from '../../lib/checks/fields';
+  import { fieldsOf, protocolOf, PROTOCOLS, type CheckKind } from '../../lib/checks/fields';
   import { hubChecks, save, type HubCheck } from '../../lib/checks/saving';
   import type { Checks } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
-  import { CHECK_FORM as MESSAGES, CHECK_KINDS } from '../../lib/messages/check-form';
+  import { CHECK_FORM as MESSAGES } from '../../lib/messages/check-form';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { isMasked } from '../../lib/settings/values';
   import Dialog from '../../ui/Dialog.svelte';
@@ -71,8 +71,8 @@
     label={MESSAGES.address}
     path={at('url')}
     inputmode="url"
-    placeholder={isKept ? target : CHECK_KINDS[draft.kind].example}
-    hint={isKept ? MESSAGES.hiddenAddress : CHECK_KINDS[draft.kind].hint}
+    placeholder={isKept ? target : protocolOf(draft.kind)?.example}
+    hint={isKept ? MESSAGES.hiddenAddress : protocolOf(draft.kind)?.hint}
     bind:value={() => draft.address, type}
   />
   {#if draft.kind === 'http' && (isKept || /\/./.test(withoutScheme(draft.address)))}
@@ -82,7 +82,7 @@
   {/if}
   <fieldset>
     <legend>{MESSAGES.kind}</legend>
-    {#each KINDS as kind (kind)}
+    {#each PROTOCOLS as { kind, label } (kind)}
       <label class="form-choice">
         <input
           type="radio"
@@ -92,7 +92,7 @@
             choose(kind);
           }}
         />
-        {CHECK_KINDS[kind].label}
+        {label}
       </label>
     {/each}
   </fieldset>

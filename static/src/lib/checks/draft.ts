@@ -8,7 +8,7 @@ import {
   type StoredSecret,
 } from '../settings/values';
 import { conditionsOf, jsonOf, type JsonCondition } from './conditions';
-import { FIELDS, fits, KINDS, type CheckKind, type FormField } from './fields';
+import { FIELDS, fits, protocolOf, PROTOCOLS, type CheckKind, type FormField } from './fields';
 
 const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
 const MAX_NAME_LENGTH = 64;
@@ -30,8 +30,8 @@ export type DraftError =
 
 /** The kind that the scheme of `address` names. */
 export function kindOf(address: string): CheckKind | undefined {
-  const scheme = SCHEME.exec(address)?.[1]?.toLowerCase();
-  return KINDS.find((kind) => kind === (scheme === 'https' ? 'http' : scheme));
+  const scheme = SCHEME.exec(address)?.[1]?.toLowerCase() ?? '';
+  return PROTOCOLS.find(({ schemes }) => schemes.includes(scheme))?.kind;
 }
 
 export const withoutScheme = (address: string): string => address.replace(SCHEME, '');
@@ -41,7 +41,7 @@ export function urlOf({ address, kind }: Pick<CheckDraft, 'address' | 'kind'>): 
   const typed = address.trim();
   return typed === '' || SCHEME.test(typed)
     ? typed
-    : `${kind === 'http' ? 'https' : kind}://${typed}`;
+    : `${protocolOf(kind)?.scheme ?? kind}://${typed}`;
 }
 
 /** The non-secret part of a stored check's address. */
@@ -166,7 +166,7 @@ export function tableOf(draft: CheckDraft, stored: SettingsTable = {}): Settings
   const { kind } = draft;
   const table = Object.fromEntries(Object.entries(stored).filter(([key]) => fits(key, kind)));
   let hasNewAddress = urlOf(draft) !== before.address;
-  for (const field of FIELDS.filter(({ key }) => fits(key, kind))) {
+  for (const field of FIELDS.filter(({ kinds }) => kinds.includes(kind))) {
     const { key } = field;
     const [typed, old] = [draft, before].map(
       (it) => (field.is_secret ? it.secrets : it.texts)[key],

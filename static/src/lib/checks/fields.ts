@@ -1,15 +1,20 @@
 /**
- * Describes the fields of the check form. `keys.json` is generated from
- * `resources-checker/src/file/catalog.rs`.
+ * Describes the types and fields of the check form. The JSON files are generated from
+ * `resources-checker/src/protocol`.
  */
 
 import described from './keys.json';
+import protocols from './protocols.json';
 
-export const KINDS = ['http', 'tls', 'tcp', 'ping', 'dns'] as const;
-export type CheckKind = (typeof KINDS)[number];
+export const PROTOCOLS = protocols;
+/** The first scheme of a protocol, such as `http`. */
+export type CheckKind = string;
+
+export const protocolOf = (kind: CheckKind) => PROTOCOLS.find((one) => one.kind === kind);
 
 export interface FormField {
   readonly key: string;
+  readonly kinds: readonly CheckKind[];
   readonly section: 'top' | 'options' | 'request';
   readonly input:
     | 'text'
@@ -33,8 +38,8 @@ export interface FormField {
   readonly is_address: boolean;
 }
 
-export const FIELDS = described.flatMap(({ key, is_address, field }) =>
-  field ? { key, is_address, ...field } : [],
+export const FIELDS = described.flatMap(({ field, ...key }) =>
+  field ? { ...key, ...field } : [],
 ) as readonly FormField[];
 
 export const fits = (key: string, kind: CheckKind): boolean =>
@@ -49,6 +54,6 @@ export const isNarrow = ({ input }: FormField): boolean => ['text', 'list'].incl
 export function fieldsOf(section: FormField['section'], kind: CheckKind): FormField[] {
   const rank = (field: FormField) =>
     section !== 'options' || isNarrow(field) ? 0 : field.input === 'conditions' ? 2 : 1;
-  const fields = FIELDS.filter((field) => field.section === section && fits(field.key, kind));
+  const fields = FIELDS.filter((field) => field.section === section && field.kinds.includes(kind));
   return fields.sort((a, b) => rank(a) - rank(b));
 }

@@ -1,33 +1,5 @@
 /** Defines the texts for adding and editing checks. */
 
-import type { CheckKind } from '../checks/fields';
-
-export const CHECK_KINDS: Readonly<
-  Record<CheckKind, { label: string; example: string; hint: string }>
-> = {
-  http: {
-    label: 'HTTP',
-    example: 'https://shop.example.com/health',
-    hint: 'Up while it responds successfully. HTTPS is used unless the address starts with http://.',
-  },
-  tls: {
-    label: 'TLS',
-    example: 'mail.example.com:993',
-    hint: 'Up while the port has a valid certificate.',
-  },
-  tcp: {
-    label: 'TCP',
-    example: 'db.example.com:5432',
-    hint: 'Up while the port accepts a connection.',
-  },
-  ping: { label: 'Ping', example: 'router.example.com', hint: 'Up while it replies to a ping.' },
-  dns: {
-    label: 'DNS',
-    example: 'ns.example.com/shop.example.com',
-    hint: 'The DNS server, a slash, and the name to look up.',
-  },
-};
-
 export const CHECK_FORM = {
   add: 'Add check',
   edit: (name: string) => `Edit ${name}`,

@@ -10,7 +10,7 @@ const MAX_COOKIES: usize = 50;
 const MAX_BYTES: usize = 4096;
 
 #[derive(Default)]
-pub(in crate::probe) struct Cookies(Vec<Cookie>);
+pub(crate) struct Cookies(Vec<Cookie>);
 
 struct Cookie {
     name: String,
@@ -23,7 +23,7 @@ struct Cookie {
 }
 
 impl Cookies {
-    pub(in crate::probe) fn store(&mut self, url: &Url, headers: &HeaderMap) {
+    pub(crate) fn store(&mut self, url: &Url, headers: &HeaderMap) {
         let lines = headers.get_all(SET_COOKIE).iter().filter(|line| line.len() <= MAX_BYTES);
         for new in
             lines.filter_map(|line| Cookie::parse(url, str::from_utf8(line.as_bytes()).ok()?))
@@ -37,13 +37,13 @@ impl Cookies {
         }
     }
 
-    pub(in crate::probe) const fn count(&self) -> usize {
+    pub(crate) const fn count(&self) -> usize {
         self.0.len()
     }
 
     /// Builds the `Cookie` header for `url` from the check's `configured` cookies and the stored
     /// ones. Returns `None` if no stored cookie applies.
-    pub(in crate::probe) fn header(
+    pub(crate) fn header(
         &self,
         url: &Url,
         configured: Option<&HeaderValue>,

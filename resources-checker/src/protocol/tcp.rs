@@ -4,49 +4,90 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::Duration;
 
-use rustls::ProtocolVersion;
-use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
-use tokio::net::TcpStream;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::timeout;
-use tokio_rustls::client::TlsStream;
 
-use super::budget::{make_room, slow_search};
-use super::content::{Content, search};
-use super::http1::no_response;
-use super::route::Route;
-use super::starttls::StartTls;
-use super::tls::{Tls, Watched};
-use super::tls_error::connection_status;
-use super::trace::{Phase, Trace, cause, failed};
+use super::spec::{ClientResult, Definition, Port, ProtocolSpec, UrlRest};
+use crate::keys::Value;
+use crate::keys::certificates::{CERTIFICATES, VERIFY};
+use crate::keys::common::{ATTEMPTS, PROXY};
+use crate::keys::content::{self, KEYWORDS};
+use crate::keys::description::{Group, Holds, OPTIONS, REQUEST, key};
 use crate::outcome::Status;
+use crate::probe::budget::{make_room, slow_search};
+use crate::probe::client::Client;
+use crate::probe::connection::{Connection, watched};
+use crate::probe::content::{Content, search};
+use crate::probe::http1::no_response;
+use crate::probe::route::Route;
+use crate::probe::starttls::StartTls;
+use crate::probe::tls::Tls;
+use crate::probe::tls_error::connection_status;
+use crate::probe::trace::{Phase, Trace, cause, failed};
 
 /// How long to wait for a server to reject a client certificate, in addition to the handshake's
 /// duration.
 const REJECTION_TIME: Duration = Duration::from_millis(200);
 
-/// A connection, with or without TLS.
-pub(super) trait Connection: AsyncRead + AsyncWrite + Send + Unpin {}
+pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
+    label: "TCP",
+    schemes: &[("tcp", Port::Required)],
+    form: "tcp://host:port",
+    example: "nas.example.com:445",
+    summary: "Up while the port accepts a connection.",
+    rest: UrlRest::Nothing,
+    groups: &[ATTEMPTS, PROXY, KEYWORDS, SEND],
+    read,
+};
 
-impl<T: AsyncRead + AsyncWrite + Send + Unpin> Connection for T {}
+pub(super) const TLS_SPEC: ProtocolSpec = ProtocolSpec {
+    label: "TLS",
+    schemes: &[("tls", Port::Assumed(443))],
+    form: "tls://host:port",
+    example: "mail.example.com:993",
+    summary: "Up while the port has a valid certificate.",
+    groups: &[ATTEMPTS, PROXY, KEYWORDS, SEND, CERTIFICATES, VERIFY, UPGRADE],
+    ..SPEC
+};
 
-/// Wraps a TLS 1.2 connection to detect renegotiation, which TLS 1.3 does not have.
-pub(super) fn watched(stream: TlsStream<TcpStream>, trace: &mut Trace) -> Box<dyn Connection> {
-    if stream.get_ref().1.protocol_version() != Some(ProtocolVersion::TLSv1_2) {
-        return Box::new(stream);
-    }
-    Box::new(Watched { stream, is_stalled: Arc::clone(trace.is_stalled.insert(Arc::default())) })
+#[rustfmt::skip]
+const SEND: Group = Group { heading: "Keywords in the response", keys: &[
+    key("send", "", "For TCP and TLS only: text to send first, with its line ending, such as `\"PING\\r\\n\"`.")
+        .holds(Holds::Secret)
+        .field(REQUEST, ["escaped", "Text to send first", "Write a line break as \\r\\n."]),
+] };
+
+#[rustfmt::skip]
+const UPGRADE: Group = Group { heading: "Certificates", keys: &[
+    key("starttls", "", "For `tls://` only: `\"smtp\"`, `\"imap\"` or `\"pop3\"` begins in plain text, and then switches to TLS. The `url` needs a port.")
+        .field(OPTIONS, ["choice", "STARTTLS", "For mail ports that begin in plain text, such as 25, 587, 143 and 110."]),
+] };
+
+pub(crate) const STARTTLS: [(&str, StartTls); 3] =
+    [("smtp", StartTls::Smtp), ("imap", StartTls::Imap), ("pop3", StartTls::Pop3)];
+
+fn read(Definition { url, keys, tls, .. }: Definition<'_>) -> ClientResult {
+    Ok(Box::new(Stream {
+        tls: (url.scheme() == "tls").then_some(tls),
+        starttls: keys.read("starttls", |value| match url.port() {
+            Some(_) => value.one_of(&STARTTLS),
+            None => Err("the URL needs a port, as in tls://mail.example.com:587".to_owned()),
+        })?,
+        send: keys.read("send", Value::payload)?,
+        content: content::read(keys)?,
+    }))
 }
 
 #[derive(PartialEq)]
-pub(crate) struct Stream {
-    pub(crate) tls: Option<Tls>,
-    pub(crate) starttls: Option<StartTls>,
-    pub(crate) send: Option<Box<[u8]>>,
-    pub(crate) content: Arc<Content>,
+struct Stream {
+    tls: Option<Tls>,
+    starttls: Option<StartTls>,
+    send: Option<Box<[u8]>>,
+    content: Arc<Content>,
 }
 
-impl Stream {
-    pub(super) fn describe(&self) -> Vec<String> {
+impl Client for Stream {
+    fn describe(&self) -> Vec<String> {
         let mut parts = vec!["expects a connection".to_owned()];
         parts.extend(self.starttls.map(|it| format!("STARTTLS of {}", it.name())));
         parts.extend(self.tls.as_ref().map(Tls::describe));
@@ -55,7 +96,7 @@ impl Stream {
         parts
     }
 
-    pub(super) async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
+    async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
         let mut connection = match &self.tls {
             Some(tls) => watched(tls.connect(route, self.starttls, None, trace).await?, trace),
             None => Box::new(route.connect(trace).await?),
@@ -85,7 +126,9 @@ impl Stream {
         futures_util::FutureExt::now_or_never(connection.shutdown());
         Ok(())
     }
+}
 
+impl Stream {
     /// Reads only until the conditions are decided, because a server need not close the connection.
     async fn read(&self, from: &mut Box<dyn Connection>, trace: &mut Trace) -> Result<(), Status> {
         let (mut response, limit) = (Vec::new(), self.content.max_bytes);

@@ -1,8 +1,9 @@
 //! Runs an HTTP check over HTTP/1.1, with a new connection for each request.
 
-pub(super) mod body;
-pub(super) mod charset;
-pub(super) mod cookies;
+pub(crate) mod body;
+pub(crate) mod charset;
+pub(crate) mod cookies;
+mod settings;
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -15,13 +16,29 @@ use tokio::io::{AsyncWriteExt as _, BufReader};
 use url::{Position, Url};
 
 use self::cookies::Cookies;
-use super::content::Content;
-use super::http1::{self, Head, Input};
-use super::route::{Route, Tunnel};
-use super::stream::{Connection, watched};
-use super::tls::Tls;
-use super::trace::{Phase, Trace, failed, failed_as, unknown};
+use super::spec::{Port, ProtocolSpec, UrlRest};
+use crate::keys::certificates::{CERTIFICATES, VERIFY};
+use crate::keys::common::{ATTEMPTS, PROXY};
+use crate::keys::content::KEYWORDS;
 use crate::outcome::{CauseKind, Status};
+use crate::probe::client::Client;
+use crate::probe::connection::{Connection, watched};
+use crate::probe::content::Content;
+use crate::probe::http1::{self, Head, Input};
+use crate::probe::route::{Route, Tunnel};
+use crate::probe::tls::Tls;
+use crate::probe::trace::{Phase, Trace, failed, failed_as, unknown};
+
+pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
+    label: "HTTP",
+    schemes: &[("http", Port::Standard(80)), ("https", Port::Standard(443))],
+    form: "https://host/path",
+    example: "https://shop.example.com/health",
+    summary: "Up while it responds successfully. HTTPS is used unless the address starts with http://.",
+    rest: UrlRest::Request,
+    groups: &[ATTEMPTS, PROXY, settings::KEYS, KEYWORDS, CERTIFICATES, VERIFY],
+    read: |check| Ok(Box::new(settings::read(check.url, check.keys, check.tls)?)),
+};
 
 const USER_AGENT: &str = concat!("resources-checker/", env!("CARGO_PKG_VERSION"));
 
@@ -72,8 +89,8 @@ pub(crate) fn path_of(url: &Url) -> Option<Uri> {
     url[Position::BeforePath..Position::AfterQuery].parse().ok()
 }
 
-impl Http {
-    pub(super) fn describe(&self) -> Vec<String> {
+impl Client for Http {
+    fn describe(&self) -> Vec<String> {
         let range = |it: &RangeInclusive<u16>| match (it.start(), it.end()) {
             (first, last) if first == last => first.to_string(),
             (first, last) => format!("{first}-{last}"),
@@ -86,11 +103,7 @@ impl Http {
         parts
     }
 
-    pub(super) async fn attempt(
-        &self,
-        check_route: &Route,
-        trace: &mut Trace,
-    ) -> Result<(), Status> {
+    async fn attempt(&self, check_route: &Route, trace: &mut Trace) -> Result<(), Status> {
         if self.headers.len() > MAX_HEADERS {
             return Err(unknown(format!("more than {MAX_HEADERS} `headers`; remove some")));
         }
@@ -109,7 +122,9 @@ impl Http {
         trace.step("if these redirects are not a loop, raise `redirects`");
         Err(failed("too many redirects"))
     }
+}
 
+impl Http {
     /// Connects, and makes the request of `hop`. `check_route` is the route to the check's own URL.
     /// After a redirect to another host, the check's fixed address, TLS server name and client
     /// certificate no longer apply.

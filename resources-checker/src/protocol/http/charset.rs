@@ -11,7 +11,7 @@ use crate::probe::content::DECODED_FACTOR;
 const MARKUP_BYTES: usize = 4096;
 
 /// `body` must be in `lease`, where the result takes its place.
-pub(in crate::probe) fn to_utf8(
+pub(crate) fn to_utf8(
     mut body: Vec<u8>,
     content_type: &[u8],
     is_cut: bool,

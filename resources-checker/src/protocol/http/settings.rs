@@ -1,8 +1,7 @@
-//! Parses the keys of an HTTP check.
+//! Describes and reads the keys of an HTTP check.
 
 use std::collections::HashSet;
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
@@ -12,9 +11,9 @@ use percent_encoding::percent_decode_str;
 use resources_service::settings_file::SpannedError;
 use url::Url;
 
-use super::keys::{Keys, Value};
-use crate::probe::content::Content;
-use crate::probe::http::{self, Http};
+use super::{Http, path_of};
+use crate::keys::description::{Group, Holds, OPTIONS, REQUEST, key};
+use crate::keys::{Keys, Value, content};
 use crate::probe::tls::Tls;
 
 /// The default number of redirects, which is as many as browsers follow.
@@ -24,13 +23,30 @@ const MAX_REDIRECTS: u8 = 30;
 const METHODS: [&str; 9] =
     ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "PROPFIND"];
 
-pub(super) fn read(
-    url: Url,
-    keys: &Keys<'_>,
-    tls: Tls,
-    content: Arc<Content>,
-) -> Result<Http, SpannedError> {
-    if http::path_of(&url).is_none() {
+#[rustfmt::skip]
+pub(super) const KEYS: Group = Group { heading: "HTTP and HTTPS", keys: &[
+    key("method", "`\"GET\"`", "Also `HEAD`, `POST`, `PUT`, `PATCH`, `DELETE`, `OPTIONS`, `TRACE` and `PROPFIND`.")
+        .field(REQUEST, ["text", "Method", ""]),
+    key("user", "", "The user for basic authentication. Credentials in the `url` work the same way.")
+        .field(REQUEST, ["text", "Username", ""]),
+    key("password", "", "The user's password.")
+        .holds(Holds::Secret).field(REQUEST, ["password", "Password", ""]),
+    key("headers", "", "A table such as `{ Accept = \"text/html\", X-Api-Key = { env = \"KEY\" } }`.")
+        .holds(Holds::Secrets).field(REQUEST, ["headers", "Headers", "One per line, as Name: value."]),
+    key("body", "", "The request body. Also set `method` and the header `Content-Type`.")
+        .holds(Holds::Secret).field(REQUEST, ["body", "Request body", ""]),
+    key("status", "`\"200-299\"`", "The status codes that pass, such as `204`, `\"2xx\"` or `[200, \"300-399\"]`.")
+        .field(OPTIONS, ["list", "Accepted status codes", ""]),
+    key("secret_path", "`true`; the dashboard's form sets `false`", "Whether the URL's path is hidden from admins and in downloads.")
+        .address(),
+    key("redirects", "`20`; `0` if `status` has only 3xx codes", "How many redirects are followed, up to 30. With `0`, the redirect itself is the response."),
+    key("json", "", "[Conditions](#json-conditions) on the fields of a JSON body.")
+        .field(OPTIONS, ["conditions", "JSON conditions", ""]),
+] };
+
+pub(super) fn read(url: Url, keys: &Keys<'_>, tls: Tls) -> Result<Http, SpannedError> {
+    let content = content::read(keys)?;
+    if path_of(&url).is_none() {
         let reason = "the path is too long or has a character that needs %-encoding; change it";
         return Err(keys.error("url", reason));
     }

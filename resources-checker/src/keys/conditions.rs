@@ -8,7 +8,7 @@ use resources_service::settings_file::SpannedError;
 use serde_json::Number;
 use toml::de::DeValue;
 
-use super::keys::{Keys, Value};
+use super::{Keys, Value};
 use crate::probe::expectation::Pattern;
 use crate::probe::json::{Condition, Field, OPERATORS};
 

@@ -9,18 +9,18 @@ use resources_model::checks::host_of_target;
 use resources_service::reload::Format as _;
 use url::Url;
 
-use super::budget::Lease;
-use super::content::Content;
-use super::dns::{self, Dns, Reply};
-use super::expectation::Pattern;
-use super::http::body::unpack;
-use super::http::charset::to_utf8;
-use super::http::cookies::Cookies;
-use super::http1::{Body, Head};
-use super::json::{Condition, Field, document};
-use super::ping::sequence_of_reply;
-use super::tls::certificate::Fields;
-use super::tls::survey;
+use crate::probe::budget::Lease;
+use crate::probe::content::Content;
+use crate::probe::expectation::Pattern;
+use crate::probe::http1::{Body, Head};
+use crate::probe::json::{Condition, Field, document};
+use crate::probe::tls::certificate::Fields;
+use crate::probe::tls::survey;
+use crate::protocol::dns::{self, Dns, Reply};
+use crate::protocol::http::body::unpack;
+use crate::protocol::http::charset::to_utf8;
+use crate::protocol::http::cookies::Cookies;
+use crate::protocol::ping::sequence_of_reply;
 use crate::{Check, ChecksFile};
 
 /// Parses `text` as a checks file, and as a URL.

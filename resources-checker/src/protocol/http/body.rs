@@ -85,7 +85,7 @@ fn is_stream(content_type: &[u8]) -> bool {
 
 /// Decompresses `packed`, up to `limit` bytes of output. `is_cut` means that `packed` was itself
 /// truncated. Returns the output and whether it is incomplete, or `None` if the data is invalid.
-pub(in crate::probe) fn unpack(
+pub(crate) fn unpack(
     mut packed: &[u8],
     is_gzip: bool,
     is_cut: bool,

@@ -10,10 +10,37 @@ use resources_model::text::plain_line;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
+use url::{Host, Url};
 
-use super::route::{Route, connect, first_working};
-use super::trace::{Phase, Trace, cause, failed, unknown};
+use super::spec::{
+    ClientResult, Definition, Port, ProtocolSpec, UrlRest, has_credentials_or_query, is_dns_name,
+};
+use crate::keys::common::ATTEMPTS;
+use crate::keys::description::{Group, OPTIONS, key};
 use crate::outcome::Status;
+use crate::probe::client::Client;
+use crate::probe::route::{Route, connect, first_working};
+use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
+
+pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
+    label: "DNS",
+    schemes: &[("dns", Port::Standard(53))],
+    form: "dns://server/name",
+    example: "ns.example.com/shop.example.com",
+    summary: "Up while the DNS server before the slash resolves the name after it.",
+    rest: UrlRest::Name(query_name),
+    groups: &[ATTEMPTS, KEYS],
+    read,
+};
+
+#[rustfmt::skip]
+const KEYS: Group = Group { heading: "DNS", keys: &[
+    key("type", "`\"A\"`", "Also `AAAA`, `CAA`, `CNAME`, `MX`, `NS`, `PTR`, `SOA`, `SRV` and `TXT`. `dns://server/10.0.0.1` queries the `PTR` of that address.")
+        .field(OPTIONS, ["text", "Record type", ""]),
+    key("answers", "at least one record", "All records of the type, in any order, as `dig +short` shows them, such as `[\"10 mail.example.com\"]`. `[]` expects none.")
+        .field(OPTIONS, ["lines", "Expected records", "One per line. Leave this empty to accept any record."]),
+    key("rcode", "`\"NOERROR\"`", "The expected response code; also `NXDOMAIN`, `SERVFAIL`, `REFUSED`, `FORMERR` and `NOTIMP`."),
+] };
 
 pub(crate) const TYPES: [(&str, RecordType); 10] = [
     ("A", RecordType::A),
@@ -28,7 +55,7 @@ pub(crate) const TYPES: [(&str, RecordType); 10] = [
     ("TXT", RecordType::TXT),
 ];
 
-pub(crate) const CODES: [(&str, ResponseCode); 6] = [
+const CODES: [(&str, ResponseCode); 6] = [
     ("NOERROR", ResponseCode::NoError),
     ("NXDOMAIN", ResponseCode::NXDomain),
     ("SERVFAIL", ResponseCode::ServFail),
@@ -46,6 +73,56 @@ const RESEND_AFTER: Duration = Duration::from_secs(1);
 /// The maximum number of records that are shown in the description of an attempt.
 const MAX_SHOWN: usize = 10;
 
+/// The name to look up, in lower-case ASCII.
+fn query_name(url: &Url) -> Result<String, String> {
+    if has_credentials_or_query(url) {
+        return Err("write only dns://server/name; the kind of record has its own key".to_owned());
+    }
+    let path = url.path().trim_matches('/');
+    if path.is_empty() {
+        return Err("the name to look up is missing; write dns://server/name".to_owned());
+    }
+    if let Ok(address) = path.parse::<IpAddr>() {
+        return Ok(address.to_string());
+    }
+    match Host::parse(path) {
+        Ok(Host::Domain(name)) if is_dns_name(&name) => Ok(name.trim_end_matches('.').to_owned()),
+        _ => Err("the name to look up is not valid; write dns://server/example.com".to_owned()),
+    }
+}
+
+fn read(Definition { url, keys, .. }: Definition<'_>) -> ClientResult {
+    let query_name = query_name(&url).map_err(|reason| keys.error("url", reason))?;
+    let written_type = keys.read("type", |value| value.one_of(&TYPES))?;
+    let (name, record_type) = match (query_name.parse::<IpAddr>(), written_type) {
+        (Ok(address), None | Some(RecordType::PTR)) => (Name::from(address), RecordType::PTR),
+        (Ok(_), Some(_)) => {
+            return Err(
+                keys.error("type", "an IP address only has PTR records; look up a name instead")
+            );
+        }
+        (Err(_), _) => {
+            let name = Name::from_ascii(format!("{query_name}."));
+            let name = name.map_err(|_| keys.error("url", "the name to look up is not valid"))?;
+            (name, written_type.unwrap_or(RecordType::A))
+        }
+    };
+    let code = keys.read("rcode", |it| it.one_of(&CODES))?.unwrap_or(ResponseCode::NoError);
+    let answers = keys.read_all("answers", |it| expected_record(record_type, it.text()?))?;
+    if code != ResponseCode::NoError && answers.as_ref().is_some_and(|it| !it.is_empty()) {
+        return Err(keys.error(
+            "answers",
+            "only a NOERROR response has records; remove them, or remove `rcode`",
+        ));
+    }
+    Ok(Box::new(Dns {
+        name,
+        record_type,
+        code,
+        answers: answers.map(|it| it.into_iter().collect()),
+    }))
+}
+
 #[derive(PartialEq)]
 pub(crate) struct Dns {
     /// An absolute name, so that no search domain is added.
@@ -56,18 +133,18 @@ pub(crate) struct Dns {
     pub(crate) answers: Option<BTreeSet<String>>,
 }
 
-impl Dns {
-    pub(super) fn describe(&self) -> String {
+impl Client for Dns {
+    fn describe(&self) -> Vec<String> {
         let expected = match &self.answers {
             _ if self.code != ResponseCode::NoError => name_of(self.code),
             None => "a record".to_owned(),
             Some(answers) if answers.is_empty() => "no record".to_owned(),
             Some(answers) => format!("exactly {}", shown(answers)),
         };
-        format!("asks for {}, expects {expected}", self.record_type)
+        vec![format!("asks for {}, expects {expected}", self.record_type)]
     }
 
-    pub(super) async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
+    async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
         let addresses = route.addresses(trace).await?;
         let mut question = Message::query();
         question.metadata.recursion_desired = true;
@@ -114,9 +191,11 @@ impl Dns {
         trace.step(format!("{address} answered {} with {listed}", name_of(code)));
         self.evaluate(code, &records).map_err(failed)
     }
+}
 
+impl Dns {
     /// The records of the queried type. CNAMEs that lead to them are ignored.
-    pub(super) fn records(&self, reply: &Message) -> BTreeSet<String> {
+    pub(crate) fn records(&self, reply: &Message) -> BTreeSet<String> {
         let records = reply.answers.iter().filter(|it| it.record_type() == self.record_type);
         let text = |data: &RData| match data {
             RData::TXT(parts) => String::from_utf8_lossy(&parts.txt_data.concat()).into_owned(),
@@ -160,7 +239,7 @@ fn normalized(record: &str) -> String {
         match word.strip_suffix('.').filter(|name| !name.is_empty()).unwrap_or(word) {
             // Records display international names in Unicode, so convert them back to ASCII.
             name if !name.is_ascii() => {
-                url::Host::parse(name).map_or_else(|_| name.to_owned(), |host| host.to_string())
+                Host::parse(name).map_or_else(|_| name.to_owned(), |host| host.to_string())
             }
             name => name.to_ascii_lowercase(),
         }
@@ -170,7 +249,7 @@ fn normalized(record: &str) -> String {
 
 /// Validates a record from the checks file, and converts it to the form in which records are
 /// compared.
-pub(crate) fn expected_record(record_type: RecordType, text: &str) -> Result<String, String> {
+fn expected_record(record_type: RecordType, text: &str) -> Result<String, String> {
     let record = normalized(text);
     let words: Vec<_> = record.split(' ').collect();
     let has = |numbers, count| {
@@ -201,14 +280,14 @@ pub(crate) fn expected_record(record_type: RecordType, text: &str) -> Result<Str
     })
 }
 
-pub(super) enum Reply {
+pub(crate) enum Reply {
     Whole(Box<Message>),
     Truncated,
     Invalid,
 }
 
 /// Parses a reply. Returns `None` if `bytes` are not a reply to `question`.
-pub(super) fn read_reply(bytes: &[u8], question: &Message) -> Option<Reply> {
+pub(crate) fn read_reply(bytes: &[u8], question: &Message) -> Option<Reply> {
     let [high, low, flags, ..] = *bytes else { return None };
     if u16::from_be_bytes([high, low]) != question.metadata.id {
         return None;

@@ -5,13 +5,40 @@ use std::io::{self, ErrorKind};
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use resources_model::quantity::counted;
 use socket2::{Domain, Protocol, Socket, Type};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
 
-use super::route::{Route, first_working};
-use super::trace::{Phase, Trace, cause, failed};
+use super::spec::{Port, ProtocolSpec, UrlRest};
+use crate::keys::common::ATTEMPTS;
+use crate::keys::description::{Group, key};
 use crate::outcome::{Cause, CauseKind, Status};
+use crate::probe::client::Client;
+use crate::probe::route::{Route, first_working};
+use crate::probe::trace::{Phase, Trace, cause, failed};
+
+pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
+    label: "Ping",
+    schemes: &[("ping", Port::Unused)],
+    form: "ping://host",
+    example: "router.example.com",
+    summary: "Up while it replies to a ping.",
+    rest: UrlRest::Nothing,
+    groups: &[ATTEMPTS, KEYS],
+    read: |check| {
+        let count = check.keys.read("count", |it| it.number(1..=MAX_PINGS))?;
+        Ok(Box::new(Ping { count: count.unwrap_or(PINGS) }))
+    },
+};
+
+#[rustfmt::skip]
+const KEYS: Group = Group { heading: "Ping", keys: &[
+    key("count", "`3`", "The number of pings in one attempt, up to 20. They are at most 200 ms apart."),
+] };
+
+const PINGS: u8 = 3;
+const MAX_PINGS: u8 = 20;
 
 /// The time between two pings.
 const SPACING: Duration = Duration::from_millis(200);
@@ -27,36 +54,48 @@ const MAX_GROUP: u64 = i32::MAX as u64;
 
 type Token = [u8; 16];
 
-pub(super) async fn attempt(count: u8, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-    let addresses = route.addresses(trace).await?;
-    trace.begin(Phase::Response);
-    trace.timeout_status = Some(failed("no reply"));
-    // Stop shortly before the deadline. At the deadline the attempt is cancelled, and the replies
-    // so far would be lost.
-    let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
-    let first_reply = |address| async move {
-        let mut series = Series::new(address, route.source, count, end)?;
-        series.run(1).await?;
-        if series.round_trips.is_empty() { Err(failed("no reply")) } else { Ok(series) }
-    };
-    trace.outcome.loss = Some(100.0);
-    let first = first_working(&addresses, trace, first_reply).await;
-    if matches!(first, Err(Status::Unknown(_))) {
-        trace.outcome.loss = None;
+#[derive(PartialEq)]
+struct Ping {
+    count: u8,
+}
+
+impl Client for Ping {
+    fn describe(&self) -> Vec<String> {
+        vec![format!("sends {}, expects a reply", counted(&self.count.to_string(), "ping"))]
     }
-    let (address, mut series) = first?;
-    // An error after the first reply only means that pings are lost.
-    series.run(count.into()).await.ok();
-    let (sent, replies) = (series.sent.len(), series.round_trips.len());
-    let lost = sent - replies;
-    trace.outcome.loss = Some(100.0 * lost as f64 / sent as f64);
-    trace.outcome.phases.response =
-        Some(series.round_trips.iter().sum::<Duration>() / replies as u32);
-    trace.step(format!("{} replied to {replies} of {sent} pings", address.ip()));
-    if lost > 0 {
-        Err(Status::Degraded(format!("{lost} of {sent} pings lost").into()))
-    } else {
-        Ok(())
+
+    async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
+        let count = self.count;
+        let addresses = route.addresses(trace).await?;
+        trace.begin(Phase::Response);
+        trace.timeout_status = Some(failed("no reply"));
+        // Stop shortly before the deadline. At the deadline the attempt is cancelled, and the replies
+        // so far would be lost.
+        let end = trace.deadline - (trace.time_left() / 10).min(Duration::from_millis(50));
+        let first_reply = |address| async move {
+            let mut series = Series::new(address, route.source, count, end)?;
+            series.run(1).await?;
+            if series.round_trips.is_empty() { Err(failed("no reply")) } else { Ok(series) }
+        };
+        trace.outcome.loss = Some(100.0);
+        let first = first_working(&addresses, trace, first_reply).await;
+        if matches!(first, Err(Status::Unknown(_))) {
+            trace.outcome.loss = None;
+        }
+        let (address, mut series) = first?;
+        // An error after the first reply only means that pings are lost.
+        series.run(count.into()).await.ok();
+        let (sent, replies) = (series.sent.len(), series.round_trips.len());
+        let lost = sent - replies;
+        trace.outcome.loss = Some(100.0 * lost as f64 / sent as f64);
+        trace.outcome.phases.response =
+            Some(series.round_trips.iter().sum::<Duration>() / replies as u32);
+        trace.step(format!("{} replied to {replies} of {sent} pings", address.ip()));
+        if lost > 0 {
+            Err(Status::Degraded(format!("{lost} of {sent} pings lost").into()))
+        } else {
+            Ok(())
+        }
     }
 }
 
@@ -178,7 +217,7 @@ fn request(is_v6: bool, sequence: u16, token: &Token) -> Vec<u8> {
 
 /// Returns the sequence number if `packet` is a reply to us. A reply is recognised by its payload,
 /// because the kernel replaces the identifier.
-pub(super) fn sequence_of_reply(packet: &[u8], is_v6: bool, token: &Token) -> Option<u16> {
+pub(crate) fn sequence_of_reply(packet: &[u8], is_v6: bool, token: &Token) -> Option<u16> {
     // macOS leaves the IPv4 header in front.
     let skipped = packet.first().filter(|first| !is_v6 && *first >> 4 == 4);
     let packet = packet.get(skipped.map_or(0, |first| usize::from(first & 0xf) * 4)..)?;

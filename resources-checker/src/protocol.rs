@@ -1,0 +1,19 @@
+//! Lists the protocols that a check can speak. Each has one file with its [`ProtocolSpec`], its
+//! keys and its client.
+
+pub(crate) mod dns;
+pub(crate) mod http;
+pub(crate) mod ping;
+pub(crate) mod spec;
+pub(crate) mod tcp;
+
+use self::spec::ProtocolSpec;
+
+/// In the order of the dashboard's form and the reference.
+pub(crate) const PROTOCOLS: &[ProtocolSpec] =
+    &[http::SPEC, tcp::TLS_SPEC, tcp::SPEC, ping::SPEC, dns::SPEC];
+
+/// The form of each protocol's URL, as a list for help texts and errors.
+pub fn url_forms() -> String {
+    PROTOCOLS.iter().map(|it| it.form).collect::<Vec<_>>().join(", ")
+}
