@@ -5,6 +5,7 @@
 
 mod allowed;
 mod catalog;
+mod connection_string;
 mod dashboard;
 mod inherited;
 mod proxy;

@@ -1,6 +1,8 @@
 //! Entry points for the fuzz targets. They may change at any time. Each function panics if a
 //! property does not hold.
 
+use std::time::Duration;
+
 use futures_util::FutureExt as _;
 use hickory_proto::op::{Message, ResponseCode};
 use hyper::header::{HeaderValue, SET_COOKIE};
@@ -16,11 +18,15 @@ use crate::probe::http1::{Body, Head};
 use crate::probe::json::{Condition, Field, document};
 use crate::probe::tls::certificate::Fields;
 use crate::probe::tls::survey;
+use crate::probe::trace::Trace;
 use crate::protocol::dns::{self, Dns, Reply};
 use crate::protocol::http::body::unpack;
 use crate::protocol::http::charset::to_utf8;
 use crate::protocol::http::cookies::Cookies;
+use crate::protocol::mysql::Mysql;
 use crate::protocol::ping::sequence_of_reply;
+use crate::protocol::postgres::Postgres;
+use crate::protocol::redis::Redis;
 use crate::{Check, ChecksFile};
 
 /// Parses `text` as a checks file, and as a URL.
@@ -70,6 +76,29 @@ pub fn any_response(bytes: &[u8]) {
     json(bytes, lease);
     cookies(bytes);
     records(bytes);
+}
+
+/// Plays `bytes` as all that each kind of database sends.
+pub fn database_response(bytes: &[u8]) {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build();
+    let sessions = async {
+        for scheme in ["postgres", "mysql", "redis"] {
+            let probe = Check::from_url(&format!("{scheme}://u:hunter2@h")).expect("a URL").probe;
+            let trace = &mut Trace::new(Duration::from_secs(60), Lease::detached().into());
+            let server = &mut tokio::io::join(bytes, Vec::new());
+            let result = if let Some(postgres) = probe.client_as::<Postgres>() {
+                postgres.session(server, trace).await
+            } else if let Some(mysql) = probe.client_as::<Mysql>() {
+                let Ok(handshake) = mysql.read_greeting(server, trace).await else { continue };
+                mysql.session(server, handshake, None, trace).await
+            } else {
+                probe.client_as::<Redis>().expect("Redis is left").session(server, trace).await
+            };
+            let cause = result.err().map(|it| it.to_string()).unwrap_or_default();
+            assert!(cause.len() < 200 && cause.is_ascii() && !cause.contains("hunter2"), "{cause}");
+        }
+    };
+    runtime.expect("a runtime starts").block_on(sessions);
 }
 
 async fn response(mut bytes: &[u8], lease: &Lease) {

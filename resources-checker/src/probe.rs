@@ -18,6 +18,7 @@ pub(crate) mod tls_error;
 pub(crate) mod trace;
 mod uplink;
 
+use std::any::Any;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
@@ -78,17 +79,28 @@ impl Probe {
 
     async fn call(&self, mut trace: Trace) -> Outcome {
         trace.certificate_days = self.certificate_days;
-        let status =
-            match timeout_at(trace.deadline, self.client.start(&self.route, &mut trace)).await {
-                Ok(result) => result.err().unwrap_or(Status::Passed),
-                Err(_) => trace.timed_out(),
-            };
+        let status = match timeout_at(trace.deadline, self.client.start(&self.route, &mut trace))
+            .await
+        {
+            Ok(Ok(())) => self.warning().map_or(Status::Passed, |it| Status::Degraded(it.into())),
+            Ok(Err(status)) => status,
+            Err(_) => trace.timed_out(),
+        };
         let called = std::mem::take(&mut trace.called);
         uplink::blame_lost_uplink(trace.finish(status), &called)
     }
 
+    /// The client, if it is of the type `T`.
+    pub(crate) fn client_as<T: Any>(&self) -> Option<&T> {
+        <dyn Any>::downcast_ref(&*self.client)
+    }
+
+    pub(crate) fn warning(&self) -> Option<&'static str> {
+        self.client.warning(&self.route)
+    }
+
     pub(crate) fn describe(&self) -> String {
-        let mut parts = self.client.phrases();
+        let mut parts = self.client.describe();
         parts.extend(self.route.address.map(|address| format!("at {address}")));
         parts.extend(self.route.family.map(|family| format!("over {family}")));
         parts.extend(self.route.source.map(|source| format!("from {source}")));

@@ -9,6 +9,7 @@ use toml::{Table, Value};
 
 use super::target::Target;
 use super::{ChecksFile, catalog, proxy};
+use crate::check::Check;
 use crate::keys::description::{Holds, Key};
 
 const CHECK: &str = "check";
@@ -72,9 +73,16 @@ impl Editable for ChecksFile {
         let target = Target::parse(secret).ok().filter(|_| matches!(path, [_, _, "url"]))?;
         Some(match target.has_secret() {
             false => Hint { text: target.shown(), is_masked: false },
-            true if check["secret_path"] == false => target.hint_with_path(),
+            true if check["secret_path"] == false || target.names_database() => {
+                target.hint_with_path()
+            }
             true => Hint { text: target.shown() + "/…", is_masked: true },
         })
+    }
+
+    fn warnings(checks: &Self::Settings) -> Vec<String> {
+        let warning = |check: &Check| Some(format!("{}: {}", check.name, check.probe.warning()?));
+        checks.iter().filter_map(warning).collect()
     }
 
     fn is_address(path: &[&str]) -> bool {

@@ -3,7 +3,7 @@
 use resources_service::editing::Hint;
 use url::{Host, ParseError, Url};
 
-use super::nearest;
+use super::{connection_string, nearest};
 use crate::protocol::spec::{Port, ProtocolSpec, UrlRest, has_credentials_or_query, is_dns_name};
 use crate::protocol::{PROTOCOLS, url_forms};
 
@@ -20,15 +20,19 @@ pub(super) struct Target {
 
 fn find_scheme(word: &str) -> Result<(&'static ProtocolSpec, &'static str, Port), String> {
     let word = word.to_ascii_lowercase();
+    // Connection strings may name a driver, as in `jdbc:mysql://` and `postgresql+asyncpg://`.
+    let word = word.trim_start_matches("jdbc:").split('+').next().unwrap_or_default();
+    let alias = PROTOCOLS.iter().flat_map(ProtocolSpec::aliases).find(|it| it.0 == word);
+    let word = alias.map_or(word, |it| it.1);
     let all = PROTOCOLS.iter().flat_map(|it| it.schemes.iter().map(move |one| (it, one.0, one.1)));
     if let Some(found) = all.clone().find(|(_, scheme, _)| *scheme == word) {
         return Ok(found);
     }
-    let meant = match &*word {
+    let meant = match word {
         "icmp" => Some("ping"),
         "ssl" => Some("tls"),
         "udp" | "ftp" | "ftps" => None,
-        _ => nearest(&word, all.map(|(_, scheme, _)| scheme)),
+        _ => nearest(word, all.map(|(_, scheme, _)| scheme)),
     };
     Err(match meant {
         Some(meant) => format!("the scheme is unknown; did you mean {meant}://?"),
@@ -39,10 +43,10 @@ fn find_scheme(word: &str) -> Result<(&'static ProtocolSpec, &'static str, Port)
 impl Target {
     pub(super) fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
-        let Some((scheme, rest)) = text.split_once("://") else {
+        let Some((written, rest)) = text.split_once("://") else {
             return Err(format!("the URL has no scheme; write {}", url_forms()));
         };
-        let (protocol, scheme, default_port) = find_scheme(scheme)?;
+        let (protocol, scheme, default_port) = find_scheme(written)?;
         let invalid = |error| describe_error(error, scheme, protocol.form);
         // Check two things that the URL parser tolerates: it silently drops line breaks, and if the
         // host is missing it takes the path as the host.
@@ -51,7 +55,12 @@ impl Target {
                 "the URL contains a line break or a control character; remove it".to_owned()
             );
         }
-        let url = if rest.starts_with('/') { Err(ParseError::EmptyHost) } else { Url::parse(text) };
+        let url = match protocol.rest {
+            _ if rest.starts_with('/') => Err(ParseError::EmptyHost),
+            UrlRest::ConnectionString(_) => Url::parse(&connection_string::to_url(scheme, rest)?),
+            _ if written.eq_ignore_ascii_case(scheme) => Url::parse(text),
+            _ => return Err(format!("the scheme is unknown; did you mean {scheme}://?")),
+        };
         let url = url.map_err(invalid)?;
         // Parse the host again, as the URL parser decodes addresses and international names only
         // for HTTP(S).
@@ -91,8 +100,13 @@ impl Target {
     /// Whether the URL has more than the parts in [`shown`](Self::shown).
     pub(super) fn has_secret(&self) -> bool {
         let url = &self.url;
-        matches!(self.protocol.rest, UrlRest::Request)
-            && (url.path() != "/" || url.query().is_some() || url.authority().contains('@'))
+        matches!(self.protocol.rest, UrlRest::Request | UrlRest::ConnectionString(_))
+            && (url.path().len() > 1 || url.query().is_some() || url.authority().contains('@'))
+    }
+
+    /// Whether the path is the name of a database, which is no secret.
+    pub(super) const fn names_database(&self) -> bool {
+        matches!(self.protocol.rest, UrlRest::ConnectionString(_))
     }
 
     /// Like [`shown`](Self::shown), but with the path, and with `…` for credentials and for a

@@ -1,6 +1,7 @@
 //! Defines what the client of a protocol must do.
 
 use std::any::Any;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use futures_util::future::BoxFuture;
 
@@ -13,6 +14,11 @@ pub(crate) trait Client: PartialEq + Send + Sync + 'static {
     /// What the client does and expects, in phrases without secrets.
     fn describe(&self) -> Vec<String>;
 
+    /// Why this check is a bad idea, with the remedy.
+    fn warning(&self, _route: &Route) -> Option<&'static str> {
+        None
+    }
+
     /// Makes one attempt, which is cancelled at the deadline. Connections must go over `route`, which
     /// provides the proxy, the address family and the times of the first phases.
     fn attempt(
@@ -24,7 +30,9 @@ pub(crate) trait Client: PartialEq + Send + Sync + 'static {
 
 /// A [`Client`] of any protocol.
 pub(crate) trait AnyClient: Any + Send + Sync {
-    fn phrases(&self) -> Vec<String>;
+    fn describe(&self) -> Vec<String>;
+
+    fn warning(&self, route: &Route) -> Option<&'static str>;
 
     fn start<'a>(
         &'a self,
@@ -36,8 +44,12 @@ pub(crate) trait AnyClient: Any + Send + Sync {
 }
 
 impl<T: Client> AnyClient for T {
-    fn phrases(&self) -> Vec<String> {
-        self.describe()
+    fn describe(&self) -> Vec<String> {
+        Client::describe(self)
+    }
+
+    fn warning(&self, route: &Route) -> Option<&'static str> {
+        Client::warning(self, route)
     }
 
     fn start<'a>(
@@ -50,5 +62,21 @@ impl<T: Client> AnyClient for T {
 
     fn equals(&self, other: &dyn Any) -> bool {
         other.downcast_ref() == Some(self)
+    }
+}
+
+/// What a client remembers between attempts. It is no setting, so it does not count in comparisons.
+#[derive(Default)]
+pub(crate) struct Remembered<T>(Mutex<T>);
+
+impl<T> Remembered<T> {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, T> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<T> PartialEq for Remembered<T> {
+    fn eq(&self, _: &Self) -> bool {
+        true
     }
 }

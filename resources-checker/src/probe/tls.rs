@@ -8,7 +8,7 @@ mod renegotiation;
 pub(crate) mod survey;
 mod verifier;
 
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 use std::time::{Duration, UNIX_EPOCH};
 
 use resources_service::trust::Trust;
@@ -103,17 +103,43 @@ impl Tls {
         trace: &mut Trace,
     ) -> Result<TlsStream<TcpStream>, Status> {
         let stream = starttls::connect(route, starttls, trace).await?;
-        let name = match (&self.server_name, &route.host) {
+        let name = self.name(route)?;
+        let handshake = Handshake { tls: self, route, starttls, protocol, name };
+        // Box the handshake's large future, so that its memory is allocated only during the
+        // handshake.
+        Box::pin(handshake.run(stream, trace)).await
+    }
+
+    /// Performs the handshake within a protocol's own dialogue, and opens no further connection. The
+    /// handshake is completed even with an invalid certificate, so that the dialogue can end properly.
+    /// The second value is the result of the verification: after an error, no secret may be sent.
+    pub(crate) async fn upgrade(
+        &self,
+        stream: TcpStream,
+        route: &Route,
+        trace: &mut Trace,
+    ) -> Result<(TlsStream<TcpStream>, Result<(), Status>), Status> {
+        let name = self.name(route)?;
+        let handshake = Handshake { tls: self, route, starttls: None, protocol: None, name };
+        let deferred_error = Some(OnceLock::new());
+        let verifier =
+            Arc::new(RecordingVerifier { deferred_error, ..handshake.verifier(!self.verify) });
+        trace.begin(Phase::Tls);
+        let stream = Box::pin(handshake.connect(stream, &verifier, trace)).await;
+        let stream = stream.map_err(|error| cause::handshake_status(&error, &verifier, trace))?;
+        trace.end();
+        let error = verifier.deferred_error.as_ref().and_then(OnceLock::get);
+        Ok((stream, error.map_or(Ok(()), |error| Err(cause::tls_status(error, &verifier, trace)))))
+    }
+
+    fn name(&self, route: &Route) -> Result<ServerName<'static>, Status> {
+        Ok(match (&self.server_name, &route.host) {
             (Some(name), _) => name.clone(),
             (None, Host::Ipv4(address)) => (*address).into(),
             (None, Host::Ipv6(address)) => (*address).into(),
             (None, Host::Domain(name)) => ServerName::try_from(name.clone())
                 .map_err(|_| unknown("the host is not a valid name for TLS; set `server_name`"))?,
-        };
-        let handshake = Handshake { tls: self, route, starttls, protocol, name };
-        // Box the handshake's large future, so that its memory is allocated only during the
-        // handshake.
-        Box::pin(handshake.run(stream, trace)).await
+        })
     }
 }
 
@@ -138,7 +164,7 @@ impl Handshake<'_> {
         trace.begin(Phase::Tls);
         let mut rejection = None;
         loop {
-            let verifier = self.verifier(rejection.is_some());
+            let verifier = Arc::new(self.verifier(rejection.is_some()));
             let error = match (self.connect(stream, &verifier, trace).await, &rejection) {
                 // The retry succeeded although the checker cannot verify rare schemes, so the
                 // server did not need one. The first rejection was therefore the server's fault.
@@ -166,14 +192,14 @@ impl Handshake<'_> {
         }
     }
 
-    fn verifier(&self, offers_rare_schemes: bool) -> Arc<RecordingVerifier> {
-        Arc::new(RecordingVerifier {
+    fn verifier(&self, offers_rare_schemes: bool) -> RecordingVerifier {
+        RecordingVerifier {
             authority: self.tls.authority.clone(),
             verifies: self.tls.verify,
             identity: self.tls.identity.as_ref().map(|it| Arc::clone(&it.0)),
             offers_rare_schemes,
             ..RecordingVerifier::default()
-        })
+        }
     }
 
     async fn connect(

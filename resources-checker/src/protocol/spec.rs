@@ -45,6 +45,9 @@ pub(crate) enum UrlRest {
     Nothing,
     /// Credentials, a path and a query, all of which may be secret.
     Request,
+    /// The same in a database's connection string, which need not be a valid URL. The value has
+    /// further schemes of such strings, each with the scheme that it stands for.
+    ConnectionString(&'static [(&'static str, &'static str)]),
     /// A path that is not secret. The function validates the URL, and returns the path to show.
     Name(fn(&Url) -> Result<String, String>),
 }
@@ -61,6 +64,10 @@ pub(crate) type ClientResult = Result<Box<dyn AnyClient>, SpannedError>;
 impl ProtocolSpec {
     pub(crate) fn keys(&self) -> impl Iterator<Item = &'static Key> + use<> {
         ALWAYS.keys.iter().chain(self.groups.iter().flat_map(|group| group.keys))
+    }
+
+    pub(crate) const fn aliases(&self) -> &'static [(&'static str, &'static str)] {
+        if let UrlRest::ConnectionString(aliases) = self.rest { aliases } else { &[] }
     }
 
     pub(crate) fn takes(&self, key: &str) -> bool {

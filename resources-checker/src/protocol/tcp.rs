@@ -34,7 +34,7 @@ pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
     schemes: &[("tcp", Port::Required)],
     form: "tcp://host:port",
     example: "nas.example.com:445",
-    summary: "Up while the port accepts a connection.",
+    summary: "Up while the port accepts a connection. Databases have their own types.",
     rest: UrlRest::Nothing,
     groups: &[ATTEMPTS, PROXY, KEYWORDS, SEND],
     read,
@@ -52,7 +52,7 @@ pub(super) const TLS_SPEC: ProtocolSpec = ProtocolSpec {
 
 #[rustfmt::skip]
 const SEND: Group = Group { heading: "Keywords in the response", keys: &[
-    key("send", "", "For TCP and TLS only: text to send first, with its line ending, such as `\"PING\\r\\n\"`.")
+    key("send", "", "For TCP and TLS only: text to send first, with its line ending, such as `\"NOOP\\r\\n\"`.")
         .holds(Holds::Secret)
         .field(REQUEST, ["escaped", "Text to send first", "Write a line break as \\r\\n."]),
 ] };
@@ -94,6 +94,12 @@ impl Client for Stream {
         parts.extend(self.content.describe());
         parts.extend(self.send.as_ref().map(|text| format!("sends {} bytes", text.len())));
         parts
+    }
+
+    fn warning(&self, route: &Route) -> Option<&'static str> {
+        (route.port == super::mysql::PORT).then_some(
+            "MySQL and MariaDB block an address after 100 such checks; use mysql:// for this port",
+        )
     }
 
     async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {

@@ -85,7 +85,8 @@ fn generated_form_is_current() {
     };
     write("static/src/lib/checks/keys.json", descriptions().into_iter().map(key).collect());
     let protocol = |it: &ProtocolSpec| {
-        let schemes: Vec<_> = it.schemes.iter().map(|it| it.0).collect();
+        let schemes: Vec<_> =
+            it.schemes.iter().map(|it| it.0).chain(it.aliases().iter().map(|it| it.0)).collect();
         json!({
             "kind": schemes[0], "schemes": schemes, "scheme": usual_scheme(it), "label": it.label,
             "example": it.example, "hint": it.summary,

@@ -38,7 +38,7 @@ fn each_operator_passes_or_names_its_flaw() {
         let text =
             format!("[check.a]\nurl = 'http://h'\njson = [{{ path = '{path}', {operators} }}]");
         let checks = ChecksFile.parse("checks.toml", &text).unwrap();
-        let http: &Http = <dyn std::any::Any>::downcast_ref(&*checks[0].probe.client).unwrap();
+        let http: &Http = checks[0].probe.client_as().unwrap();
         let cause = http.content.mismatch(BODY.as_bytes(), false, &Lease::detached());
         let cause = cause.unwrap().map(|it| it.cause);
         let expected = (!flaw.is_empty()).then(|| format!("JSON field {path} {flaw}"));

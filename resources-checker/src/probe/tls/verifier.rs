@@ -40,11 +40,19 @@ pub(super) struct RecordingVerifier {
     /// Whether `RARE_SCHEMES` are offered too. That is done only in a retry, because a server might
     /// prefer a rare scheme to one that we can verify.
     pub(super) offers_rare_schemes: bool,
+    /// If set, the handshake continues after a failed verification, whose error is stored here.
+    pub(super) deferred_error: Option<OnceLock<Error>>,
     pub(super) seen: OnceLock<Seen>,
     pub(super) was_asked_for_identity: AtomicBool,
 }
 
 impl RecordingVerifier {
+    fn reject(&self, error: impl Into<Error>) -> Result<(), Error> {
+        let Some(deferred) = &self.deferred_error else { return Err(error.into()) };
+        deferred.get_or_init(|| error.into());
+        Ok(())
+    }
+
     fn verify_signature(
         &self,
         certificate: &CertificateDer<'_>,
@@ -56,15 +64,15 @@ impl RecordingVerifier {
         if self.verifies {
             let leaf = Fields::parse(certificate).ok_or(CertificateError::BadEncoding)?;
             if !leaf.has_supported_key() {
-                return Err(Error::General(KEY_TYPE.to_owned()));
+                self.reject(Error::General(KEY_TYPE.to_owned()))?;
             }
             if RARE_SCHEMES.contains(&scheme.into()) {
-                return Err(Error::General(
+                self.reject(Error::General(
                     "handshakes that are signed with SHA-1 or SHA-512".to_owned(),
-                ));
+                ))?;
             }
             if !is_valid(&leaf) {
-                return Err(CertificateError::ApplicationVerificationFailure.into());
+                self.reject(CertificateError::ApplicationVerificationFailure)?;
             }
         }
         Ok(HandshakeSignatureValid::assertion())
@@ -109,7 +117,7 @@ impl ServerCertVerifier for RecordingVerifier {
             has_intermediates: !intermediates.is_empty(),
             lacks_authorities,
         });
-        result.map(|()| ServerCertVerified::assertion())
+        result.or_else(|error| self.reject(error)).map(|()| ServerCertVerified::assertion())
     }
 
     // The next two functions extract the key from the certificate themselves, because rustls cannot

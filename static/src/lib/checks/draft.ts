@@ -10,7 +10,7 @@ import {
 import { conditionsOf, jsonOf, type JsonCondition } from './conditions';
 import { FIELDS, fits, protocolOf, PROTOCOLS, type CheckKind, type FormField } from './fields';
 
-const SCHEME = /^\s*([a-z][a-z0-9+]*):\/\//i;
+const SCHEME = /^\s*(?:jdbc:)?([a-z][a-z0-9]*)(?:\+\w+)?:\/\//i;
 const MAX_NAME_LENGTH = 64;
 
 export interface CheckDraft {
@@ -69,7 +69,7 @@ export function nameFor(url: string, taken: readonly string[], title = ''): stri
   const [server = '', path = ''] = withoutScheme(url).split(/[/?#\\]/);
   // Keep credentials out of the name. If the password contains a slash, `server` holds a part of
   // the credentials instead of the host, and must not be used.
-  const host = url.includes('@') && !server.includes('@') ? '' : server.replace(/.*@/, '');
+  const host = withoutScheme(url).includes('@', server.length) ? '' : server.replace(/.*@/, '');
   const target = kindOf(url) === 'dns' && path !== '' ? path : host;
   const base = slugOf(title) || slugOf(target) || 'check';
   const lower = new Set(taken.map((name) => name.toLowerCase()));

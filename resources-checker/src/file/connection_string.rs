@@ -1,0 +1,45 @@
+//! Turns a database's connection string into a valid URL. People paste passwords into such strings
+//! without %-encoding them, and a URL parser would take a part of the password for the host.
+
+use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, percent_encode};
+
+const MAX_BYTES: usize = 8 << 10;
+
+/// `rest` is the text after `://`. Errors never quote it.
+pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
+    if rest.len() > MAX_BYTES {
+        return Err("the connection string is longer than 8 KiB; remove what is not a part of it");
+    }
+    let is_query = |at: &usize| rest[at + 1..].split_once('=').is_some_and(|it| is_word(it.0));
+    let query_at = rest.match_indices('?').map(|(at, _)| at).find(is_query);
+    let (address, query) = query_at.map_or((rest, ""), |at| (&rest[..at], &rest[at + 1..]));
+    let (credentials, server) = address.rsplit_once('@').unwrap_or(("", address));
+    if server.contains(['=', ';', ',', '(', '#']) {
+        return Err("this form of connection string is not supported; write one host, as in \
+                    user:password@host:port/database");
+    }
+    let credentials: Vec<_> = credentials.splitn(2, ':').map(encoded).collect();
+    let mut url = format!("{scheme}://{}@{server}", credentials.join(":"));
+    for (index, parameter) in query.split('&').filter(|it| !it.is_empty()).enumerate() {
+        let is_clear = |(name, value): &(&str, &str)| {
+            is_word(name) && (matches!(*name, "user" | "password") || !value.contains('@'))
+        };
+        let (name, value) = parameter.split_once('=').filter(is_clear).ok_or(
+            "it is unclear where the password ends; %-encode it, or enter it as `password`",
+        )?;
+        url += &format!("{}{name}={}", if index == 0 { '?' } else { '&' }, encoded(value));
+    }
+    Ok(url)
+}
+
+fn is_word(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|it| it.is_ascii_alphanumeric() || b"_-.".contains(&it))
+}
+
+/// Encodes `text` once. It counts as encoded already if it decodes without an error.
+fn encoded(text: &str) -> String {
+    let is_escape = |after: &str| after.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
+    let decoded = percent_decode_str(text).decode_utf8().ok();
+    let decoded = decoded.filter(|_| text.split('%').skip(1).all(is_escape));
+    percent_encode(decoded.as_deref().unwrap_or(text).as_bytes(), NON_ALPHANUMERIC).to_string()
+}

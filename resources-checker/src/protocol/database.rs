@@ -1,0 +1,219 @@
+//! Has what the checks of databases share: the login and TLS settings from a connection string, and
+//! the way in which a session ends.
+//!
+//! A server that refuses a login still takes clients. So a check without a login passes then, and a
+//! check with a login is unknown.
+
+use std::time::Duration;
+
+use percent_encoding::percent_decode_str;
+use resources_service::settings_file::SpannedError;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::time::timeout;
+
+use super::spec::Definition;
+use crate::keys::Value;
+use crate::keys::description::{Group, Holds, REQUEST, key};
+use crate::outcome::Status;
+use crate::probe::connection::Connection;
+use crate::probe::tls::Tls;
+use crate::probe::tls_error::connection_status;
+use crate::probe::trace::{Trace, failed, unknown};
+
+#[rustfmt::skip]
+pub(super) const LOGIN: Group = Group { heading: "Databases", keys: &[
+    key("user", "", "The user to sign in as, if the `url` has none.")
+        .field(REQUEST, ["text", "Username", ""]),
+    key("password", "", "The password, if the `url` has none. It needs no %-encoding.")
+        .holds(Holds::Secret).field(REQUEST, ["password", "Password", ""]),
+] };
+
+/// The form has no field for this key, as its default depends on the URL.
+#[rustfmt::skip]
+pub(super) const VERIFY_BY_MODE: Group = Group { heading: "Databases", keys: &[
+    key("verify", "as the `url` says", "For PostgreSQL and MySQL: `true` requires TLS with a valid certificate, as a check's own `authority` does. `false` accepts any certificate.")
+        .address(),
+] };
+
+/// The name under which a check without a login appears in the server's log.
+pub(super) const CLIENT_NAME: &str = "resources-checker";
+
+pub(super) const OUT_OF_CONNECTIONS: &str = "the server is out of connections";
+pub(super) const NO_TLS: &str = "the server does not offer TLS";
+pub(super) const WRONG_PASSWORD: &str = "the user or password is wrong";
+pub(super) const WRONG_DATABASE: &str = "the database does not exist, or the user may not use it";
+
+/// The size limit of a message from the server.
+pub(super) const MAX_MESSAGE_BYTES: usize = 16 << 10;
+
+/// How long to wait for the server to close the connection.
+const CLOSING_TIME: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum TlsMode {
+    Off,
+    IfOffered,
+    Required,
+    Verified,
+}
+
+#[derive(PartialEq)]
+pub(super) struct Database {
+    /// These three are empty if they are not set.
+    pub(super) user: String,
+    pub(super) password: String,
+    pub(super) name: String,
+    pub(super) mode: TlsMode,
+    pub(super) tls: Tls,
+}
+
+impl Database {
+    /// `default_mode` applies if the URL has no parameter for TLS.
+    pub(super) fn read(check: Definition<'_>, default_mode: TlsMode) -> Result<Self, SpannedError> {
+        let Definition { url, keys, mut tls, .. } = check;
+        let parts =
+            [url.username(), url.password().unwrap_or_default(), url.path().trim_matches('/')];
+        let [mut user, mut password, mut name] =
+            parts.map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned());
+        let mut mode = None;
+        for (parameter, value) in url.query_pairs() {
+            match &*parameter {
+                "user" => user = value.into(),
+                "password" => password = value.into(),
+                "dbname" | "database" => name = value.into(),
+                _ => {
+                    mode =
+                        mode.max(tls_mode(&parameter, &value).map_err(|it| keys.error("url", it))?);
+                }
+            }
+        }
+        for (key, value, written) in [
+            ("user", &mut user, keys.read("user", |it| it.text().map(str::to_owned))?),
+            ("password", &mut password, keys.read("password", Value::secret)?),
+        ] {
+            if written.is_some() && !value.is_empty() {
+                return Err(keys.error(key, format!("the URL already has a {key}; remove one")));
+            }
+            value.extend(written);
+        }
+        if [&user, &password, &name].iter().any(|it| it.contains('\0')) {
+            return Err(keys.error("url", "the login contains a NUL character; remove it"));
+        }
+        let mode = mode.unwrap_or(default_mode);
+        let verify = keys.read("verify", Value::switch)?.or(keys.has("authority").then_some(true));
+        let mode = match verify {
+            Some(true) if mode != TlsMode::Off => TlsMode::Verified,
+            Some(false) => mode.min(TlsMode::Required),
+            _ => mode,
+        };
+        tls.verify = mode == TlsMode::Verified;
+        Ok(Self { user, password, name, mode, tls })
+    }
+
+    pub(super) const fn has_login(&self) -> bool {
+        !self.user.is_empty() || !self.password.is_empty()
+    }
+
+    pub(super) fn user_or_default(&self) -> &str {
+        if self.user.is_empty() { CLIENT_NAME } else { &self.user }
+    }
+
+    /// `request` is what the check sends once it has signed in.
+    pub(super) fn describe(&self, request: &str) -> Vec<String> {
+        let action = match self.has_login() {
+            true => format!("signs in and sends {request}"),
+            false => "expects that the server takes clients, without signing in".to_owned(),
+        };
+        let tls = match self.mode {
+            TlsMode::Off => "without TLS".to_owned(),
+            TlsMode::IfOffered => "with TLS if it is offered".to_owned(),
+            _ => format!("with TLS and {}", self.tls.describe()),
+        };
+        vec![action, tls]
+    }
+
+    /// The result of the check if the server refuses the login for this `reason`.
+    pub(super) fn refusal(&self, reason: &str) -> Result<(), Status> {
+        if self.has_login() {
+            return Err(unknown(format!(
+                "the server is running, but the check cannot sign in: {reason}"
+            )));
+        }
+        Ok(())
+    }
+}
+
+/// The mode that a parameter of libpq, MySQL, JDBC, Prisma or a Redis client asks for. Parameters
+/// that concern neither the address nor TLS only tune a driver, and are ignored.
+fn tls_mode(parameter: &str, value: &str) -> Result<Option<TlsMode>, &'static str> {
+    let [parameter, value] =
+        [parameter, value].map(|it| it.to_lowercase().replace(['-', '_', ' '], ""));
+    Ok(Some(match (&*parameter, &*value) {
+        ("sslmode" | "ssl" | "tls" | "usessl" | "requiressl", value) => match value {
+            "disable" | "disabled" | "false" | "0" => TlsMode::Off,
+            "allow" | "prefer" | "preferred" => TlsMode::IfOffered,
+            "true" | "1" if matches!(&*parameter, "ssl" | "tls") => TlsMode::Verified,
+            "require" | "required" | "true" | "1" | "noverify" | "skipverify" => TlsMode::Required,
+            "verifyca" | "verifyfull" | "verifyidentity" => TlsMode::Verified,
+            r#"{"rejectunauthorized":false}"# => TlsMode::Required,
+            r#"{"rejectunauthorized":true}"# => TlsMode::Verified,
+            _ => {
+                return Err(
+                    "the TLS mode is unknown; write sslmode=disable, require or verify-full",
+                );
+            }
+        },
+        ("sslrootcert", "system")
+        | ("sslaccept", "strict")
+        | ("verifyservercertificate", "true")
+        | ("sslcertreqs", "required" | "certrequired") => TlsMode::Verified,
+        ("sslaccept", "acceptinvalidcerts") | ("sslcertreqs", "none" | "certnone") => {
+            TlsMode::Required
+        }
+        ("host" | "hostaddr" | "port" | "socket" | "unixsocket", _) => {
+            return Err(
+                "a parameter names the server; write its host and port before the database",
+            );
+        }
+        _ if parameter.starts_with("ssl") || parameter.starts_with("tls") => {
+            return Err(
+                "a parameter for TLS is not supported; keep only sslmode, and name files with \
+                        `authority`, `client_certificate` and `client_key`",
+            );
+        }
+        _ => return Ok(None),
+    }))
+}
+
+pub(super) async fn send(to: &mut dyn Connection, bytes: &[u8]) -> Result<(), Status> {
+    to.write_all(bytes).await.map_err(|error| connection_status(&error))?;
+    to.flush().await.map_err(|error| connection_status(&error))
+}
+
+/// Reads without a buffer, so that no plain text is left over when TLS begins.
+pub(super) async fn receive(from: &mut dyn Connection, into: &mut [u8]) -> Result<(), Status> {
+    from.read_exact(into).await.map(drop).map_err(|error| connection_status(&error))
+}
+
+pub(super) fn other_protocol(expected: &str) -> Status {
+    failed(format!("the port does not speak the {expected} protocol"))
+}
+
+/// Sends `goodbye`, and waits until the server has closed the connection. Closing it with unread
+/// data would reset it, which servers log as an error.
+pub(super) async fn close(connection: &mut dyn Connection, goodbye: &[u8], trace: &Trace) {
+    let closing = async {
+        connection.write_all(goodbye).await?;
+        if goodbye.is_empty() {
+            connection.shutdown().await?;
+        } else {
+            connection.flush().await?;
+        }
+        tokio::io::copy(&mut connection.take(MAX_MESSAGE_BYTES as u64), &mut tokio::io::sink())
+            .await
+    };
+    timeout(CLOSING_TIME.min(trace.time_left() / 2), closing).await.ok();
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,91 @@
+//! Tests connection strings and damaged responses. `scripts/testing/test_databases.py` has the tests
+//! with real servers.
+
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+use resources_service::editing::Editable as _;
+
+use crate::{Check, ChecksFile};
+
+fn read(url: &str, keys: &str) -> Result<Check, String> {
+    let checks = ChecksFile::parse_checks("c.toml", &format!("[check.a]\nurl = '{url}'\n{keys}"));
+    checks.map(|mut it| it.remove(0)).map_err(|error| error.reason())
+}
+
+#[test]
+fn a_pasted_connection_string_means_the_same_as_its_keys() {
+    for (pasted, url, keys) in [
+        ("postgresql+psycopg2://u:p%40s%25@h:5432/d", "postgres://u@h/d", "password = 'p@s%'"),
+        ("postgres://u@x:1%/#?@:%41@h", "postgres://h", "user = 'u@x'\npassword = '1%/#?@:%41'"),
+        ("jdbc:postgresql://h/d?user=u&password=a@+#", "postgres://u@h/d", "password = 'a@+#'"),
+        ("postgres://h?sslmode=verify-full&schema=x", "postgres://h", "verify = true"),
+        ("mariadb://u:@h?ssl-mode=REQUIRED", "mysql://u@h?tls=true", "verify = false"),
+        ("valkey://secret@h", "redis://h", "password = 'secret'"),
+        ("rediss://:p@h?ssl_cert_reqs=none", "rediss://h", "password = 'p'\nverify = false"),
+    ] {
+        assert_eq!(read(pasted, "").unwrap(), read(url, keys).unwrap(), "{pasted}");
+        assert_ne!(read(pasted, ""), read(url, ""), "{pasted}");
+    }
+}
+
+#[test]
+fn an_unclear_connection_string_is_refused_without_being_quoted() {
+    for (url, words) in [
+        ("postgres://u:12?hidden=x@h", "where the password ends"),
+        ("postgres://u:hidden@a,b/d", "write one host"),
+        ("mysql://u:hidden@tcp(h:3306)/d", "write one host"),
+        ("postgres://h?sslrootcert=/hidden", "name files with `authority`"),
+        ("postgres://h?sslmode=hidden", "the TLS mode is unknown"),
+        ("postgres://h?host=hidden", "names the server"),
+        ("mysql://hidden%00@h", "NUL"),
+        (&format!("redis://:{}@h", "hidden?".repeat(120_000)), "longer than 8 KiB"),
+    ] {
+        let error = Check::from_url(url).unwrap_err();
+        assert!(error.contains(words) && !error.contains("hidden"), "{error}");
+    }
+}
+
+#[test]
+fn only_a_bare_check_of_the_mysql_port_has_a_warning() {
+    let checks = ["tcp://h:3306", "tcp://h:3307", "mysql://h:3306"].map(|it| read(it, "").unwrap());
+    assert_eq!(checks.map(|check| ChecksFile::warnings(&vec![check]).len()), [1, 0, 0]);
+}
+
+fn responses() -> Vec<Vec<u8>> {
+    let greeting = [&b"\x45\0\0\0\x0a9\0"[..], &[7; 44], b"caching_sha2_password\0"].concat();
+    vec![
+        b"R\0\0\0\x0c\0\0\0\x05saltR\0\0\0\x08\0\0\0\0Z\0\0\0\x05IE\0\0\0\x0bC57P03\0".to_vec(),
+        b"R\0\0\0\x08\0\0\0\x0aR\0\0\0\x12\0\0\0\x0br=a,s=,i=1R\0\0\0\x08\0\0\0\x0c".to_vec(),
+        [&greeting[..], b"\x02\0\0\x02\x01\x04\x02\0\0\x04\x01k\x01\0\0\x06\0\x01\0\0\x01\0"]
+            .concat(),
+        [&greeting[..], b"\x04\0\0\x02\xfea\0n\x03\0\0\x04\xff\x15\x04"].concat(),
+        b"-LOADING data\r\n".to_vec(),
+    ]
+}
+
+proptest! {
+    #![proptest_config(Config { cases: 300, rng_seed: RngSeed::Fixed(1), ..Config::default() })]
+
+    #[test]
+    fn a_password_is_read_whole_or_refused_and_never_shown(password in "[0-9@:/?#=&;éx]{0,6}%?xyz") {
+        let url = format!("mysql://u:{password}@h/d");
+        crate::fuzz::file(&url);
+        let hint = ChecksFile::hint(&["check", "a", "url"], &url, &serde_json::Value::Null);
+        prop_assert!(hint.is_none_or(|it| it.text == "mysql://…@h/d"));
+        match read(&url, "") {
+            Err(error) => prop_assert!(password.contains('?') && !error.contains("xyz")),
+            check => prop_assert_eq!(check, read("mysql://u@h/d", &format!("password = '{password}'"))),
+        }
+    }
+
+    #[test]
+    fn a_damaged_response_breaks_no_client(
+        mut bytes in prop::sample::select(responses()),
+        changes in prop::collection::vec(any::<(prop::sample::Index, u8)>(), 0..3),
+    ) {
+        for (at, byte) in changes {
+            *at.get_mut(&mut bytes) = byte;
+        }
+        crate::fuzz::database_response(&bytes);
+    }
+}
