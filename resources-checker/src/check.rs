@@ -11,6 +11,7 @@ use resources_model::contract::DisplayName;
 use crate::outcome::{Cause, CauseKind, Outcome, Status};
 use crate::probe::Probe;
 use crate::probe::budget::BUDGET;
+use crate::protocol::domain::Domain;
 
 /// One check from the checks file. Two checks are equal if their settings, including the contents
 /// of the files that they name, are equal.
@@ -68,6 +69,11 @@ impl Check {
             Status::Failed(_) | Status::Unknown(_) => return,
         };
         outcome.status = Status::Degraded(Cause::new(CauseKind::Slow, text));
+    }
+
+    /// The client of a domain check.
+    pub(crate) fn domain(&self) -> Option<&Domain> {
+        self.probe.client_as()
     }
 
     /// The remaining lifetime of the certificate in `outcome` at `now_ms`.

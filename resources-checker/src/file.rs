@@ -31,6 +31,7 @@ use crate::check::Check;
 use crate::keys::{self, Keys, Value, certificates};
 use crate::probe::Probe;
 use crate::probe::budget::Turn;
+use crate::protocol::domain;
 use crate::protocol::spec::Definition;
 
 const EVERY: Duration = Duration::from_secs(30);
@@ -91,7 +92,7 @@ impl Check {
         let name = name.replace(|c| !is_in_name(c), "_").chars().take(MAX_NAME_CHARS).collect();
         let no_keys = DeTable::new();
         let keys = Keys::new(&no_keys, 0, Path::new(""));
-        build(name, target, &keys, &Inherited::default(), &mut CaFiles::default())
+        build(name, target, &keys, (&keys, &Inherited::default()), &mut CaFiles::default())
             .map_err(|error| error.reason)
     }
 }
@@ -99,13 +100,14 @@ impl Check {
 fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
     let whole = DeTable::parse(text).map_err(with_remedy)?;
     let (mut inherited, mut authorities) = (Inherited::default(), CaFiles::default());
-    let mut tables = Vec::new();
+    let (mut tables, no_keys) = (Vec::new(), DeTable::new());
+    let mut defaults = Keys::new(&no_keys, 0, dir);
     for (key, value) in keys::in_order(whole.get_ref()) {
         match (&**key.get_ref(), value.get_ref()) {
             ("default", DeValue::Table(table)) => {
-                let keys = Keys::new(table, key.span().start, dir);
-                keys.allow_in_default()?;
-                inherited = Inherited::default().with(&keys, &mut authorities)?;
+                defaults = Keys::new(table, key.span().start, dir);
+                defaults.allow_in_default()?;
+                inherited = Inherited::default().with(&defaults, &mut authorities)?;
             }
             ("check", DeValue::Table(table)) => tables = keys::in_order(table),
             (name, value) => return Err(SpannedError::of(key, misplaced(name, value))),
@@ -139,7 +141,13 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
             let reason = format!("more than {max} checks; move some to another host");
             return Err(SpannedError::of(key, reason));
         }
-        checks.push(build(name.to_owned(), target, &keys, &inherited, &mut authorities)?);
+        checks.push(build(
+            name.to_owned(),
+            target,
+            &keys,
+            (&defaults, &inherited),
+            &mut authorities,
+        )?);
     }
     checks.sort_by(|a, b| a.name.cmp(&b.name));
     Ok(checks)
@@ -149,11 +157,11 @@ fn build(
     name: String,
     target: Target,
     keys: &Keys<'_>,
-    defaults: &Inherited,
+    (defaults, inherited): (&Keys<'_>, &Inherited),
     authorities: &mut CaFiles,
 ) -> Result<Check, SpannedError> {
     keys.allow_for(&target)?;
-    let settings = defaults.with(keys, authorities)?;
+    let settings = inherited.with(keys, authorities)?;
     let every = settings.every.unwrap_or(EVERY);
     let (timeout, slow) = (settings.timeout.unwrap_or(TIMEOUT.min(every)), settings.slow.flatten());
     if keys.has("slow") && slow >= Some(timeout) {
@@ -166,9 +174,9 @@ fn build(
     }
     let (route, shown) = (inherited::route(&target, keys, &settings)?, target.shown());
     let tls = certificates::read(keys, settings.authority)?;
-    let client = (target.protocol.read)(Definition { url: target.url, keys, tls })?;
+    let client = (target.protocol.read)(Definition { url: target.url, keys, defaults, tls })?;
     let certificate_days = settings.certificate_days.flatten();
-    Ok(Check {
+    let mut check = Check {
         name: name.into(),
         display_name: keys.read("display_name", Value::display_name)?,
         group: keys.read("group", Value::display_name)?,
@@ -179,7 +187,11 @@ fn build(
         failures: settings.failures.unwrap_or(1),
         retry: settings.retry.unwrap_or(Some(RETRY.min(every))),
         probe: Arc::new(Probe { route, client, certificate_days, turn: Turn::default() }),
-    })
+    };
+    if check.domain().is_some() {
+        (check.every, check.timeout, check.failures) = (domain::EVERY, domain::TIMEOUT, 1);
+    }
+    Ok(check)
 }
 
 const fn is_in_name(character: char) -> bool {

@@ -20,6 +20,7 @@ use crate::probe::tls::certificate::Fields;
 use crate::probe::tls::survey;
 use crate::probe::trace::Trace;
 use crate::protocol::dns::{self, Dns, Reply};
+use crate::protocol::domain::rdap;
 use crate::protocol::http::body::unpack;
 use crate::protocol::http::charset::to_utf8;
 use crate::protocol::http::cookies::Cookies;
@@ -76,6 +77,13 @@ pub fn any_response(bytes: &[u8]) {
     json(bytes, lease);
     cookies(bytes);
     records(bytes);
+    if let Ok(ms) = rdap::expiry_in(bytes) {
+        let time = humantime::format_rfc3339(std::time::UNIX_EPOCH + Duration::from_millis(ms));
+        assert_eq!(time.to_string().len(), 20);
+    }
+    let url =
+        serde_json::from_slice::<rdap::ServerList>(bytes).ok().and_then(|it| it.url_for("a.test"));
+    assert!(url.is_none_or(|url| url.has_host()));
 }
 
 /// Plays `bytes` as all that each kind of database sends.

@@ -132,13 +132,14 @@ impl<'a> Value<'a> {
         DisplayName::new(self.text()?).map_err(|error| error.to_string())
     }
 
-    /// A string, number or boolean as text, so that quotes are optional. Empty for a list or a
-    /// table.
+    /// A string, number, date or boolean as text, so that quotes are optional. Empty for a list or
+    /// a table.
     pub(crate) fn word(self) -> String {
         match self.toml() {
             DeValue::String(text) => text.trim().to_owned(),
             DeValue::Integer(number) => i64::from_str_radix(number.as_str(), number.radix())
                 .map_or_else(|_| number.as_str().to_owned(), |number| number.to_string()),
+            DeValue::Datetime(date) => date.to_string(),
             DeValue::Float(number) => number.as_str().to_owned(),
             DeValue::Boolean(switch) => switch.to_string(),
             _ => String::new(),

@@ -29,9 +29,11 @@ pub(crate) fn outline() -> List {
 /// Builds the item for `check`. The times in `confirmed` are on the schedule's monotonic clock.
 /// `start_ms` is the Unix time at which that clock showed zero, and so converts them to Unix time.
 pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64) -> Item {
-    let mut item = Item::new(&check.name)
-        .with_fact(checks::TARGET, &check.target)
-        .with_fact(checks::EVERY_MS, &check.every.as_millis().to_string());
+    let item = Item::new(&check.name).with_fact(checks::TARGET, &check.target);
+    let mut item = match check.domain() {
+        Some(domain) => item.with_fact(checks::DOMAIN_DAYS, &domain.renew_days.to_string()),
+        None => item.with_fact(checks::EVERY_MS, &check.every.as_millis().to_string()),
+    };
     for (fact, text) in [(checks::DISPLAY_NAME, &check.display_name), (checks::GROUP, &check.group)]
     {
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
@@ -63,6 +65,9 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
     if let Some(days) = check.expiry(outcome, start_ms + read_ms).and_then(|it| it.renew_days) {
         item = item.with_fact(checks::RENEW_DAYS, &days.to_string());
     }
+    if let Some(expires_ms) = outcome.expires_ms {
+        item = item.with_fact(checks::EXPIRES_MS, &expires_ms.to_string());
+    }
     (item.since_ms, item.read_ms) = (Some(start_ms + since_ms), Some(start_ms + read_ms));
     item.values = Number::ALL.map(|number| outcome.number(number, start_ms + read_ms)).into();
     while item.values.pop_if(|value| value.is_none()).is_some() {}
@@ -91,7 +96,7 @@ pub(crate) fn encode(
         },
         |item| item.facts.retain(|fact, _| decides_alerts(fact)),
         |item| item.text = item.text.take().map(|it| it.chars().take(SHORT_TEXT).collect()),
-        |item| item.facts.clear(),
+        |item| item.facts.retain(|fact, _| is_about_domain(fact)),
     ];
     let outline = serde_json::to_string(outline)?;
     let items_at = outline.find(ITEMS).expect("a list always has this field") + ITEMS.len();
@@ -114,6 +119,11 @@ pub(crate) fn encode(
 
 fn decides_alerts(fact: &str) -> bool {
     [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS, Item::CAUSE_CODE].contains(&fact)
+        || is_about_domain(fact)
+}
+
+fn is_about_domain(fact: &str) -> bool {
+    [checks::DOMAIN_DAYS, checks::EXPIRES_MS].contains(&fact)
 }
 
 #[cfg(test)]

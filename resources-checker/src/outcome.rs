@@ -18,6 +18,8 @@ pub struct Outcome {
     /// The certificate that is closest to its expiry alert, among all that were seen during the
     /// attempt. It is set even if verification fails.
     pub certificate: Option<Certificate>,
+    /// When the domain of a domain check expires, in milliseconds since 1970.
+    pub expires_ms: Option<u64>,
     /// The percentage of pings without a reply.
     pub loss: Option<f64>,
     /// What happened, step by step, for `resources check`. It contains no secret and no part of a
@@ -51,6 +53,8 @@ impl Outcome {
     pub(crate) fn reaches(&self) -> Option<bool> {
         let Phases { connect, response, .. } = self.phases;
         match &self.status {
+            // The date of a domain may have been stored, so it proves no connection.
+            _ if self.expires_ms.is_some() => None,
             Status::Passed | Status::Degraded(_) => Some(true),
             Status::Failed(cause) => {
                 Some(connect.or(response).is_some() || cause.kind == CauseKind::Refused)
@@ -63,7 +67,15 @@ impl Outcome {
 impl From<Status> for Outcome {
     fn from(status: Status) -> Self {
         let phases = Phases::default();
-        Self { status, duration: None, phases, certificate: None, loss: None, steps: Vec::new() }
+        Self {
+            status,
+            duration: None,
+            phases,
+            certificate: None,
+            expires_ms: None,
+            loss: None,
+            steps: Vec::new(),
+        }
     }
 }
 
@@ -206,6 +218,8 @@ pub(crate) enum CauseKind {
     HttpStatus(u16),
     /// The response time is above the check's threshold.
     Slow,
+    /// The check cannot run without this key.
+    Needs(&'static str),
     Other,
 }
 

@@ -110,4 +110,4 @@ impl Probe {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -3,6 +3,7 @@
 
 mod database;
 pub(crate) mod dns;
+pub(crate) mod domain;
 pub(crate) mod http;
 pub(crate) mod mysql;
 pub(crate) mod ping;
@@ -23,6 +24,7 @@ pub(crate) const PROTOCOLS: &[ProtocolSpec] = &[
     postgres::SPEC,
     mysql::SPEC,
     redis::SPEC,
+    domain::SPEC,
 ];
 
 /// The form of each protocol's URL, as a list for help texts and errors.

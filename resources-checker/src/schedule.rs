@@ -131,7 +131,8 @@ impl Slot {
     /// Whether the check can serve as a control: its target responded last time, or it has no
     /// result yet.
     fn may_reach(&self) -> bool {
-        self.confirmed.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
+        self.check.domain().is_none()
+            && self.confirmed.as_ref().is_none_or(|it| it.outcome.reaches() == Some(true))
     }
 
     /// Reports the confirmed result. Returns whether the state has changed, or an alert is now due.

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use resources_model::contract::{ConfigError, List};
-use resources_service::editing::{self, SettingsDir};
+use resources_service::editing::{self, Part, SettingsDir};
 use resources_service::reload::{Format as _, Source};
 use resources_service::{Failure, config_errors, now_ms};
 use tokio::sync::watch;
@@ -21,6 +21,7 @@ use crate::file::ChecksFile;
 use crate::list::{self, PERIOD};
 use crate::outcome::Outcome;
 use crate::output_dir::OutputDir;
+use crate::protocol::domain::rdap;
 use crate::schedule::{Schedule, milliseconds};
 
 /// The minimum time between two writes of the list.
@@ -49,6 +50,10 @@ impl Checker {
         dashboard: &SettingsDir,
         dir: &Path,
     ) -> Result<Self, Failure> {
+        // `resources up` has no state directory, but its settings directory lasts too.
+        let state_dir = source.as_ref().and_then(|it| Some(it.copy.as_ref()?.parent()?.to_owned()));
+        let state_dir = state_dir.or_else(|| dashboard.of(Part::Checks.name()));
+        rdap::CACHE.lock().open(state_dir.as_deref().unwrap_or(dir));
         let mut dir = OutputDir::open(dir)?;
         let checks =
             editing::watch_settings(ChecksFile, source, dashboard).inspect_err(|failure| {

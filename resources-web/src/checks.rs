@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use resources_model::checks::{
     CauseCode, DISPLAY_NAME, EVERY_MS, Expiry, FAILURES, GROUP, HOLD_MS, Number, Quorums, Reach,
-    TARGET, Verdict, Vote, agree,
+    Registration, TARGET, Verdict, Vote, agree,
 };
 use resources_model::contract::{DisplayName, Item, ItemState, List};
 use resources_model::jobs::PREFIX;
@@ -26,7 +26,7 @@ pub(crate) use self::jobs::{ReportedJobs, result_of_run};
 pub(crate) use self::results::LatestResults;
 use crate::defaults::LOCATION_WAIT_MS;
 use crate::fleet::LocationState;
-use crate::protocol::{Check, CheckLocation, UnknownReason};
+use crate::protocol::{Check, CheckDomain, CheckLocation, UnknownReason};
 
 /// The cause of a failure that has no text.
 pub(crate) const NO_CAUSE: &str = "failed";
@@ -181,7 +181,19 @@ impl Locations {
             };
             let check = joined(name, locations, awaited, self.quorums.needed(name));
             let every_ms = items.iter().filter_map(|it| it.facts.get(EVERY_MS)?.parse().ok()).min();
-            Check { display_name: fact(DISPLAY_NAME), group: fact(GROUP), every_ms, ..check }
+            let latest =
+                items.iter().copied().filter_map(Registration::of).max_by_key(|it| it.expires_ms);
+            let domain = latest.map(|it| CheckDomain {
+                expires_ms: it.expires_ms,
+                needs_renewal: it.needs_renewal(self.now_ms),
+            });
+            Check {
+                display_name: fact(DISPLAY_NAME),
+                group: fact(GROUP),
+                every_ms,
+                domain,
+                ..check
+            }
         };
         let is_unlisted = |it: &&Check| is_wanted(&it.name) && !by_name.contains_key(&*it.name);
         let paused: Vec<_> = self.paused.iter().filter(is_unlisted).cloned().collect();
@@ -271,6 +283,7 @@ fn joined(
         places: as_shown(locations),
         uptime: None,
         results: None,
+        domain: None,
         job: None,
     }
 }

@@ -110,7 +110,9 @@ pub use settings::{
 pub use storage::{StorageProblem, StorageProblemKind};
 pub(crate) use tracker::SERVER_VERSION;
 pub use tracker::Tracker;
-pub use uptime::{Check, CheckCounts, CheckLocation, CheckResult, Checks, Outage, Uptime};
+pub use uptime::{
+    Check, CheckCounts, CheckDomain, CheckLocation, CheckResult, Checks, Outage, Uptime,
+};
 
 /// How many sparkline points are kept for each host. They cover at least two minutes, because the
 /// two neighbours of any point are at least [`CLOSEST_MS`] apart.

@@ -18,7 +18,7 @@ use std::sync::Arc;
 use resources_history::Reader;
 use resources_history::alerts::{absences, job_spans};
 use resources_history::spans::{check_names, host_names};
-use resources_model::checks::Verdict;
+use resources_model::checks::{Verdict, with_uptime};
 use resources_model::contract::HostName;
 use resources_model::jobs::PREFIX;
 
@@ -89,7 +89,7 @@ pub(crate) async fn all_subjects(state: &AppState, now_ms: u64) -> Result<Vec<Su
     let shown: Vec<HostName> =
         state.live.fleet(|fleet| fleet.hosts().map(|host| host.name().clone()).collect());
     let all = history_reader(&state.history)?.read(move |connection| {
-        let listed = locations.all.iter().flat_map(|location| &location.cached.list.items);
+        let listed = locations.all.iter().flat_map(|location| with_uptime(&location.cached.list));
         let checks = check_names(connection)?.into_iter().chain(listed.map(|it| it.name.clone()));
         let checks = checks.chain(locations.jobs.names());
         let stored = host_names(connection)?.into_iter();

@@ -75,6 +75,8 @@ pub enum AlertSubject<'a> {
     Check(&'a str),
     /// The certificate of a check.
     Certificate(&'a str),
+    /// The registration that a domain check watches.
+    Domain(&'a str),
     /// The path of samples from the trackers to the observer: the broker and the analyzers.
     Pipeline,
     /// A notification channel that keeps failing.
@@ -101,6 +103,7 @@ impl<'a> AlertSubject<'a> {
         let parts = resource.split_at(resource.find(':').map_or(0, |colon| colon + 1));
         match (AlertOwner::of(host), parts) {
             (AlertOwner::Checks, (AlertMessage::CERTIFICATE, check)) => Self::Certificate(check),
+            (AlertOwner::Checks, (AlertMessage::DOMAIN, check)) => Self::Domain(check),
             (AlertOwner::Checks, (_, check)) => Self::Check(check),
             (AlertOwner::Hub, (AlertMessage::FAILING_CHANNEL, name)) => Self::Channel(name),
             (_, ("", AlertMessage::HUB_DISK)) => Self::HubDisk,
@@ -135,9 +138,13 @@ impl<'a> AlertSubject<'a> {
             || matches!(self, Self::Check(_) | Self::CutOff | Self::Pipeline)
     }
 
-    /// The name of the check, if the subject is a check or its certificate.
+    /// The name of the check, if the subject is a check, its certificate or its domain.
     pub const fn check(self) -> Option<&'a str> {
-        if let Self::Check(name) | Self::Certificate(name) = self { Some(name) } else { None }
+        if let Self::Check(name) | Self::Certificate(name) | Self::Domain(name) = self {
+            Some(name)
+        } else {
+            None
+        }
     }
 
     /// Whether the subject is a part of the hub.

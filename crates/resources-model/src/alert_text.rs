@@ -80,6 +80,7 @@ impl AlertText {
             }
             Subject::Check(_) => phrases.name = "check".to_owned(),
             Subject::Certificate(_) => phrases.name = "certificate".to_owned(),
+            Subject::Domain(_) => phrases.name = "domain".to_owned(),
             _ => {}
         }
         let summary = capitalized(in_tense(phrases.problem(&phrases.at), &phrases.name), alert);
@@ -244,7 +245,7 @@ impl<'a> Phrases<'a> {
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
                 Subject::HubPings => format!("{name} is down"),
-                Subject::Certificate(_) => format!("{name} needs renewal"),
+                Subject::Certificate(_) | Subject::Domain(_) => format!("{name} needs renewal"),
                 Subject::CutOff => "cut off".to_owned(),
                 _ => format!("{name} failed"),
             },
@@ -272,7 +273,9 @@ impl<'a> Phrases<'a> {
             (kind, _) if is_event || kind == AlertKind::Restarted => {
                 return format!("{headline} at {since}{note}.");
             }
-            (_, Subject::Certificate(_)) => return format!("{headline}{note}."),
+            (_, Subject::Certificate(_) | Subject::Domain(_)) => {
+                return format!("{headline}{note}.");
+            }
             (AlertKind::Silent | AlertKind::Stopped, _) => "Last seen at",
             (AlertKind::Missing, _) => "It has not been reported since",
             _ => "The problem began at",

@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::contract::{CheckRule, Column, Item, ItemState, List};
 use crate::glob::Glob;
+use crate::millis::DAY_MS;
 
 /// The default directory in which the checker leaves its list for the tracker.
 pub const DEFAULT_DIR: &str = "/run/resources-checker";
@@ -41,6 +42,51 @@ pub const HOLD_MS: &str = "hold_ms";
 
 /// The fact with the time between two attempts, in milliseconds.
 pub const EVERY_MS: &str = "every_ms";
+
+/// The fact that marks a domain check. It says how many days before expiry its alert is raised.
+pub const DOMAIN_DAYS: &str = "domain_days";
+
+/// The fact with the time at which a domain expires, in milliseconds since 1970.
+pub const EXPIRES_MS: &str = "expires_ms";
+
+/// The registration that a domain check watches. Its results repeat a stored date, so such a check
+/// has no uptime, and says nothing about its location's network.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Registration {
+    /// `None` until a lookup has succeeded.
+    pub expires_ms: Option<u64>,
+    /// The domain needs renewal when fewer days are left.
+    pub renew_days: u16,
+}
+
+impl Registration {
+    /// `None` unless `item` is a domain check.
+    #[must_use]
+    pub fn of(item: &Item) -> Option<Self> {
+        let renew_days = item.facts.get(DOMAIN_DAYS)?.parse().ok()?;
+        Some(Self {
+            expires_ms: item.facts.get(EXPIRES_MS).and_then(|it| it.parse().ok()),
+            renew_days,
+        })
+    }
+
+    /// The remaining days; negative after expiry.
+    #[must_use]
+    pub fn days_left(&self, now_ms: u64) -> Option<f64> {
+        Some((self.expires_ms? as f64 - now_ms as f64) / DAY_MS as f64)
+    }
+
+    /// Whether the domain is known to expire too soon.
+    #[must_use]
+    pub fn needs_renewal(&self, now_ms: u64) -> bool {
+        self.days_left(now_ms).is_some_and(|days| days < self.renew_days.into())
+    }
+}
+
+/// The checks in `list` that connect to their target, which domain checks do not.
+pub fn with_uptime(list: &List) -> impl Iterator<Item = &Item> {
+    list.items.iter().filter(|item| Registration::of(item).is_none())
+}
 
 /// A certificate needs renewal when less than this percentage of its lifetime is left. Certificates
 /// are usually renewed when a third is left.
@@ -259,8 +305,8 @@ impl Reach {
             return Self::Disconnected;
         }
         let passes = |item: &Item| matches!(item.state, Some(ItemState::Ok | ItemState::Warning));
-        let failed = || list.items.iter().filter(|item| item.state == Some(ItemState::Failed));
-        if !list.is_whole() || list.items.iter().any(passes) || failed().count() < 2 {
+        let failed = || with_uptime(list).filter(|item| item.state == Some(ItemState::Failed));
+        if !list.is_whole() || with_uptime(list).any(passes) || failed().count() < 2 {
             return Self::Works;
         }
         let has_responded = |item: &Item| {

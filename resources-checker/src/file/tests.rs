@@ -25,7 +25,7 @@ fn assert_rejected(text: &str, line: usize, words: &str) {
 
 #[test]
 fn the_example_is_valid_and_has_every_key() {
-    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 13);
+    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 15);
     for key in catalog::all().map(|key| key.name) {
         assert!(EXAMPLE_FILE.contains(&format!("\n{key} = ")), "{key}");
     }
@@ -302,7 +302,7 @@ proptest! {
 
     #[test]
     fn any_url_is_read_or_refused(
-        url in "(https?|tls|tcp|ping|dns)://(u:p@)?([a-cé0-9._%-]{0,6}|\\[::1\\])(:[0-9]{0,3})?(/\\PC{0,4})?",
+        url in "(https?|tls|tcp|ping|dns|domain|redis)://(u:p@)?([a-cé0-9._%-]{0,6}|\\[::1\\])(:[0-9]{0,3})?(/\\PC{0,4})?",
     ) {
         crate::fuzz::file(&url);
     }
@@ -330,7 +330,7 @@ proptest! {
 
     #[test]
     fn any_value_of_any_key_is_read_or_refused_with_its_line(
-        url in select(vec!["https://h", "tls://h:1", "ping://h", "dns://h/a"]),
+        url in select(vec!["https://h", "tls://h:1", "ping://h", "dns://h/a", "domain://h.test"]),
         key in select(catalog::all().map(|key| key.name).skip(1).collect::<Vec<_>>()),
         value in r#"-?[0-9]{1,20}|true|nan|'[a-z0-9é .:$\[\]-]{0,8}'|\[('[a-z0-9-]{0,3}',){0,2}\]|\{'[a-z0-9é.$"\[\]]{0,8}'=(1|'a'|\{\})\}"#,
     ) {

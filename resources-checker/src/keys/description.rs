@@ -4,6 +4,7 @@
 
 /// The sections of the dashboard's form.
 pub(crate) const TOP: &str = "top";
+pub(crate) const FIRST: &str = "first";
 pub(crate) const OPTIONS: &str = "options";
 pub(crate) const REQUEST: &str = "request";
 

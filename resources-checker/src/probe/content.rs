@@ -16,7 +16,7 @@ const SHORT_BYTES: usize = 8 * 1024;
 /// One byte of a body becomes at most this many in UTF-8.
 pub(crate) const DECODED_FACTOR: usize = 3;
 
-#[derive(PartialEq)]
+#[derive(Default, PartialEq)]
 pub(crate) struct Content {
     pub(crate) contains: Box<[Box<str>]>,
     pub(crate) lacks: Box<[Box<str>]>,

@@ -26,7 +26,7 @@ use crate::{Check, ChecksFile, Outcome, Status};
 /// A timeout for attempts that must time out after they have reached their server.
 const SHORT: &str = "timeout = '700ms'";
 
-fn check(url: &str, keys: &str) -> Check {
+pub(crate) fn check(url: &str, keys: &str) -> Check {
     let text = format!("[check.test]\nurl = '{url}'\n{keys}");
     ChecksFile.parse("checks.toml", &text).unwrap().remove(0)
 }
@@ -37,13 +37,13 @@ async fn attempt(url: &str, keys: &str) -> Outcome {
 
 /// A server that responds to each request with the result of a function. After a response that ends
 /// with `…`, the connection stays open.
-struct Server {
+pub(crate) struct Server {
     address: SocketAddr,
     requests: Arc<Mutex<Vec<String>>>,
 }
 
 impl Server {
-    async fn start<A: Into<Vec<u8>>>(
+    pub(crate) async fn start<A: Into<Vec<u8>>>(
         tls: Option<TlsAcceptor>,
         response: impl Fn(&str) -> A + Send + Sync + 'static,
     ) -> Self {
@@ -79,21 +79,21 @@ impl Server {
         server
     }
 
-    async fn saying(response: impl Into<Vec<u8>>) -> Self {
+    pub(crate) async fn saying(response: impl Into<Vec<u8>>) -> Self {
         let response = response.into();
         Self::start(None, move |_| response.clone()).await
     }
 
-    fn url(&self, scheme: &str) -> String {
+    pub(crate) fn url(&self, scheme: &str) -> String {
         format!("{scheme}://{}", self.address)
     }
 
-    fn requests(&self) -> Vec<String> {
+    pub(crate) fn requests(&self) -> Vec<String> {
         self.requests.lock().unwrap().clone()
     }
 }
 
-fn ok(body: &str) -> String {
+pub(crate) fn ok(body: &str) -> String {
     format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n{body}", body.len())
 }
 
@@ -159,6 +159,8 @@ fn valid_responses() -> Vec<Vec<u8>> {
         b"<!-- a --><meta charset='gbk'>\xd3\xaa\xd6".to_vec(),
         [&[22, 3, 3, 0, 57, 2, 0, 0, 38, 3, 3][..], &[9; 32], &[0, 0, 0x2f, 0], b"\x0b\0\0\x07\0\0\x04\0\0\x01a\x0e\0\0\0"].concat(),
         br#"{"a": [{"b": true}]}"#.to_vec(),
+        br#"{"events":[{"eventAction":"expiration","eventDate":"9999-12-31T23:00:00.5-00:30"}]}"#.to_vec(),
+        br#"{"services":[[["test"],["http://a/","https://b"]]]}"#.to_vec(),
         [&[0x45; 20][..], &[0; 8], &[7; 16]].concat(),
     ]
 }

@@ -36,6 +36,8 @@ pub(crate) struct Trace {
     pub(crate) called: Vec<IpAddr>,
     /// Set while a TLS 1.2 server is waiting for a renegotiation, which explains any failure.
     pub(crate) is_stalled: Option<Arc<AtomicBool>>,
+    /// If this is set, an HTTP attempt leaves the body of its response here.
+    pub(crate) download: Option<Vec<u8>>,
     phase: Phase,
     phase_began: Instant,
 }
@@ -52,6 +54,7 @@ impl Trace {
             certificate_days: None,
             called: Vec::new(),
             is_stalled: None,
+            download: None,
             phase,
             phase_began: now,
         }

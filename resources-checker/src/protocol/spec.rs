@@ -56,6 +56,8 @@ pub(crate) enum UrlRest {
 pub(crate) struct Definition<'a> {
     pub(crate) url: Url,
     pub(crate) keys: &'a Keys<'a>,
+    /// The table `[default]`, for inherited keys that only this protocol has.
+    pub(crate) defaults: &'a Keys<'a>,
     pub(crate) tls: Tls,
 }
 

@@ -133,6 +133,9 @@ fn as_json(check: &Check, outcome: &Outcome) -> Value {
     if let Some(cause) = status.cause() {
         line["text"] = cause.into();
     }
+    if let Some(expires_ms) = outcome.expires_ms {
+        line["expires_ms"] = expires_ms.into();
+    }
     for column in Number::ALL {
         if let Some(value) = outcome.number(column, now_ms()) {
             line[column.name()] = value.into();

@@ -65,6 +65,7 @@ impl ReportedJobs {
             places: Vec::new(),
             uptime: None,
             results: None,
+            domain: None,
             job: Some(CheckJob {
                 schedule: job.schedule.clone(),
                 is_paused: job.is_paused,

@@ -117,7 +117,7 @@ fn fingerprint(checks: &[Check]) -> u64 {
     for check in checks {
         (&check.name, discriminant(&check.verdict), check.places_needed, check.places.len())
             .hash(&mut hasher);
-        (&check.display_name, &check.group, &check.job).hash(&mut hasher);
+        (&check.display_name, &check.group, &check.job, &check.domain).hash(&mut hasher);
         for location in &check.places {
             (location.host.as_str(), discriminant(&location.vote)).hash(&mut hasher);
         }

@@ -77,9 +77,23 @@ pub struct Check {
     /// The latest results, oldest first; absent without the parameter `results`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub results: Option<Vec<CheckResult>>,
+    /// Present if this check watches a domain's registration. It then has no uptime.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub domain: Option<CheckDomain>,
     /// Present if this check is a job. Then `name` begins with `job:`, and `places` is empty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub job: Option<super::CheckJob>,
+}
+
+/// The registration of a domain.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
+pub struct CheckDomain {
+    /// The latest expiry that any location knows; absent if none knows one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expires_ms: Option<u64>,
+    /// Whether fewer than the check's `domain_days` are left.
+    pub needs_renewal: bool,
 }
 
 /// One attempt of a check, or a change of its verdict. If several locations run the check, one

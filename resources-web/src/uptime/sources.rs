@@ -12,7 +12,7 @@ use std::sync::Arc;
 use resources_history::alerts::{Absence, JobSpan};
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
-use resources_model::checks::{Quorums, Verdict};
+use resources_model::checks::{Quorums, Verdict, with_uptime};
 use resources_model::contract::HostName;
 use rusqlite::Connection;
 
@@ -67,7 +67,7 @@ impl Sources {
                     live.entry(name.into()).or_default().insert(location.host.clone(), span);
                 }
             };
-            location.cached.list.items.iter().for_each(|item| add(&item.name, None));
+            with_uptime(&location.cached.list).for_each(|item| add(&item.name, None));
             let Some(last_sample) =
                 location.last_sample.filter(|_| locations.no_vote_reason(location).is_none())
             else {

@@ -7,7 +7,7 @@
 
 use std::collections::HashMap;
 
-use resources_model::checks::{Reach, Vote};
+use resources_model::checks::{Reach, Vote, with_uptime};
 use resources_model::contract::{ItemState, List};
 use rusqlite::{Connection, OptionalExtension as _, Row};
 
@@ -143,7 +143,7 @@ pub fn each_span<'a>(
         cause,
     };
     let mut all_fail_ms = 0;
-    for item in &list.items {
+    for item in with_uptime(list) {
         let vote = Vote::of(item, Reach::Works);
         let Some(since_ms) = item.since_ms.or((vote != Vote::Unknown).then_some(at_ms)) else {
             continue;

@@ -28,6 +28,7 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
         Subject::List(kind) => format!("{} monitoring", spelled(kind)),
         Subject::CutOff => "its list of checks".to_owned(),
         Subject::Certificate(_) => format!("the certificate for {}", owner_name(alert)),
+        Subject::Domain(_) => format!("the domain {}", owner_name(alert)),
         Subject::Channel(name) => format!("notifications to {name}"),
         Subject::HubDisk => "the hub's disk".to_owned(),
         Subject::HubDatabase => "one of the hub's databases".to_owned(),

@@ -129,7 +129,7 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (_, Subject::Check(_)) if phrases.alert.level != Some(Level::Medium) => {
             format!("{subject} is up again")
         }
-        (_, Subject::Certificate(_) | Subject::HubCertificate) => {
+        (_, Subject::Certificate(_) | Subject::Domain(_) | Subject::HubCertificate) => {
             format!("{subject} no longer needs renewal")
         }
         (_, Subject::Pipeline) => note.unwrap_or("samples are arriving again").to_owned(),

@@ -136,6 +136,9 @@ impl AlertMessage {
     /// The `resource` prefix of the alert about a check whose certificate expires soon.
     pub const CERTIFICATE: &str = "certificate:";
 
+    /// The `resource` prefix of the alert about a check whose domain expires soon.
+    pub const DOMAIN: &str = "domain:";
+
     /// The `resource` of the `failed` alert about a location whose checks all fail.
     pub const CUT_OFF: &str = "cut-off";
 

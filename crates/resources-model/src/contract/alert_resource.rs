@@ -59,6 +59,7 @@ impl AlertResource {
             Self::new(AlertMessage::CUT_OFF, "", &[Failed], Host),
             Self::new(AlertMessage::CHECK, "NAME", &[Failed], Checks),
             Self::new(AlertMessage::CERTIFICATE, "NAME", &[Failed], Checks),
+            Self::new(AlertMessage::DOMAIN, "NAME", &[Failed], Checks),
             Self::new(AlertMessage::FAILING_CHANNEL, "NAME", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_DISK, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_DATABASE, "", &[Failed], Pipeline),

@@ -42,7 +42,8 @@ pub(super) async fn evaluate(
     // For an endless stream, the first byte is enough to show that it works.
     let is_endless = !has_length && is_stream(content_type) && !content.is_examined();
     let limit = if is_endless { 0 } else { content.max_bytes };
-    let mut body = Body { limit, kept: content.is_examined().then(Vec::new), count: 0 };
+    let is_kept = content.is_examined() || trace.download.is_some();
+    let mut body = Body { limit, kept: is_kept.then(Vec::new), count: 0 };
     trace.begin(Phase::Transfer);
     if !has_length {
         trace.timeout_status =
@@ -54,6 +55,10 @@ pub(super) async fn evaluate(
     let rest = if is_cut { ", and left the rest" } else { "" };
     trace.step(format!("read {} bytes of the body{rest}", body.count.min(limit)));
     let Some(mut body) = body.kept else { return Ok(()) };
+    if let Some(download) = &mut trace.download {
+        *download = body;
+        return Ok(());
+    }
     trace.timeout_status = Some(slow_search());
     let codings = head.list(CONTENT_ENCODING).chain(head.list(TRANSFER_ENCODING)).rev();
     let codings = codings.filter(|it| CODINGS.contains(&&**it) && !body.is_empty());

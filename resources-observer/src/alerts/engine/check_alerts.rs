@@ -1,5 +1,5 @@
-//! Raises and clears the alerts of checks, of their certificates, and of locations that are *cut
-//! off*: that have lost their own network connection.
+//! Raises and clears the alerts of checks, of their certificates and domains, and of locations that
+//! are *cut off*: that have lost their own network connection.
 //!
 //! Each alert is evaluated in two steps. First, a function reads the dependencies and the *votes*,
 //! which are the check's results at each location, and returns an [`Assessment`]. Second, the
@@ -62,15 +62,16 @@ impl CheckAlerts<'_> {
         chosen.map(|(name, _)| name.clone()).collect()
     }
 
-    /// Evaluates whether the check `name` is down, and whether its certificate expires.
+    /// Evaluates whether the check `name` is down, and whether its certificate or domain expires.
     fn evaluate_check(&mut self, name: &str, step: &mut Step<'_>) {
         let graph = self.dependencies.graph(self.hosts, self.checks, step);
-        let Some([down, certificate]) = assess_check(name, graph) else { return };
+        let Some([down, certificate, domain]) = assess_check(name, graph) else { return };
 
         let Checks { checks, open, changed, host_rules, .. } = &mut *self.checks;
         let Some(check) = checks.get_mut(name) else { return };
-        let [down_resource, certificate_resource] =
-            [AlertMessage::CHECK, AlertMessage::CERTIFICATE].map(|prefix| [prefix, name].concat());
+        let [down_resource, certificate_resource, domain_resource] =
+            [AlertMessage::CHECK, AlertMessage::CERTIFICATE, AlertMessage::DOMAIN]
+                .map(|prefix| [prefix, name].concat());
         let down_rule = ConditionRule {
             subject: Subject::of(&down_resource),
             hold_ms: check.rule.hold_ms,
@@ -85,15 +86,21 @@ impl CheckAlerts<'_> {
             clear_hold_ms: check.rule.certificate_clear_hold_ms,
             ..down_rule
         };
+        let domain_rule = ConditionRule {
+            subject: Subject { resource: Some(&domain_resource), ..certificate_rule.subject },
+            clear_hold_ms: 0,
+            ..certificate_rule
+        };
         let first_alert = step.alerts.len();
         let context = &mut step.context(&CHECKS_HOST);
         *changed |= down.apply(&mut check.down, down_rule, context);
         *changed |= certificate.apply(&mut check.certificate, certificate_rule, context);
+        *changed |= domain.apply(&mut check.domain, domain_rule, context);
         for alert in &mut step.alerts[first_alert..] {
             alert.display_name.clone_from(&check.display_name);
         }
 
-        if !check.needs_evaluation() {
+        if !check.needs_evaluation(step.now_ms) {
             open.remove(name);
             if check.readings.is_empty() {
                 checks.remove(name);
@@ -175,19 +182,19 @@ impl Assessment {
     }
 }
 
-/// Returns two assessments for the check `name`: whether it is down, and whether its certificate
-/// expires.
-fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Assessment; 2]> {
+/// Assesses whether the check `name` is down, its certificate expires, and its domain expires.
+fn assess_check(name: &str, graph: Graph<'_>) -> Option<[Assessment; 3]> {
     let check = graph.checks.get(name)?;
     if let Some(reason) = end_reason(check, graph) {
-        return Some([Assessment::End(reason), Assessment::End(reason)]);
+        return Some([reason; 3].map(Assessment::End));
     }
     let tally = graph.checks.tally(check, graph.now_ms);
     let certificate = assess_certificate(&tally, graph.rules, graph.now_ms);
-    Some([assess_votes(name, tally, graph), certificate])
+    let domain = assess_domain(&tally, graph.now_ms);
+    Some([assess_votes(name, tally, graph), certificate, domain])
 }
 
-/// The reason to end both alerts of `check` regardless of any votes, if there is one.
+/// The reason to end all alerts of `check` regardless of any votes, if there is one.
 fn end_reason(check: &Check, graph: Graph<'_>) -> Option<EndReason> {
     if !check.rule.enabled {
         return Some(EndReason::RuleRemoved);
@@ -270,4 +277,22 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
         }
         None => Assessment::Unknown,
     }
+}
+
+/// Decides the alert that warns before a domain expires. The latest date counts, as some locations
+/// may not have seen a renewal yet.
+fn assess_domain(tally: &Tally<'_>, now_ms: u64) -> Assessment {
+    let registrations = tally.votes.iter().filter_map(|(_, reading, _)| reading.registration);
+    let Some(latest) = registrations.max_by_key(|it| it.expires_ms) else {
+        let has_other_type = !tally.votes.is_empty() && tally.awaited == 0;
+        return if has_other_type { Assessment::End(EndReason::Gone) } else { Assessment::Unknown };
+    };
+    let Some(days) = latest.days_left(now_ms) else { return Assessment::Unknown };
+    if !latest.needs_renewal(now_ms) {
+        return Assessment::Over(None);
+    }
+    // The alert notifies again at a third of its threshold, and on the last day.
+    let steps = [f64::from(latest.renew_days) / 3.0, 1.0].map(|step| f64::from(days < step));
+    let (note, severity) = (notes::describe_days_left(days), steps.iter().sum());
+    Assessment::Met { since_ms: now_ms, note, severity, is_suppressed: false }
 }

@@ -13,6 +13,7 @@ mod tally;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use resources_model::alert_subject::AlertSubject;
 use resources_model::checks::{Reach, Verdict, Vote};
 use resources_model::contract::{
     Alert, AlertMessage, EndReason, HostName, Labels, List, may_omit_problems,
@@ -166,7 +167,7 @@ impl Checks {
             check.update_display_name();
             self.changed |= !is_known && !check.is_idle();
             (known, listed) = (known + usize::from(is_known), listed + 1);
-            if !self.open.contains(&item.name) && check.needs_evaluation() {
+            if !self.open.contains(&item.name) && check.needs_evaluation(delivery.now_ms) {
                 self.open.insert(item.name.clone());
             }
         }
@@ -319,24 +320,31 @@ impl Checks {
         self.locations.get(host).is_some_and(|location| location.cut_off.alert.is_raised())
     }
 
-    /// Adopts an `alert` about a check, a certificate or a location.
+    /// Adopts an `alert` about a check, a certificate, a domain or a location.
     pub(super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, rules: &Rules, now_ms: u64) {
         let resource = alert.resource.as_deref().unwrap_or_default();
         self.changed = true;
         if resource == AlertMessage::CUT_OFF {
             return self.locations.entry(alert.host.clone()).or_default().cut_off.adopt(raised);
         }
-        let certificate = resource.strip_prefix(AlertMessage::CERTIFICATE);
-        let Some(name) = certificate.or(resource.strip_prefix(AlertMessage::CHECK)) else { return };
+        let subject = AlertSubject::of(alert);
+        let Some(name) = subject.check() else { return };
         let new = || Check::new(rules.for_check(name), now_ms);
         let check = self.checks.entry(name.into()).or_insert_with(new);
         check.adopted_ms = Some(now_ms);
-        if certificate.is_some() { &mut check.certificate } else { &mut check.down }.adopt(raised);
+        match subject {
+            AlertSubject::Certificate(_) => check.certificate.adopt(raised),
+            AlertSubject::Domain(_) => check.domain.adopt(raised),
+            _ => check.down.adopt(raised),
+        }
         self.open.insert(name.into());
     }
 
     fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
-        let checks = self.checks.values_mut().flat_map(|it| [&mut it.down, &mut it.certificate]);
+        let checks = self
+            .checks
+            .values_mut()
+            .flat_map(|it| [&mut it.down, &mut it.certificate, &mut it.domain]);
         checks.chain(self.locations.values_mut().map(|location| &mut location.cut_off))
     }
 

@@ -128,7 +128,12 @@ impl Severity {
         match (AlertSubject::of(alert), alert.kind) {
             (AlertSubject::Pipeline | AlertSubject::CutOff, _)
             | (_, AlertKind::Silent | AlertKind::Stopped) => Self::Blackout,
-            (AlertSubject::Certificate(_) | AlertSubject::HubCertificate, _)
+            (
+                AlertSubject::Certificate(_)
+                | AlertSubject::Domain(_)
+                | AlertSubject::HubCertificate,
+                _,
+            )
             | (_, AlertKind::Filling) => Self::Warning,
             // Among these kinds, only a warning has a `level`. A real failure has none.
             (_, kind) if is_outage(kind) => alert.level.map_or(Self::Failure, |_| Self::Warning),

@@ -39,6 +39,7 @@
 
   const target = targetOf(edited?.table ?? {});
   const isKept = $derived(isMasked(edited?.table.url) && draft.kind === kindOf(target));
+  const firstFields = $derived(fieldsOf('first', draft.kind));
   const at = (key: string) => ['check', '*', key];
 
   function type(address: string) {
@@ -112,6 +113,11 @@
     {#each groups as group (group)}<option value={group}></option>{/each}
   </datalist>
   {#if joins}<p class="callout">{MESSAGES.joins}</p>{/if}
+  {#if firstFields.length > 0}
+    <div class="fields">
+      {#each firstFields as field (field.key)}<CheckField {field} bind:draft />{/each}
+    </div>
+  {/if}
   {#each ['options', 'request'] as const as section (section)}
     {@const fields = fieldsOf(section, draft.kind)}
     {#if fields.length > 0}

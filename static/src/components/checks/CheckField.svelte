@@ -52,7 +52,12 @@
   {:else if input === 'lines'}
     <TextAreaField {...common} rows={2} spellcheck="false" bind:value={text, type} />
   {:else}
-    <Field {...common} {placeholder} bind:value={text, type} />
+    <Field
+      {...common}
+      {placeholder}
+      type={input === 'date' ? 'date' : 'text'}
+      bind:value={text, type}
+    />
   {/if}
 </div>
 

@@ -4,7 +4,7 @@
 -->
 <script lang="ts">
   import { ActiveByRule } from '../../lib/alerts/by-rule.svelte';
-  import { CERTIFICATE, CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
+  import { CERTIFICATE, CHECK, CHECKS_HOST, DOMAIN, jobOf } from '../../lib/alerts/kinds';
   import { isLink, lastKnown, stateOf, targetsOf } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
   import {
@@ -93,9 +93,9 @@
 
   const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
   const checkAlerts = new ActiveByRule(() => subject);
-  const certificateAlerts = new ActiveByRule(() => ({
+  const expiryAlerts = new ActiveByRule(() => ({
     ...subject,
-    resource: `${CERTIFICATE}:${name}`,
+    resource: `${newest.response?.domain ? DOMAIN : CERTIFICATE}:${name}`,
   }));
 
   $effect(() => {
@@ -129,6 +129,7 @@
           ><VoteBadge
             vote={stateOf(check)}
             locations={check.places}
+            domain={check.domain}
             isQuiet={isQuiet(name)}
           /></span
         >
@@ -169,7 +170,7 @@
 
   <FormProblem {form} />
   {#if check}<CheckSummary {check} {uptime} slots={MAX_CHECK_RESULTS} {isLive} />{/if}
-  <HostAlerts alerts={[...checkAlerts.active, ...certificateAlerts.active]} />
+  <HostAlerts alerts={[...checkAlerts.active, ...expiryAlerts.active]} />
   <!-- An active alert already names the cause, so it is not repeated. -->
   {#if cause && checkAlerts.active.length === 0}<p
       class="callout"
@@ -190,14 +191,14 @@
   <Silences {...subject} ended={focusHeading} />
   {#if check && job !== undefined}
     <JobRuns {job} condition={JSON.stringify([check.job, check.results?.at(-1)])} />
-  {:else if check && locations.length > 0}
+  {:else if check && !check.domain && locations.length > 0}
     <CheckCharts
       {name}
       {locations}
       hasPhases={!targetsOf(check).some((one) => one.startsWith('ping:'))}
     />
   {/if}
-  {#if check ?? (newest.isMissing && (!hubCheck || hubCheck.isPaused))}
+  {#if check ? !check.domain : newest.isMissing && (!hubCheck || hubCheck.isPaused)}
     <UptimeReport
       bind:this={report}
       subject={{ check: name }}

@@ -8,6 +8,7 @@
   import * as format from '../../lib/format';
   import type { Check, Uptime } from '../../lib/generated';
   import {
+    DOMAINS,
     HEADINGS,
     locationsPassing,
     responseTime,
@@ -33,7 +34,9 @@
     [
       [
         `${VOTE_NAMES[verdict]} for`,
-        sinceMs && verdict !== 'unknown' ? format.age(clock.serverNowMs - sinceMs) : '',
+        sinceMs && verdict !== 'unknown' && !check.domain
+          ? format.age(clock.serverNowMs - sinceMs)
+          : '',
       ],
       ...(uptime?.periods ?? [])
         .filter(({ period }) => period === '24h' || period === '30d')
@@ -58,10 +61,19 @@
   {#if certificateOf(locations)}
     <p><small>{HEADINGS.certificate}</small> <b><Certificate {locations} /></b></p>
   {/if}
-  <div class="results" data-outdated={!isLive}>
-    <small>{HEADINGS.results}</small>
-    <Results title={titleOf(check)} {results} {slots} />
-  </div>
+  {#if check.domain}
+    {@const expiresMs = check.domain.expires_ms}
+    <p class="results">
+      <small>{DOMAINS.heading}</small>
+      <b>{expiresMs ? DOMAINS.day(expiresMs) : VOTE_NAMES.unknown}</b>
+      <small>{expiresMs && DOMAINS.left(expiresMs, clock.serverNowMs)}</small>
+    </p>
+  {:else}
+    <div class="results" data-outdated={!isLive}>
+      <small>{HEADINGS.results}</small>
+      <Results title={titleOf(check)} {results} {slots} />
+    </div>
+  {/if}
 </div>
 
 <style>

@@ -39,7 +39,7 @@
   const { HEADINGS } = messages;
   const isShown: Partial<Record<string, boolean>> = $derived({
     uptime: period !== undefined,
-    response: checks.some(({ job }) => !job),
+    response: checks.some(({ job, domain }) => !job && !domain),
     certificate: checks.some(({ places: locations }) => certificateOf(locations)),
     places: checks.some(({ places: locations }) => locations.length > 1),
   });
@@ -73,9 +73,9 @@
   hasCards
 >
   {#snippet cell(check: Check, column: string)}
-    {@const { name, verdict, group, job, places: locations, uptime, since_ms } = check}
+    {@const { name, verdict, group, job, domain, places: locations, uptime, since_ms } = check}
     {#if column === 'state'}
-      <VoteBadge vote={stateOf(check)} {locations} isQuiet={isQuiet(name)} />
+      <VoteBadge vote={stateOf(check)} {locations} {domain} isQuiet={isQuiet(name)} />
     {:else if column === 'name'}
       {@const cause = messages.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
@@ -96,7 +96,13 @@
       {/if}
     {:else if column === 'bars'}
       <div>
-        {#if slots}
+        {#if domain}
+          {#if domain.expires_ms}
+            {messages.DOMAINS.heading}
+            {messages.DOMAINS.day(domain.expires_ms)}
+            <small>{messages.DOMAINS.left(domain.expires_ms, clock.serverNowMs)}</small>
+          {/if}
+        {:else if slots}
           <Results title={titleOf(check)} results={check.results ?? []} {slots} />
         {:else if uptime}
           <UptimeBars {uptime} title={titleOf(check)} />

@@ -49,6 +49,9 @@ export const jobOf = (check: string): string | undefined =>
 /** The resource family of the alert about a check's certificate. */
 export const CERTIFICATE = 'certificate';
 
+/** The resource family of the alert about a domain that expires soon. */
+export const DOMAIN = 'domain';
+
 /** The resource of the `failed` alert about a location whose checks all fail. */
 export const CUT_OFF = 'cut-off';
 

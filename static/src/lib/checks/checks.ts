@@ -108,7 +108,8 @@ function rank(check: Check): number {
   if (check.is_paused || isWaiting(check)) return HEALTHY_RANK;
   if (check.verdict !== 'up') return 2;
   if (locationsWithProblems(check).length > 0) return 3;
-  return certificateOf(check.places)?.needsRenewal ? 4 : HEALTHY_RANK;
+  const needsRenewal = check.domain?.needs_renewal ?? certificateOf(check.places)?.needsRenewal;
+  return needsRenewal ? 4 : HEALTHY_RANK;
 }
 
 export const needsAttention = (check: Check): boolean => rank(check) < HEALTHY_RANK;

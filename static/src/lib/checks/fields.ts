@@ -15,12 +15,13 @@ export const protocolOf = (kind: CheckKind) => PROTOCOLS.find((one) => one.kind 
 export interface FormField {
   readonly key: string;
   readonly kinds: readonly CheckKind[];
-  readonly section: 'top' | 'options' | 'request';
+  readonly section: 'top' | 'first' | 'options' | 'request';
   readonly input:
     | 'text'
     | 'keyword' // keeps its spaces
     | 'list' // separated by commas
     | 'lines' // a list, one item in each line
+    | 'date'
     | 'choice'
     | 'switch'
     | 'conditions'
@@ -45,7 +46,7 @@ export const FIELDS = described.flatMap(({ field, ...key }) =>
 export const fits = (key: string, kind: CheckKind): boolean =>
   described.some((one) => one.key === key && one.kinds.includes(kind));
 
-export const isNarrow = ({ input }: FormField): boolean => ['text', 'list'].includes(input);
+export const isNarrow = ({ input }: FormField): boolean => ['text', 'list', 'date'].includes(input);
 
 /**
  * The fields of a section. Among the options, narrow fields come first so that they share rows, and

@@ -6,6 +6,7 @@ import {
   checkOf,
   CHECKS_HOST,
   CUT_OFF,
+  DOMAIN,
   HUB_CERTIFICATE,
   HUB_DISK,
   HUB_PINGS,
@@ -48,6 +49,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
   if (family === CERTIFICATE) return `Certificate for ${checkTitle(part)}`;
+  if (family === DOMAIN) return `Domain ${checkTitle(part)}`;
   // `check:job:duration` can mean the job "duration", or the metric `duration` of a check named
   // "job". Only the kind of the alert tells which.
   if (family === CHECK && jobOf(part) && (kind ?? 'failed') === 'failed')

@@ -87,10 +87,21 @@ export const withoutCommand = (text = '', command = ''): string =>
   text.endsWith(command) ? text.slice(0, text.length - command.length) : text;
 
 /** `61 d left`, `5 h left`, `expired 2 d ago` */
-export function certificateLeft({ days }: Certificate): string {
+export function certificateLeft({ days }: Pick<Certificate, 'days'>): string {
   const time = format.age(Math.abs(days) * 86_400_000);
   return days < 0 ? `expired ${time} ago` : `${time} left`;
 }
+
+export const DOMAINS = {
+  valid: 'Valid',
+  renew: 'Renew',
+  heading: 'Registered until',
+  /** The day in UTC, which registries and typed dates use. */
+  day: (expiresMs: number) =>
+    new Date(expiresMs).toLocaleDateString('en-GB', { dateStyle: 'medium', timeZone: 'UTC' }),
+  left: (expiresMs: number, nowMs: number) =>
+    certificateLeft({ days: (expiresMs - nowMs) / 86_400_000 }),
+} as const;
 
 export const RENEW = 'The certificate expires soon.';
 

@@ -125,7 +125,11 @@ impl Tracker {
                 r#"{{"name":"site{number}","state":{state},"since_ms":{since_ms},"read_ms":{read_ms}}}"#
             )
         };
-        self.checks.iter_mut().enumerate().map(item).collect()
+        let expires_ms = now_ms + DAY * if state.is_domain_due { 14_500 } else { 365_000 };
+        let domain = format!(
+            r#"{{"name":"example.com","state":"ok","read_ms":{now_ms},"facts":{{"domain_days":"21","expires_ms":"{expires_ms}"}}}}"#
+        );
+        self.checks.iter_mut().enumerate().map(item).chain([domain]).collect()
     }
 
     /// Takes the unsent samples: the newest first, and then the backlog from its oldest sample on.

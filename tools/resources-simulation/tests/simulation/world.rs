@@ -86,6 +86,7 @@ pub(crate) struct State {
     pub(crate) hosts: [HostState; 4],
     pub(crate) container_fails: [bool; 2],
     pub(crate) check_fails: [bool; 2],
+    pub(crate) is_domain_due: bool,
     pub(crate) jobs: [JobState; 3],
     pub(crate) are_checks_silenced: bool,
     pub(crate) is_maintenance: bool,
@@ -204,6 +205,7 @@ impl State {
             EventKind::NearlyFullDisk(_) => host.disk_percentage = host.disk_percentage.max(92),
             EventKind::FullDisk(_) => host.disk_percentage = 100,
             EventKind::ContainerFails(number) => self.container_fails[number] = true,
+            EventKind::DomainIsDue => self.is_domain_due = true,
             EventKind::CheckFails(number) => self.check_fails[number] = true,
             EventKind::Dropout(_) => host.is_cut_off = true,
             EventKind::SiteGoesDark => {

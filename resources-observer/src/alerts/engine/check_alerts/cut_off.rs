@@ -25,7 +25,7 @@ struct LocalResult<'a> {
 pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> Assessment {
     let results = graph.checks.all().filter_map(|(check_name, check)| {
         let reading = check.readings.get(name).filter(|reading| reading.list == location.lists)?;
-        Some(LocalResult { name: check_name, check, reading })
+        reading.registration.is_none().then_some(LocalResult { name: check_name, check, reading })
     });
     let readings = results.clone().map(|result| result.reading);
     // Test this before looking for a check that passes. A check of a service on the location itself
@@ -41,7 +41,7 @@ pub(super) fn assess(name: &HostName, location: &Location, graph: Graph<'_>) -> 
         // and it takes two failures to show that a location is cut off. If the location runs fewer
         // than two checks, that can never happen, so the alert ends. Otherwise the checks without a
         // result may still fail.
-        let is_gone = location.listed.is_some_and(|count| count < 2);
+        let is_gone = location.listed.is_some() && readings.clone().count() < 2;
         return if is_gone { Assessment::End(EndReason::Gone) } else { Assessment::Unknown };
     }
     if readings.clone().any(|reading| reading.is_awaited(graph.now_ms)) {

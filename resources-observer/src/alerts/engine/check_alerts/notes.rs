@@ -64,18 +64,23 @@ pub(super) fn describe_failures(failures: &[&Reading]) -> String {
 
 /// For example, `6 days left, 7% of its lifetime, as seen from hub`.
 pub(super) fn describe_certificate(certificate: &Certificate, location: &str) -> String {
-    let time = |days: f64| match days * 24.0 {
-        48.0.. => format!("{} days", days.floor()),
-        hours @ 2.0.. => format!("{} hours", hours.floor()),
-        hours => format!("{} min", (hours * 60.0).floor()),
-    };
     let share = number(certificate.left.percent_left.floor(), 0);
     let state = match certificate.left.days_left {
-        Some(days) if days < 0.0 => format!("expired {} ago", time(-days)),
-        Some(days) => format!("{} left, {share}% of its lifetime", time(days)),
+        Some(days) if days < 0.0 => describe_days_left(days),
+        Some(days) => format!("{}, {share}% of its lifetime", describe_days_left(days)),
         None => format!("{share}% of its lifetime left"),
     };
     format!("{state}, as seen from {location}")
+}
+
+/// For example, `6 days left` or `expired 3 hours ago`.
+pub(super) fn describe_days_left(days: f64) -> String {
+    let time = match days.abs() * 24.0 {
+        48.0.. => format!("{} days", days.abs().floor()),
+        hours @ 2.0.. => format!("{} hours", hours.floor()),
+        hours => format!("{} min", (hours * 60.0).floor()),
+    };
+    if days < 0.0 { format!("expired {time} ago") } else { format!("{time} left") }
 }
 
 /// Groups `failures` by their cause, the most frequent cause first.

@@ -1,4 +1,4 @@
-//! The state of one check: the latest result from each location, and its two alerts.
+//! The state of one check: the latest result from each location, and its alerts.
 //!
 //! A location sends the results of all its checks as one *list*, with one item for each check. The
 //! result counts as the location's *vote* on whether the check is down.
@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use resources_model::checks::{
-    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Vote, is_disconnected,
+    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Registration, Vote, is_disconnected,
 };
 use resources_model::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
@@ -23,6 +23,8 @@ pub(crate) struct Check {
     pub(crate) down: Condition,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     pub(crate) certificate: Condition,
+    #[serde(skip_serializing_if = "Condition::is_idle")]
+    pub(crate) domain: Condition,
     /// The latest result from each location that lists the check. Only the names of the locations
     /// are stored.
     #[serde(rename = "places")]
@@ -88,6 +90,9 @@ pub(crate) struct Reading {
     /// The last certificate that the location saw. It is kept until the check passes without one.
     #[serde(skip)]
     pub(crate) certificate: Option<Certificate>,
+    /// Set for a domain check.
+    #[serde(skip)]
+    pub(crate) registration: Option<Registration>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -131,6 +136,7 @@ impl Reading {
             hold_ms: item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok()).unwrap_or(0),
             display_name: item.facts.get(DISPLAY_NAME).and_then(|name| name.parse().ok()),
             certificate: Expiry::of(list, item).map(|left| Certificate { left, is_current: true }),
+            registration: Registration::of(item),
         }
     }
 
@@ -196,10 +202,10 @@ impl Check {
         self.readings.values().map(|it| it.hold_ms).fold(self.rule.hold_ms, u64::max)
     }
 
-    /// Whether neither of its two alerts is open or about to be raised, so that there is nothing to
+    /// Whether none of its alerts is open or about to be raised, so that there is nothing to
     /// store.
     pub(crate) fn is_idle(&self) -> bool {
-        self.down.is_idle() && self.certificate.is_idle()
+        self.down.is_idle() && self.certificate.is_idle() && self.domain.is_idle()
     }
 
     pub(crate) fn is_expiring(&self, certificate: &Certificate) -> bool {
@@ -218,10 +224,11 @@ impl Check {
     }
 
     /// Whether the check has an alert, or may get one without a further list.
-    pub(crate) fn needs_evaluation(&self) -> bool {
+    pub(crate) fn needs_evaluation(&self, now_ms: u64) -> bool {
         let is_bad = |reading: &Reading| {
             reading.vote.or(reading.old_failure).is_some_and(is_failure)
                 || reading.certificate.is_some_and(|it| self.is_expiring(&it))
+                || reading.registration.is_some_and(|it| it.needs_renewal(now_ms))
         };
         !self.is_idle() || self.readings.values().any(is_bad)
     }

@@ -362,3 +362,31 @@ fn a_pass_within_a_second_of_a_failure_is_not_taken_for_a_later_one() {
     let mut notes = world.published.iter().filter_map(|it| it.note.as_deref());
     assert!(notes.next_back().unwrap().ends_with("not yet rechecked from b"));
 }
+
+#[test]
+fn a_domain_warns_three_times_and_only_a_later_date_clears_its_alert() {
+    let mut world = World::new("", &["hub: example.com"]);
+    let with_hours_left = |world: &mut World, hours: Option<u64>| {
+        world.at("hub").expires_ms = hours.map(|hours| world.now_ms() + hours * 3_600_000);
+        world.run(900).join(" ")
+    };
+    for (hours, expected) in [(505, ""), (503, "+domain:example.com"), (169, "")] {
+        assert_eq!(with_hours_left(&mut world, Some(hours)), expected, "{hours}");
+    }
+    assert_eq!(world.published[0].note.as_deref(), Some("20 days left"));
+    world.restart();
+    for hours in [167, 23] {
+        assert_eq!(with_hours_left(&mut world, Some(hours)), "+domain:example.com", "{hours}");
+    }
+    world.lose_state();
+    assert_eq!(with_hours_left(&mut world, None), "");
+    assert_eq!(with_hours_left(&mut world, Some(9_000)), "-domain:example.com");
+}
+
+#[test]
+fn a_domain_check_does_not_hide_that_its_location_is_cut_off() {
+    let mut world = World::new("", &["hub: shop mail", "paris: shop mail example.com"]);
+    world.fail("paris", "shop", "timed out");
+    world.fail("paris", "mail", "timed out");
+    assert_eq!(world.run(200), ["+paris cut-off"]);
+}

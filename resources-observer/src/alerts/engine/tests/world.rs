@@ -15,6 +15,8 @@ pub(super) struct SimulatedHost {
     /// The causes of the checks that fail here; `*` stands for all.
     pub(super) failing: BTreeMap<&'static str, &'static str>,
     pub(super) certificate: Option<f64>,
+    /// When the domain of the check `example.com` expires.
+    pub(super) expires_ms: Option<u64>,
     /// Further facts of every check.
     pub(super) facts: Vec<(&'static str, &'static str)>,
     pub(super) error: Option<&'static str>,
@@ -63,7 +65,13 @@ impl SimulatedHost {
                 "since_ms": same.and_then(|item| item.since_ms).unwrap_or(time_ms),
                 "values": Number::ALL.map(value), "facts": {"target": format!("https://{name}.test")},
             });
-            let new: Item = serde_json::from_value(new).unwrap();
+            let mut new: Item = serde_json::from_value(new).unwrap();
+            if name == "example.com" {
+                let expires_ms = self.expires_ms.map(|ms| ms.to_string()).unwrap_or_default();
+                new = new
+                    .with_fact(checks::DOMAIN_DAYS, "21")
+                    .with_fact(checks::EXPIRES_MS, &expires_ms);
+            }
             *item =
                 Some(self.facts.iter().fold(new, |new, (fact, text)| new.with_fact(fact, text)));
         }

@@ -18,6 +18,7 @@ pub(crate) enum Subject {
     /// The list of all containers.
     Containers,
     Check(usize),
+    Domain,
     Job(Job),
     Pipeline,
     HubDisk,
@@ -34,7 +35,7 @@ impl Subject {
             (0..setup.containers).map(Self::Container).chain((0..setup.checks).map(Self::Check)),
         );
         all.extend(Job::ALL.map(Self::Job).into_iter().chain(Channel::ALL.map(Self::Channel)));
-        all.extend([Self::Containers, Self::Pipeline, Self::HubDisk, Self::Pings]);
+        all.extend([Self::Containers, Self::Domain, Self::Pipeline, Self::HubDisk, Self::Pings]);
         all
     }
 
@@ -56,6 +57,7 @@ impl Subject {
                 Some(name) => Self::Job(Job::ALL.into_iter().find(|job| job.name() == name)?),
                 None => Self::Check(number(name)?),
             },
+            (AlertSubject::Domain(_), _) => Self::Domain,
             (AlertSubject::Pipeline, _) => Self::Pipeline,
             (AlertSubject::HubDisk | AlertSubject::HubDatabase, _) => Self::HubDisk,
             (AlertSubject::HubPings, _) => Self::Pings,
@@ -136,6 +138,7 @@ impl Subject {
                     None
                 };
             }
+            Self::Domain => state.is_domain_due,
             Self::Pipeline => !state.runs(Component::Broker) || !state.runs(Component::Analyzer),
             Self::HubDisk => state.disk_fault.is_some(),
             Self::Pings => !state.runs(Component::Web),
@@ -181,7 +184,8 @@ impl Subject {
 
     /// Whether the hub can see the subject's current state.
     pub(crate) fn is_visible(self, state: &State) -> bool {
-        let is_from_hub = matches!(self, Self::Check(_)) || self.host() == Some(Host::Hub);
+        let is_from_hub =
+            matches!(self, Self::Check(_) | Self::Domain) || self.host() == Some(Host::Hub);
         let has_samples = state.runs(Component::Broker)
             && state.runs(Component::Analyzer)
             && !(is_from_hub && state.has_booted_into_the_past);
@@ -191,7 +195,7 @@ impl Subject {
                 Self::Pipeline | Self::HubDisk | Self::Channel(_) => true,
                 Self::Pings => state.runs(Component::Broker),
                 Self::Job(_) => state.runs(Component::Broker) && state.runs(Component::Web),
-                Self::Offline(_) | Self::Check(_) => has_samples,
+                Self::Offline(_) | Self::Check(_) | Self::Domain => has_samples,
                 Self::Container(_) if state.host(Host::Nas).lacks_containers => false,
                 _ => has_samples && self.host().is_some_and(|host| state.host(host).is_online()),
             }
@@ -219,6 +223,7 @@ impl Subject {
     pub(crate) fn is_muted(self, state: &State) -> bool {
         match self {
             Self::Check(_) | Self::Job(_) => state.are_checks_silenced,
+            Self::Domain => state.are_checks_silenced || state.is_maintenance,
             _ => self.host().is_some_and(|host| state.host(host).is_silenced),
         }
     }
@@ -232,9 +237,12 @@ impl Subject {
             Self::Offline(_) => 100,
             Self::Disk(_) | Self::Clock(_) => MINUTE,
             Self::Container(_) | Self::Pipeline => 15,
-            Self::Channel(_) | Self::Check(_) | Self::Job(_) | Self::Restart(_) | Self::HubDisk => {
-                0
-            }
+            Self::Channel(_)
+            | Self::Check(_)
+            | Self::Domain
+            | Self::Job(_)
+            | Self::Restart(_)
+            | Self::HubDisk => 0,
         }
     }
 
@@ -253,7 +261,7 @@ impl Subject {
     /// The longest time from a change of the subject to the sample that shows it.
     pub(crate) const fn resolution(self) -> u64 {
         match self {
-            Self::Check(_) => 42,
+            Self::Check(_) | Self::Domain => 42,
             // A disk that takes no writes shows at the next commit.
             Self::HubDisk => 32,
             _ => 12,
