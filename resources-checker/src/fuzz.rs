@@ -123,7 +123,7 @@ fn json(bytes: &[u8], lease: &Lease) {
     let Some(json) = str::from_utf8(bytes).ok().filter(|it| document::validate(it).is_ok()) else {
         return;
     };
-    for path in ["$", "a", "[0]"] {
+    for path in ["$", "a", "[0]", "[a=1]"] {
         let holds = |condition| {
             let field = Field::new(path, condition).expect("the path is valid");
             let mismatch = field.mismatch(json.trim(), lease).expect("only `matches` can fail");
@@ -155,7 +155,9 @@ fn records(bytes: &[u8]) {
     let Some(Reply::Whole(reply)) = dns::read_reply(bytes, &question) else { return };
     for (_, record_type) in dns::TYPES {
         let (name, code) = (hickory_proto::rr::Name::root(), ResponseCode::NoError);
-        let records = Dns { name, record_type, code, answers: None }.records(&reply);
+        let records =
+            Dns { name, record_type, code, answers: None, includes: [].into(), matches: [].into() }
+                .records(&reply);
         assert!(records.len() <= reply.answers.len());
     }
 }

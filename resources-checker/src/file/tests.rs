@@ -25,7 +25,7 @@ fn assert_rejected(text: &str, line: usize, words: &str) {
 
 #[test]
 fn the_example_is_valid_and_has_every_key() {
-    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 15);
+    assert_eq!(parse(EXAMPLE_FILE).unwrap().len(), 16);
     for key in catalog::all().map(|key| key.name) {
         assert!(EXAMPLE_FILE.contains(&format!("\n{key} = ")), "{key}");
     }

@@ -1,6 +1,7 @@
 //! Defines the types that the text conditions in `content` and the JSON conditions in `json` share.
 
 use regex_lite::{Regex, RegexBuilder};
+use resources_model::text::plain_line;
 
 use super::budget::Lease;
 use super::trace::{Trace, failed, unknown};
@@ -31,6 +32,13 @@ impl Mismatch {
         trace.step(self.step);
         failed(self.cause)
     }
+}
+
+/// Quotes an expected text for a cause, which must fit into a notification.
+pub(crate) fn quoted(text: &str) -> String {
+    const MAX_CHARS: usize = 60;
+    let more = if text.chars().count() > MAX_CHARS { "…" } else { "" };
+    plain_line(&format!("\"{text:.MAX_CHARS$}{more}\""))
 }
 
 /// The text of a regular expression. Ten characters can compile to megabytes, so it is compiled for

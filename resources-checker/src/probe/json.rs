@@ -29,9 +29,29 @@ pub(crate) const OPERATORS: [&str; 10] = [
 #[derive(PartialEq)]
 pub(crate) struct Field {
     path: Box<str>,
-    /// The path's object keys and array indexes.
-    steps: Box<[Box<str>]>,
+    steps: Box<[Step]>,
     condition: Condition,
+}
+
+#[derive(PartialEq)]
+enum Step {
+    /// An object's key or an array's index.
+    Child(Box<str>),
+    /// The first element of an array whose field at these dotted keys has this value.
+    Element(Box<str>, Value),
+}
+
+impl Step {
+    fn apply<'a>(&self, json: &'a str) -> Option<&'a str> {
+        match self {
+            Self::Child(key) => document::child(json, key),
+            Self::Element(keys, expected) => document::find_element(json, |element| {
+                let found = keys.split('.').try_fold(element, document::child);
+                let scalar = found.filter(|it| !it.starts_with(['[', '{']));
+                scalar.and_then(|it| it.parse().ok()).is_some_and(|it| equals(expected, &it))
+            }),
+        }
+    }
 }
 
 #[derive(PartialEq)]
@@ -49,15 +69,15 @@ pub(crate) enum Condition {
 }
 
 impl Field {
-    /// Parses a `path` such as `data.items[0].state`, `$.ok` or `checks["db.main"]`.
+    /// Parses a `path` such as `data.items[0].state`, `pools[name="a"].ok` or `checks["db.main"]`.
     pub(crate) fn new(path: &str, condition: Condition) -> Result<Self, String> {
         if path.len() > MAX_PATH_BYTES || path.contains(char::is_control) {
             return Err(format!("write a path of at most {MAX_PATH_BYTES} bytes, in one line"));
         }
         let steps = steps(path).ok_or_else(|| {
             format!(
-                "{path:?} is not a valid path; write one such as \"data.items[0].state\", without \
-                 * or ?"
+                "{path:?} is not a valid path; write one such as data.items[0].state or \
+                 items[name=\"db\"].state"
             )
         })?;
         Ok(Self { path: path.into(), steps: steps.into(), condition })
@@ -65,7 +85,7 @@ impl Field {
 
     /// Tests the document `json`, which must be valid, and have no whitespace around it.
     pub(crate) fn mismatch(&self, json: &str, lease: &Lease) -> Result<Option<Mismatch>, Status> {
-        let found = self.steps.iter().try_fold(json, |json, step| document::child(json, step));
+        let found = self.steps.iter().try_fold(json, |json, step| step.apply(json));
         let mut remedy = "";
         let flaw = match found {
             Some(found) => self.condition.flaw(found, lease)?,
@@ -73,7 +93,8 @@ impl Field {
             None => {
                 // The user may have meant an operator: the table form reads
                 // `json = { count = { above = 1 } }` as the field `count.above`.
-                if self.steps.last().is_some_and(|last| OPERATORS.contains(&&**last)) {
+                if matches!(self.steps.last(), Some(Step::Child(last)) if OPERATORS.contains(&&**last))
+                {
                     remedy = "; operators need the list form, json = [{ path = \"a\", above = 1 }]";
                 }
                 Some("missing")
@@ -185,7 +206,7 @@ impl fmt::Display for Condition {
     }
 }
 
-fn steps(path: &str) -> Option<Vec<Box<str>>> {
+fn steps(path: &str) -> Option<Vec<Step>> {
     let rooted = match path.strip_prefix('$') {
         Some(rest) if rest.is_empty() || rest.starts_with(['.', '[']) => rest.to_owned(),
         _ if path.starts_with(['.', '[']) => path.to_owned(),
@@ -193,6 +214,11 @@ fn steps(path: &str) -> Option<Vec<Box<str>>> {
     };
     let (mut rest, mut steps) = (&*rooted, Vec::new());
     while !rest.is_empty() {
+        if let Some((step, after)) = selector(rest) {
+            steps.push(step);
+            rest = after;
+            continue;
+        }
         let step;
         (step, rest) = if let Some(after) = rest.strip_prefix('.') {
             let parts = after.split_at(after.find(['.', '[']).unwrap_or(after.len()));
@@ -205,9 +231,29 @@ fn steps(path: &str) -> Option<Vec<Box<str>>> {
             let parts = rest.strip_prefix('[')?.split_once(']');
             parts.filter(|(index, _)| index.parse::<usize>().is_ok())?
         };
-        steps.push(step.into());
+        steps.push(Step::Child(step.into()));
     }
     Some(steps)
+}
+
+/// Parses a step such as `[name="db"]` or `[id=7]` at the start of `path`, and returns the rest.
+fn selector(path: &str) -> Option<(Step, &str)> {
+    let (keys, rest) = path.strip_prefix('[')?.split_once('=')?;
+    let (keys, rest) = (keys.trim(), rest.trim_start());
+    let (value, rest) = match rest.chars().next()? {
+        quote @ ('"' | '\'') => {
+            rest[1..].split_once(quote).map(|(text, rest)| (text.into(), rest))?
+        }
+        _ => {
+            let (word, rest) = rest.split_at(rest.find(']')?);
+            (word.parse::<Value>().ok().filter(|it| !it.is_object())?, rest)
+        }
+    };
+    let is_key = |key: &str| {
+        !key.is_empty() && key.chars().all(|it| it.is_alphanumeric() || "_-@".contains(it))
+    };
+    let rest = rest.trim_start().strip_prefix(']').filter(|_| keys.split('.').all(is_key))?;
+    Some((Step::Element(keys.into(), value), rest))
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use hickory_proto::op::{Edns, Message, MessageType, Query, ResponseCode};
 use hickory_proto::rr::{Name, RData, RecordType};
+use resources_model::quantity::counted;
 use resources_model::text::plain_line;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UdpSocket;
@@ -19,6 +20,7 @@ use crate::keys::common::ATTEMPTS;
 use crate::keys::description::{Group, OPTIONS, key};
 use crate::outcome::Status;
 use crate::probe::client::Client;
+use crate::probe::expectation::{Pattern, quoted};
 use crate::probe::route::{Route, connect, first_working};
 use crate::probe::trace::{Phase, Trace, cause, failed, unknown};
 
@@ -39,6 +41,9 @@ const KEYS: Group = Group { heading: "DNS", keys: &[
         .field(OPTIONS, ["text", "Record type", ""]),
     key("answers", "at least one record", "All records of the type, in any order, as `dig +short` shows them, such as `[\"10 mail.example.com\"]`. `[]` expects none.")
         .field(OPTIONS, ["lines", "Expected records", "One per line. Leave this empty to accept any record."]),
+    key("includes", "", "Records that must be among the answers. For `MX`, `SRV` and `CAA`, the name at a record's end is enough.")
+        .field(OPTIONS, ["lines", "Answers must include", "One record per line. Other records may be there too."]),
+    key("matches", "", "A regular expression that at least one record must match, such as `'^v=spf1 '`."),
     key("rcode", "`\"NOERROR\"`", "The expected response code; also `NXDOMAIN`, `SERVFAIL`, `REFUSED`, `FORMERR` and `NOTIMP`."),
 ] };
 
@@ -109,7 +114,15 @@ fn read(Definition { url, keys, .. }: Definition<'_>) -> ClientResult {
     };
     let code = keys.read("rcode", |it| it.one_of(&CODES))?.unwrap_or(ResponseCode::NoError);
     let answers = keys.read_all("answers", |it| expected_record(record_type, it.text()?))?;
-    if code != ResponseCode::NoError && answers.as_ref().is_some_and(|it| !it.is_empty()) {
+    let includes = keys.read_all("includes", |it| match it.text()? {
+        name if ends_with_name(record_type) && is_dns_name(name) => Ok(normalized(name)),
+        record => expected_record(record_type, record),
+    })?;
+    let matches = keys.read_all("matches", |it| Pattern::new(it.text()?))?;
+    let needs_records = includes.is_some()
+        || matches.is_some()
+        || answers.as_ref().is_some_and(|it| !it.is_empty());
+    if code != ResponseCode::NoError && needs_records {
         return Err(keys.error(
             "answers",
             "only a NOERROR response has records; remove them, or remove `rcode`",
@@ -120,6 +133,8 @@ fn read(Definition { url, keys, .. }: Definition<'_>) -> ClientResult {
         record_type,
         code,
         answers: answers.map(|it| it.into_iter().collect()),
+        includes: includes.unwrap_or_default(),
+        matches: matches.unwrap_or_default(),
     }))
 }
 
@@ -131,6 +146,8 @@ pub(crate) struct Dns {
     pub(crate) code: ResponseCode,
     /// The expected records. `None` accepts any records, but requires at least one.
     pub(crate) answers: Option<BTreeSet<String>>,
+    pub(crate) includes: Box<[String]>,
+    pub(crate) matches: Box<[Pattern]>,
 }
 
 impl Client for Dns {
@@ -141,7 +158,10 @@ impl Client for Dns {
             Some(answers) if answers.is_empty() => "no record".to_owned(),
             Some(answers) => format!("exactly {}", shown(answers)),
         };
-        vec![format!("asks for {}, expects {expected}", self.record_type)]
+        let mut parts = vec![format!("asks for {}, expects {expected}", self.record_type)];
+        parts.extend(self.includes.iter().map(|it| format!("the record {it:?}")));
+        parts.extend(self.matches.iter().map(|it| format!("a match of {:?}", it.0)));
+        parts
     }
 
     async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
@@ -187,9 +207,14 @@ impl Client for Dns {
             return Err(failed("the response is not valid DNS"));
         };
         let (code, records) = (reply.metadata.response_code, self.records(&reply));
-        let listed = if records.is_empty() { "no record".to_owned() } else { shown(&records) };
-        trace.step(format!("{address} answered {} with {listed}", name_of(code)));
-        self.evaluate(code, &records).map_err(failed)
+        trace.step(format!("{address} answered {} with {}", name_of(code), shown(&records)));
+        self.evaluate(code, &records).map_err(failed)?;
+        for pattern in &self.matches {
+            let mut results = records.iter().map(|record| pattern.is_match(record, &trace.lease));
+            let none = || failed(format!("no record matches {}", quoted(&pattern.0)));
+            results.find(|it| *it != Ok(false)).ok_or_else(none)??;
+        }
+        Ok(())
     }
 }
 
@@ -205,6 +230,22 @@ impl Dns {
     }
 
     fn evaluate(&self, code: ResponseCode, records: &BTreeSet<String>) -> Result<(), String> {
+        let is_present = |wanted: &str| {
+            records.iter().any(|record| {
+                record == wanted
+                    || ends_with_name(self.record_type) && record.rsplit(' ').next() == Some(wanted)
+            })
+        };
+        // A cause has no text from a response, but an address can carry none.
+        let found = match self.record_type {
+            RecordType::A | RecordType::AAAA => shown(records),
+            _ => counted(&records.len().to_string(), "record"),
+        };
+        if let Some(missing) =
+            self.includes.iter().find(|it| !records.is_empty() && !is_present(it))
+        {
+            return Err(format!("the record {} is missing; got {found}", quoted(missing)));
+        }
         match (code, &self.answers) {
             (ResponseCode::NXDomain, _) if code != self.code => {
                 Err("name not found (NXDOMAIN)".to_owned())
@@ -213,10 +254,16 @@ impl Dns {
             _ if code != ResponseCode::NoError => Ok(()),
             (_, Some(expected)) if expected == records => Ok(()),
             _ if records.is_empty() => Err("empty answer".to_owned()),
-            (_, Some(_)) => Err("records differ".to_owned()),
+            (_, Some(expected)) => {
+                Err(format!("records differ: expected {}, got {found}", shown(expected)))
+            }
             (_, None) => Ok(()),
         }
     }
+}
+
+const fn ends_with_name(record_type: RecordType) -> bool {
+    matches!(record_type, RecordType::MX | RecordType::SRV | RecordType::CAA)
 }
 
 fn name_of(code: ResponseCode) -> String {
@@ -228,7 +275,7 @@ fn shown(records: &BTreeSet<String>) -> String {
     let mut texts: Vec<_> = records.iter().take(MAX_SHOWN).map(|it| plain_line(it)).collect();
     texts
         .extend((records.len() > MAX_SHOWN).then(|| format!("{} more", records.len() - MAX_SHOWN)));
-    texts.join(", ")
+    if texts.is_empty() { "no record".to_owned() } else { texts.join(", ") }
 }
 
 /// Normalises a record for comparison, by removing differences in case, spaces, quotes and a name's

@@ -69,7 +69,9 @@ fn read(Definition { url, keys, defaults, tls }: Definition<'_>) -> ClientResult
     let name = match Host::parse(url.host_str().unwrap_or_default().trim_end_matches('.')) {
         Ok(Host::Domain(name)) if name.contains('.') => name,
         _ => {
-            return Err(keys.error("url", "write a registered domain, such as domain://example.com"));
+            return Err(
+                keys.error("url", "write a registered domain, such as domain://example.com")
+            );
         }
     };
     let date = |value: Value<'_>| {

@@ -29,6 +29,17 @@ pub(super) fn child<'a>(json: &'a str, step: &str) -> Option<&'a str> {
     found
 }
 
+/// The text of the first element of the array `json` that `is_wanted`.
+pub(super) fn find_element(json: &str, is_wanted: impl Fn(&str) -> bool) -> Option<&str> {
+    let mut found = None;
+    for_each_child(json, |key, value| {
+        if key.is_none() && found.is_none() && is_wanted(value) {
+            found = Some(value);
+        }
+    });
+    found
+}
+
 /// The number of elements in an array, or of distinct keys in an object.
 pub(super) fn length(json: &str) -> usize {
     let (hasher, mut elements, mut keys) = (RandomState::new(), 0, Vec::new());

@@ -8,7 +8,8 @@ use crate::ChecksFile;
 use crate::protocol::http::Http;
 
 const BODY: &str = r#"{"state": "ok", "n": 1.0, "big": 9007199254740993, "text": "12", "name": "Zoë",
-    "items": [1, 2], "none": null, "up": true}"#;
+    "items": [1, 2], "none": null, "up": true,
+    "pools": [3, {"id": 1, "ok": false}, {"id": 2, "of": {"name": "a]=b"}, "ok": true}]}"#;
 
 #[test]
 fn each_operator_passes_or_names_its_flaw() {
@@ -28,10 +29,14 @@ fn each_operator_passes_or_names_its_flaw() {
         ("state", "below = 9", "is not a number"),
         ("absent.deeper", "exists = false", ""),
         ("none", "exists = false", "is present"),
-        ("$", "length = 8", ""),
+        ("$", "length = 9", ""),
         ("name", "length = 3", ""),
         ("items", "length = { above = 0, not = 3 }", ""),
         ("items", "length = { at_least = 3 }", "has the wrong length"),
+        ("pools[id=1].ok", "equals = true", "differs"),
+        ("pools[ of.name = \"a]=b\" ].id", "equals = 2", ""),
+        ("pools[ok=true].id", "equals = 2", ""),
+        ("pools[id=3]", "exists = true", "missing"),
         ("up", "length = 4", "has no length"),
         ("name", "matches = '^z'", "does not match"),
     ] {
@@ -81,9 +86,12 @@ fn flaw_in_tree(condition: &Condition, found: &Value) -> Option<&'static str> {
 }
 
 fn cause_in_tree(field: &Field, tree: &Value) -> Option<String> {
-    let found = field.steps.iter().try_fold(tree, |value, step| match value {
-        Value::Array(items) => items.get(step.parse::<usize>().ok()?),
-        _ => value.get(&**step),
+    let found = field.steps.iter().try_fold(tree, |value, step| match (value, step) {
+        (Value::Array(items), Step::Child(index)) => items.get(index.parse::<usize>().ok()?),
+        (_, Step::Child(key)) => value.get(&**key),
+        (_, Step::Element(key, wanted)) => {
+            value.as_array()?.iter().find(|it| it.get(&**key).is_some_and(|it| equals(wanted, it)))
+        }
     });
     let flaw = match found {
         Some(found) => flaw_in_tree(&field.condition, found)?,
@@ -120,7 +128,7 @@ proptest! {
         prop_assert_eq!(error, tree.as_ref().err().map(ToString::to_string));
         let Ok(tree) = tree else { return Ok(()) };
         let lease = Lease::detached();
-        for path in ["$", "a", "b", "[0]", "1", "+1", "a.a", "a[1]", "[0].b", "[1][0]", "b.0.a"] {
+        for path in ["$", "a", "b", "[0]", "1", "+1", "a.a", "a[1]", "[0].b", "[1][0]", "b.0.a", "[a=1]"] {
             let values = || [1.into(), "a".into(), "true".into(), "[]".into()].into();
             let length = |count: u8| Condition::OneOf([count.into()].into());
             let lengths = (0..4).map(|count| Condition::Length(Box::new(length(count))));
