@@ -127,7 +127,7 @@ fn json(bytes: &[u8], lease: &Lease) {
         let holds = |condition| {
             let field = Field::new(path, condition).expect("the path is valid");
             let mismatch = field.mismatch(json.trim(), lease).expect("only `matches` can fail");
-            assert!(mismatch.as_ref().is_none_or(|it| it.cause.len() <= 40), "{mismatch:?}");
+            assert!(mismatch.as_ref().is_none_or(|it| it.cause.len() <= 70), "{mismatch:?}");
             mismatch.is_none()
         };
         let (one, length) = (|| [1.into()].into(), |it| Condition::Length(Box::new(it)));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use resources_model::text::parse_size;
 use resources_service::settings_file::SpannedError;
 
-use super::description::{Group, OPTIONS, key};
+use super::description::{FIRST, Group, key};
 use super::{Keys, conditions};
 use crate::probe::content::Content;
 use crate::probe::expectation::Pattern;
@@ -16,7 +16,7 @@ const LARGEST_MAX_BODY: u64 = 64 << 20;
 #[rustfmt::skip]
 pub(crate) const KEYWORDS: Group = Group { heading: "Keywords in the response", keys: &[
     key("contains", "", "Text that the response must contain. Case matters.")
-        .field(OPTIONS, ["keyword", "Response must contain", ""]),
+        .field(FIRST, ["keyword", "Response must contain", ""]),
     key("lacks", "", "Text that it must not contain."),
     key("matches", "", "A regular expression in single quotes, such as `'(?i)version \\d+'`. Character classes and `(?i)` cover only ASCII."),
     key("max_body", "`\"1MiB\"`", "How much of the response is read, up to `64MiB`. Of an audio, video or event stream that is not searched, only the first bytes are."),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use resources_model::quantity::size;
 
 use super::budget::Lease;
-use super::expectation::{Mismatch, Pattern};
+use super::expectation::{Mismatch, Pattern, quoted};
 use super::json::{Field, document};
 use super::trace::unknown;
 use crate::outcome::Status;
@@ -76,26 +76,24 @@ impl Content {
         };
         if let Some(found) = self.lacks.iter().find(|it| text.contains(&***it)) {
             return mismatch(
-                "forbidden text found",
+                &format!("the forbidden text {} was found", quoted(found)),
                 format!("the response contains the text {found:?}"),
                 true,
             );
         }
         let absent = self.contains.iter().find(|it| !text.contains(&***it));
-        let mut absent = absent.map(|it| format!("the response lacks the text {it:?}"));
+        let mut absent = absent.map(|it| ("the text", it));
         for pattern in &self.matches {
             if absent.is_none() && !pattern.is_match(text, lease)? {
-                absent = Some(format!("the response does not match {:?}", pattern.0));
+                absent = Some(("a match of", &pattern.0));
             }
         }
         match (absent, is_cut) {
-            (Some(step), false) => return mismatch("text missing", step, false),
-            (Some(step), true) => {
-                return mismatch(
-                    &format!("text missing in the first {}", self.limit()),
-                    step,
-                    true,
-                );
+            (Some((kind, wanted)), _) => {
+                let part =
+                    if is_cut { format!(" in the first {}", self.limit()) } else { String::new() };
+                let cause = format!("{kind} {} is missing{part}", quoted(wanted));
+                return mismatch(&cause, format!("the response lacks {kind} {wanted:?}"), is_cut);
             }
             (None, true) if !self.lacks.is_empty() || !self.fields.is_empty() => {
                 let step = "`lacks` and `json` need the whole body; raise `max_body`".to_owned();

@@ -101,7 +101,11 @@ impl Field {
             }
         };
         Ok(flaw.map(|flaw| Mismatch {
-            cause: format!("JSON field {} {flaw}", self.path),
+            cause: format!(
+                "JSON field {} {flaw}, expected {}",
+                self.path,
+                self.condition.to_string().trim_start_matches("= ")
+            ),
             step: format!("the body does not have {self}{remedy}"),
             is_final: true,
         }))

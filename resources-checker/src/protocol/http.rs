@@ -91,12 +91,8 @@ pub(crate) fn path_of(url: &Url) -> Option<Uri> {
 
 impl Client for Http {
     fn describe(&self) -> Vec<String> {
-        let range = |it: &RangeInclusive<u16>| match (it.start(), it.end()) {
-            (first, last) if first == last => first.to_string(),
-            (first, last) => format!("{first}-{last}"),
-        };
-        let statuses: Vec<_> = self.statuses.iter().map(range).collect();
-        let mut parts = vec![format!("{}, expects status {}", self.method, statuses.join(" or "))];
+        let mut parts =
+            vec![format!("{}, expects status {}", self.method, self.expected_statuses())];
         parts.extend((self.url.scheme() == "https").then(|| self.tls.describe()));
         parts.extend(self.content.describe());
         parts.extend((self.redirects == 0).then(|| "follows no redirect".to_owned()));
@@ -125,6 +121,15 @@ impl Client for Http {
 }
 
 impl Http {
+    fn expected_statuses(&self) -> String {
+        let range = |it: &RangeInclusive<u16>| match (it.start(), it.end()) {
+            (first, last) if first == last => first.to_string(),
+            (first, last) => format!("{first}-{last}"),
+        };
+        let statuses: Vec<_> = self.statuses.iter().map(range).collect();
+        statuses.join(" or ")
+    }
+
     /// Connects, and makes the request of `hop`. `check_route` is the route to the check's own URL.
     /// After a redirect to another host, the check's fixed address, TLS server name and client
     /// certificate no longer apply.
@@ -277,7 +282,8 @@ impl Http {
             return Ok(Some((status, next.ok_or_else(bad_redirect)?)));
         }
         if !self.statuses.iter().any(|range| range.contains(&status)) {
-            return Err(failed_as(CauseKind::HttpStatus(status), format!("status {status}")));
+            let cause = format!("status {status}, expected {}", self.expected_statuses());
+            return Err(failed_as(CauseKind::HttpStatus(status), cause));
         }
         body::evaluate(head, &hop.method, from, &self.content, trace).await.map(|()| None)
     }

@@ -11,6 +11,10 @@ const BODY: &str = r#"{"state": "ok", "n": 1.0, "big": 9007199254740993, "text":
     "items": [1, 2], "none": null, "up": true,
     "pools": [3, {"id": 1, "ok": false}, {"id": 2, "of": {"name": "a]=b"}, "ok": true}]}"#;
 
+fn flaw_of(mismatch: Mismatch) -> String {
+    mismatch.cause.split_once(", expected ").unwrap().0.to_owned()
+}
+
 #[test]
 fn each_operator_passes_or_names_its_flaw() {
     for (path, operators, flaw) in [
@@ -45,7 +49,7 @@ fn each_operator_passes_or_names_its_flaw() {
         let checks = ChecksFile.parse("checks.toml", &text).unwrap();
         let http: &Http = checks[0].probe.client_as().unwrap();
         let cause = http.content.mismatch(BODY.as_bytes(), false, &Lease::detached());
-        let cause = cause.unwrap().map(|it| it.cause);
+        let cause = cause.unwrap().map(flaw_of);
         let expected = (!flaw.is_empty()).then(|| format!("JSON field {path} {flaw}"));
         assert_eq!(cause, expected, "{operators}");
     }
@@ -146,7 +150,7 @@ proptest! {
             let patterns = patterns.map(|it| Condition::Matches(it.unwrap()));
             for condition in lengths.chain(patterns).chain(others) {
                 let field = Field::new(path, condition).unwrap();
-                let cause = field.mismatch(json.trim(), &lease).unwrap().map(|it| it.cause);
+                let cause = field.mismatch(json.trim(), &lease).unwrap().map(flaw_of);
                 prop_assert_eq!(cause, cause_in_tree(&field, &tree), "{}", field);
             }
         }

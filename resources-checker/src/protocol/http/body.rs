@@ -80,7 +80,9 @@ pub(super) async fn evaluate(
         }
         content.mismatch(&charset::to_utf8(body, &content_type, is_cut, lease)?, is_cut, lease)
     });
-    mismatch.await?.map_or(Ok(()), |mismatch| Err(mismatch.report(trace)))
+    let Some(mut mismatch) = mismatch.await? else { return Ok(()) };
+    mismatch.cause = format!("status {}, but {}", head.status, mismatch.cause);
+    Err(mismatch.report(trace))
 }
 
 fn is_stream(content_type: &[u8]) -> bool {

@@ -16,8 +16,10 @@ use crate::defaults::CLOCK_MARGIN_MS;
 const MAX_CAUSES_CHARS: usize = 240;
 /// The most characters for the locations of one cause.
 const MAX_LOCATIONS_CHARS: usize = 70;
+const MAX_ADDRESS_CHARS: usize = 70;
 
-/// For example, `status 503 (checked from hub, paris); still up from tokyo`.
+/// For example, `status 503 (checked from hub, paris); still up from tokyo; address: https://shop`.
+/// The address has no path, as only admins may see that.
 pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
     let failures = tally.votes.iter().filter(|(.., vote)| is_failure(*vote));
     let causes = by_cause(failures.map(|(location, reading, _)| (*reading, rules.title(location))));
@@ -44,6 +46,10 @@ pub(super) fn describe_votes(tally: &Tally<'_>, rules: &Rules) -> String {
         if !locations.is_empty() {
             note += &format!("; {prefix} {}", join_names(&locations, ", ", max_chars));
         }
+    }
+    let mut targets = tally.votes.iter().filter_map(|(_, reading, _)| reading.target.as_deref());
+    if let Some(target) = targets.next().filter(|first| targets.all(|it| it == *first)) {
+        note += &format!("; address: {}", shortened(&plain_line(target), MAX_ADDRESS_CHARS));
     }
     note
 }

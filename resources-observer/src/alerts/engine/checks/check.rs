@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use resources_model::checks::{
-    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Registration, Vote, is_disconnected,
+    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Registration, TARGET, Vote, is_disconnected,
 };
 use resources_model::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
@@ -78,6 +78,9 @@ pub(crate) struct Reading {
     pub(crate) period_ms: u64,
     #[serde(skip)]
     pub(crate) cause: Option<Box<str>>,
+    /// The scheme, host and port at which the check fails.
+    #[serde(skip)]
+    pub(crate) target: Option<Box<str>>,
     /// Whether the check has failed fewer times in a row than the check's `failures` setting
     /// requires.
     #[serde(skip)]
@@ -132,6 +135,7 @@ impl Reading {
             read_ms: our_time(read_ms),
             period_ms: 0,
             cause: item.text.clone().filter(|_| is_failure(vote)),
+            target: item.facts.get(TARGET).filter(|_| is_failure(vote)).cloned(),
             is_pending: item.facts.contains_key(FAILURES),
             hold_ms: item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok()).unwrap_or(0),
             display_name: item.facts.get(DISPLAY_NAME).and_then(|name| name.parse().ok()),
