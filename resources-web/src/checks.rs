@@ -277,6 +277,7 @@ fn joined(
         since_ms: since_ms(&locations, verdict, needed),
         cause,
         is_paused: false,
+        has_never_passed: false,
         every_ms: None,
         in_maintenance: false,
         places_needed: needed.map(NonZeroU16::get),

@@ -198,7 +198,16 @@ impl Feed {
         }
         let current = self.current_states(file).await;
         let CurrentStates { file, news, mut observed } = current.clone();
+        let locations = self.state.live.locations(now_ms());
+        let down = file.shown().zip(&observed).filter_map(|(shown, observed)| match shown {
+            EntrySource::Check(name) if observed.verdict == Verdict::Down => locations.check(name),
+            _ => None,
+        });
+        let new = uptime::never_passed(&self.state, &down.collect::<Vec<_>>()).await;
         for (subject, observed) in file.shown().map(subject).zip(&mut observed) {
+            if matches!(&subject, Subject::Check(name) if new.contains(name)) {
+                observed.verdict = Verdict::Unknown;
+            }
             (observed.periods, observed.since_first) =
                 uptime.get(&subject).cloned().unwrap_or_default();
             observed.outages = self.outages.get(&subject).cloned().unwrap_or_default();

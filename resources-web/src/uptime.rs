@@ -14,11 +14,12 @@ mod timeline;
 
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use resources_history::Reader;
 use resources_history::alerts::{absences, job_spans};
-use resources_history::spans::{check_names, host_names};
-use resources_model::checks::{Verdict, with_uptime};
+use resources_history::spans::{check_names, first_pass_ms, host_names};
+use resources_model::checks::{Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
 use resources_model::jobs::PREFIX;
 
@@ -26,7 +27,7 @@ use crate::defaults::MAX_REPORTED_OUTAGES;
 use crate::error::{ApiError, history_reader};
 use crate::fleet::LastSample;
 use crate::live::Live;
-use crate::protocol::{Period, Uptime};
+use crate::protocol::{Check, Period, Uptime};
 use crate::state::AppState;
 use sources::{Sources, SubjectInput};
 pub(crate) use subject::{MaintenanceWindows, Subject};
@@ -47,6 +48,37 @@ pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdi
         Subject::Host(host) if live.alerts(|board| board.is_offline(host)) => Verdict::Down,
         Subject::Host(_) => Verdict::Unknown,
     }
+}
+
+/// The names of the `checks` that have never passed. While history is off, busy or damaged, none is
+/// named, so that no outage is hidden.
+pub(crate) async fn never_passed(state: &AppState, checks: &[Check]) -> BTreeSet<Box<str>> {
+    const PATIENCE: Duration = Duration::from_secs(3);
+    let is_failing = |Check { places, domain, .. }: &&Check| {
+        domain.is_none()
+            && places.iter().any(|it| it.attempt_ms.is_some())
+            && places.iter().all(|it| it.vote != Vote::Up)
+    };
+    let mut names: BTreeSet<_> =
+        checks.iter().filter(is_failing).map(|it| it.name.clone()).collect();
+    let read = async {
+        let reader = state.history.reader()?;
+        // A pass may wait for its commit. Forcing one costs a write, so first look without that.
+        for forces_commit in [false, true] {
+            if names.is_empty() {
+                break;
+            } else if forces_commit {
+                reader.refresh().await;
+            }
+            let without_pass = reader.read(move |connection| {
+                names.retain(|name| matches!(first_pass_ms(connection, name), Ok(None)));
+                Ok(names)
+            });
+            names = without_pass.await.ok()?;
+        }
+        Some(names)
+    };
+    tokio::time::timeout(PATIENCE, read).await.ok().flatten().unwrap_or_default()
 }
 
 /// The newest sample of `host`, unless the host is late or no sample can reach this server.

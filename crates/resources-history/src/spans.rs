@@ -12,7 +12,9 @@ mod hosts;
 use resources_model::contract::{Analysis, List};
 use rusqlite::Connection;
 
-pub use checks::{CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, locations_of};
+pub use checks::{
+    CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, first_pass_ms, locations_of,
+};
 pub use hosts::{HostSpan, host_names, host_spans};
 
 /// The spans of one host that are not committed yet.

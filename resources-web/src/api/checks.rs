@@ -18,7 +18,7 @@ use crate::error::ApiResult;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Check, Checks, Period};
 use crate::state::AppState;
-use crate::uptime::{MaintenanceWindows, Subject, Timeline, TimelinePages};
+use crate::uptime::{MaintenanceWindows, Subject, Timeline, TimelinePages, never_passed};
 
 const LIST_PARAMETERS: &[&str] = &["period", "results", "format", "only"];
 /// The route for a single check takes the same parameters, except `only`.
@@ -106,8 +106,8 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
     format.respond("check", &check, |check| sheet(slice::from_ref(check)))
 }
 
-/// Adds the data that comes from the database: whether each check is in maintenance, and its uptime
-/// in `period`.
+/// Adds the data that comes from the database: whether each check is in maintenance or has never
+/// passed, and its uptime in `period`.
 async fn add_details(
     state: &AppState,
     checks: &mut [Check],
@@ -129,7 +129,9 @@ async fn add_details(
             uptimes.extend(page);
         }
     }
+    let new = never_passed(state, checks).await;
     for (check, subject) in checks.iter_mut().zip(&subjects) {
+        check.has_never_passed = new.contains(&check.name);
         check.in_maintenance = planned.of(subject).iter().any(|time| time.contains(&now_ms));
         check.uptime = uptimes.remove(subject);
     }

@@ -59,6 +59,7 @@ impl ReportedJobs {
             since_ms: unknown_reason.is_none().then_some(job.since_ms),
             cause: unknown_reason.map(Into::into).or_else(|| job.cause.clone()),
             is_paused: job.is_paused,
+            has_never_passed: false,
             every_ms: None,
             in_maintenance: false,
             places_needed: None,

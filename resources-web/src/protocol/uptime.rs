@@ -59,6 +59,10 @@ pub struct Check {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(test, ts(as = "Option<_>", optional))]
     pub is_paused: bool,
+    /// Whether the check has had results, but no success yet. That time is no outage.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(test, ts(as = "Option<_>", optional))]
+    pub has_never_passed: bool,
     /// The shortest time between two attempts at any location; absent if none reports it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub every_ms: Option<u64>,

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use resources_history::alerts::{Absence, JobSpan};
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
-use resources_model::checks::{Quorums, Verdict, with_uptime};
+use resources_model::checks::{Quorums, Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
 use rusqlite::Connection;
 
@@ -159,6 +159,14 @@ impl Sources {
             .map(|(spans, host)| (host, check::votes(spans, &cuts[host])))
             .collect();
         let mut segments = check::segments(&votes, self.quorums.needed(name));
+        // Failures before the first success are usually a typo in a new check, and no outage.
+        let passes = locations.iter().flat_map(|it| &it.0).filter(|span| span.vote == Vote::Up);
+        let passed_ms =
+            passes.map(|it| it.since_ms).chain(spans::first_pass_ms(connection, name)?).min();
+        segments.retain_mut(|Segment { time, .. }| {
+            time.start = time.start.max(passed_ms.unwrap_or(u64::MAX));
+            time.start < time.end
+        });
         if let Some(&listed_ms) = self.undecided.get(name) {
             // Drop the downtime that began after the late location's last results. The failing
             // locations are a majority there only because the late location has not reported yet.

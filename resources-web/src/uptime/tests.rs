@@ -66,6 +66,11 @@ fn listing(host: &str, seconds: u64, items: &[Listed<'_>]) -> Value {
     body
 }
 
+/// A success without a duration, after which the failures of `check` count.
+fn passed_once(check: &str) -> Value {
+    listing("first", 0, &[(check, "ok", 0)])
+}
+
 struct Stored {
     recorder: Recorder,
     /// The server's current time, in seconds.

@@ -47,6 +47,10 @@ const NEXT_LOCATION: &str = "SELECT id, host.name FROM check_span INDEXED BY che
      CROSS JOIN host ON id = host_id WHERE check_span.name = ?1 AND host_id > ?2 \
      ORDER BY host_id LIMIT 1";
 
+/// When the check `?2` first passed at the location `?1`.
+const FIRST_PASS: &str = "SELECT since_ms FROM check_span WHERE host_id = ?1 AND name = ?2 \
+     AND vote = 1 ORDER BY since_ms LIMIT 1";
+
 /// The start time of the span of the check `?2` at the location `?1` that has exactly `?3` newer
 /// spans.
 const NTH: &str = "SELECT since_ms FROM check_span WHERE host_id = ?1 AND name = ?2 \
@@ -58,8 +62,8 @@ const DELETE: &str =
     "DELETE FROM check_span WHERE host_id = ?1 AND name = ?2 AND since_ms < ?3 AND last_ms < ?4";
 
 #[cfg(test)]
-pub(super) const STATEMENTS: [&str; 6] =
-    [NEWEST, NEXT_NAME, NEXT_AT_LOCATION, NEXT_LOCATION, NTH, DELETE];
+pub(super) const STATEMENTS: [&str; 7] =
+    [NEWEST, NEXT_NAME, NEXT_AT_LOCATION, NEXT_LOCATION, FIRST_PASS, NTH, DELETE];
 
 /// Consecutive lists from one location that report the same state of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -286,6 +290,15 @@ pub fn locations_of(
         locations.push(location);
     }
     Ok(locations)
+}
+
+/// When a check first passed at any location, as far as its spans reach back.
+pub fn first_pass_ms(connection: &Connection, check: &str) -> rusqlite::Result<Option<u64>> {
+    let (mut first, mut times) = (connection.prepare_cached(FIRST_PASS)?, Vec::new());
+    for (id, _) in locations_of(connection, check)? {
+        times.extend(first.query_row((id, check), |row| row.get::<_, u64>(0)).optional()?);
+    }
+    Ok(times.into_iter().min())
 }
 
 /// The checks that have spans, sorted.

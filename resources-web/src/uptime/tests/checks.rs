@@ -15,9 +15,26 @@ fn a_failure_includes_the_time_of_its_retry() {
 }
 
 #[test]
+fn failures_are_an_outage_only_after_the_first_success() {
+    let mut stored = Stored::new(3 * DAY_S);
+    stored.write([listing("p", 30, &[("shop", "failed", 0)])]);
+    assert_eq!(stored.check("shop"), (0, 0, String::new()));
+    stored.write([
+        listing("p", 50, &[("shop", "ok", 40)]),
+        listing("p", 70, &[("shop", "failed", 60)]),
+    ]);
+    assert_eq!(stored.check("shop"), (20, 10, "60-70 timed out @p".into()));
+    // So many restarts of the checker that the success is not among the spans of the last day.
+    stored.write((1..30).map(|at| listing("p", at * 100 + 5, &[("shop", "failed", at * 100)])));
+    stored.write([listing("p", 3 * DAY_S, &[("shop", "failed", DAY_S)])]);
+    let (day, _) = stored.read(input(Subject::Check("shop".into())), Period::Day).unwrap();
+    assert_eq!(day.down_ms, DAY_S * 1_000);
+}
+
+#[test]
 fn a_late_location_corrects_the_past() {
     let mut stored = Stored::new(100);
-    stored.write([listing("p", 90, &[("shop", "failed", 10)])]);
+    stored.write([passed_once("shop"), listing("p", 90, &[("shop", "failed", 10)])]);
     assert_eq!(stored.check("shop"), (0, 80, "10-90 timed out @p".into()));
     stored.write([listing("q", 50, &[("shop", "ok", 0)])]);
     assert_eq!(stored.check("shop"), (50, 40, "50-90 timed out @p".into()));
@@ -45,6 +62,7 @@ fn targets_that_fail_together_are_down_unless_another_location_reaches_them() {
 fn being_cut_off_does_not_hide_an_earlier_outage() {
     let mut stored = Stored::new(200);
     stored.write([
+        passed_once("a"),
         listing("p", 10, &[("a", "failed", 0), ("b", "ok", 0)]),
         listing("p", 60, &[("a", "failed", 0), ("b", "failed", 50)]),
         listing("p", 70, &[("a", "failed", 0), ("b", "failed", 50)]),
@@ -59,6 +77,7 @@ fn being_cut_off_does_not_hide_an_earlier_outage() {
 fn being_cut_off_counts_from_the_first_list_that_reports_it() {
     let mut stored = Stored::new(200);
     stored.write([
+        passed_once("a"),
         listing("p", 10, &[("a", "answered", 0), ("b", "failed", 0)]),
         listing("p", 40, &[("a", "failed", 0), ("b", "failed", 0)]),
         listing("p", 90, &[("a", "failed", 0), ("b", "failed", 0)]),

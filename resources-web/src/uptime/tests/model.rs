@@ -99,6 +99,7 @@ fn store(random: &mut Rng, lives: &[Vec<Sent>], is_shuffled: bool, can_be_cut_of
         random.shuffle(&mut all);
     }
     let mut stored = Stored::new(SECONDS);
+    stored.write([listing("first", 0, &CHECKS.map(|check| (check, "ok", 0)))]);
     for batch in all.chunks(random.usize(10..80)) {
         stored.write(batch.iter().map(|(location, sent)| body(location, sent, can_be_cut_off)));
         if random.u8(..12) == 0 {

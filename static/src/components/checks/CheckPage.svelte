@@ -88,7 +88,8 @@
     if (newest.isMissing && isAdmin && !part.state && !part.problem) return '';
     if (newest.isMissing) return job === undefined ? messages.ONE.gone : JOB_PAGE.gone;
     if (newest.problem) return messages.failed(newest.problem.serverMessage);
-    return check && !isLive ? messages.NOT_LIVE : '';
+    if (check && !isLive) return messages.NOT_LIVE;
+    return check?.has_never_passed ? messages.NEVER_PASSED.notice : '';
   });
 
   const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });

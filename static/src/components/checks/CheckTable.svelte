@@ -80,6 +80,7 @@
       {@const cause = messages.causeOf(check)}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
       {#if group !== undefined && group !== groupOf?.(check)}<Badge><bdi>{group}</bdi></Badge>{/if}
+      {#if check.has_never_passed}<Badge>{messages.NEVER_PASSED.badge}</Badge>{/if}
       {#if check.in_maintenance}<Badge tone="warning">{messages.IN_MAINTENANCE}</Badge>{/if}
       {#if job}
         <p><small>{scheduleOf(job)} · {activity(job, clock.serverNowMs)}</small></p>

@@ -24,6 +24,12 @@ export const VOTE_NAMES: Readonly<Record<Vote | CheckState, string>> = {
 
 export const SLOW = 'Slow';
 
+export const NEVER_PASSED = {
+  badge: 'Never passed',
+  notice:
+    'This check has not passed yet. Until it does, its failures are not counted as an outage.',
+} as const;
+
 export const IN_MAINTENANCE = 'In maintenance';
 
 export const HEADINGS = {
