@@ -10,6 +10,7 @@ mod dashboard;
 mod inherited;
 mod proxy;
 mod target;
+mod trial;
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};

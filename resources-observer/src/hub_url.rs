@@ -52,7 +52,7 @@ pub(crate) async fn follow(dir: Option<PathBuf>) {
     let edits = vec![Edit { path: vec![KEY.to_owned()], entry: None, value: Value::Null }];
     let request = Request::Change { by: VARIABLE.to_owned(), seen: None, part_of: None, edits };
     let reason = match exchange::send_request(&dir, &request, EDIT_TIMEOUT).await {
-        Ok(EditResponse::Changed(_) | EditResponse::Tried(_)) => return,
+        Ok(EditResponse::Changed(_) | EditResponse::Tried(_) | EditResponse::Checked(_)) => return,
         Ok(EditResponse::Refused(error)) => error.reason,
         Err(error) => error.to_string(),
     };

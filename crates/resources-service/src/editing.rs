@@ -39,7 +39,7 @@ pub use files::{read_shared, write_shared};
 pub use joined::text_within_limits;
 pub use log::LOG_FILE;
 pub use messages::{
-    Change, Changed, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
+    Change, Changed, CheckTrial, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
     SettingsOperation, State,
 };
 pub use secrets::{fill_in_hints, has_placeholder, upgrade_hints};

@@ -4,11 +4,13 @@
 
 use std::collections::HashSet;
 
-use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, overlay};
+use resources_service::editing::{
+    EditError, EditResponse, Editable, Hint, ParseError, Part, Trial, overlay,
+};
 use toml::{Table, Value};
 
 use super::target::Target;
-use super::{ChecksFile, catalog, proxy};
+use super::{ChecksFile, catalog, proxy, trial};
 use crate::check::Check;
 use crate::keys::description::{Holds, Key};
 
@@ -78,6 +80,12 @@ impl Editable for ChecksFile {
             }
             true => Hint { text: target.shown() + "/…", is_masked: true },
         })
+    }
+
+    fn trial(&self, checks: Self::Settings, name: &str) -> Result<Trial<EditResponse>, EditError> {
+        let missing = || EditError::at(&[CHECK, name], "there is no such check, or it is paused");
+        let check = checks.into_iter().find(|it| &*it.name == name).ok_or_else(missing)?;
+        Ok(Box::pin(async { EditResponse::Checked(trial::run(check).await) }))
     }
 
     fn warnings(checks: &Self::Settings) -> Vec<String> {

@@ -2,7 +2,9 @@
 //! operator's hand-written rules file, and which keys are secrets.
 
 use resources_rules::join;
-use resources_service::editing::{EditError, Editable, Hint, ParseError, Part, Trial};
+use resources_service::editing::{
+    EditError, EditResponse, Editable, Hint, ParseError, Part, Trial,
+};
 use toml::{Table, Value};
 use url::Url;
 
@@ -118,12 +120,14 @@ impl Editable for RulesFile {
         }
     }
 
-    fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial, EditError> {
+    fn trial(&self, settings: ActiveConfig, name: &str) -> Result<Trial<EditResponse>, EditError> {
         let channels = settings.channels.unwrap_or_default();
-        if name == HEARTBEAT_TRIAL {
-            return Ok(channels.test_heartbeat_url());
-        }
-        let trial = channels.test_for_dashboard(name);
-        trial.map_err(|reason| EditError::at(&["reaction", name], reason))
+        let trial = match name {
+            HEARTBEAT_TRIAL => channels.test_heartbeat_url(),
+            _ => channels
+                .test_for_dashboard(name)
+                .map_err(|reason| EditError::at(&["reaction", name], reason))?,
+        };
+        Ok(Box::pin(async { EditResponse::Tried(trial.await) }))
     }
 }

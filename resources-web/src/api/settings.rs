@@ -18,6 +18,7 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
+use resources_model::checks::Verdict;
 use resources_service::editing::exchange::{self, ExchangeError};
 use resources_service::editing::{
     self, Change, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
@@ -220,7 +221,7 @@ pub(super) async fn undo(
     operations::change_with_dependents(cx.state, part, request, to_undo).await.map(Json)
 }
 
-/// Sends a test notification through a channel, optionally with edits that are not saved yet.
+/// Sends a test notification or runs a check once, optionally with edits that are not saved yet.
 pub(super) async fn trial(
     cx: Context,
     Path(part): Path<String>,
@@ -233,8 +234,15 @@ pub(super) async fn trial(
         cx.require_editing()?;
     }
     match call_service(&cx.state, part, &Request::Trial { name, edits }, TRIAL_TIMEOUT).await? {
-        EditResponse::Tried(result) => {
-            Ok(Json(TrialResult { ok: result.is_ok(), text: result.unwrap_or_else(|text| text) }))
+        EditResponse::Tried(result) => Ok(Json(TrialResult {
+            ok: result.is_ok(),
+            text: result.unwrap_or_else(|text| text),
+            check: None,
+        })),
+        EditResponse::Checked(check) => {
+            let (ok, text) =
+                (check.verdict == Verdict::Up, check.cause.clone().unwrap_or_default());
+            Ok(Json(TrialResult { ok, text, check: Some(check) }))
         }
         EditResponse::Refused(error) => Err(edit_error(error)),
         EditResponse::Changed(_) => Err(ApiError::internal()),
@@ -270,7 +278,7 @@ fn into_change(response: EditResponse) -> ApiResult<Change> {
     match response {
         EditResponse::Changed(change) => Ok(change),
         EditResponse::Refused(error) => Err(edit_error(error)),
-        EditResponse::Tried(_) => Err(ApiError::internal()),
+        EditResponse::Tried(_) | EditResponse::Checked(_) => Err(ApiError::internal()),
     }
 }
 

@@ -4,7 +4,7 @@
 //! applies. A part combines two TOML files: the operator's file, and the file that the dashboard
 //! edits.
 
-use resources_service::editing::{Change, Edit, Part};
+use resources_service::editing::{Change, CheckTrial, Edit, Part};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -92,15 +92,19 @@ pub struct NewTrial {
     pub edits: Vec<Edit>,
 }
 
-/// The result of a test notification.
+/// The result of a test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 #[cfg_attr(test, schemars(rename = "Tried"))]
 pub struct TrialResult {
-    /// Whether the test notification was delivered.
+    /// Whether the test notification was delivered, or the check passed.
     pub ok: bool,
     /// A status and a short reason.
     pub text: String,
+    /// The details, if a check was tested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub check: Option<CheckTrial>,
 }
 
 /// `GET /api/v1/settings/{part}/changes`.

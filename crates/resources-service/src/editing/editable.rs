@@ -7,14 +7,14 @@
 use futures_util::future::BoxFuture;
 use toml::{Table, Value};
 
-use super::messages::{EditError, Part};
+use super::messages::{EditError, EditResponse, Part};
 use crate::Failure;
 use crate::reload::Format;
 use crate::settings_file::SettingsFileError;
 
-/// A running test of a setting, such as a test notification. It resolves to a short message about
-/// its success or failure.
-pub type Trial = BoxFuture<'static, Result<String, String>>;
+/// A running test of a setting, such as a test notification. By default it resolves to a short
+/// message about its success or failure.
+pub type Trial<T = Result<String, String>> = BoxFuture<'static, T>;
 
 /// The part of a secret that may be shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -95,7 +95,11 @@ pub trait Editable: Format + Sync {
     ///
     /// # Errors
     /// If there is no such entry, or the format has nothing to test.
-    fn trial(&self, _settings: Self::Settings, _name: &str) -> Result<Trial, EditError> {
+    fn trial(
+        &self,
+        _settings: Self::Settings,
+        _name: &str,
+    ) -> Result<Trial<EditResponse>, EditError> {
         Err(EditError::at(&[""; 0], format_args!("{} cannot be tested", Self::NAME)))
     }
 }

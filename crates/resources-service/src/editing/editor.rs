@@ -386,7 +386,7 @@ impl<F: Editable> Editor<F> {
         });
         match begun {
             Ok((trial, permit)) => drop(tokio::spawn(async move {
-                reply.send(&EditResponse::Tried(trial.await));
+                reply.send(&trial.await);
                 drop(permit);
             })),
             Err(error) => reply.send(&EditResponse::Refused(error)),

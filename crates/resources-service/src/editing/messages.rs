@@ -6,6 +6,7 @@
 use std::fmt;
 use std::path::Path;
 
+use resources_model::checks::Verdict;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -145,8 +146,29 @@ pub enum EditResponse {
     Changed(Change),
     /// The result of a trial, in a few words.
     Tried(Result<String, String>),
+    /// The result of the trial of a check.
+    Checked(CheckTrial),
     /// Nothing was changed.
     Refused(EditError),
+}
+
+/// The result of running a check once, before it is saved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+pub struct CheckTrial {
+    /// Whether the target is up.
+    pub verdict: Verdict,
+    /// The cause of a failure, or a warning.
+    pub cause: Option<String>,
+    /// The response time, or else how long the attempt took.
+    pub duration_us: u64,
+    /// When the domain of a domain check expires.
+    pub expires_ms: Option<u64>,
+    /// The scheme with which the target responds, if the check has the wrong one.
+    pub other_scheme: Option<String>,
+    /// The key without which the check cannot run.
+    pub needs: Option<String>,
 }
 
 /// Why a request changed nothing.

@@ -87,9 +87,9 @@ impl Editable for HooksFile {
         matches!(path, ["hook", _, "server"])
     }
 
-    fn trial(&self, settings: Hooks, name: &str) -> Result<Trial, EditError> {
+    fn trial(&self, settings: Hooks, name: &str) -> Result<Trial<EditResponse>, EditError> {
         let server = settings.hook[name].server.clone();
-        Ok(Box::pin(async { Ok(server) }))
+        Ok(Box::pin(async { EditResponse::Tried(Ok(server)) }))
     }
 }
 
@@ -126,7 +126,7 @@ impl Service {
         match exchange::send_request(&self.dir(), &request, PATIENCE).await.unwrap() {
             EditResponse::Changed(change) => Ok(change),
             EditResponse::Refused(error) => Err(error),
-            EditResponse::Tried(result) => panic!("{result:?}"),
+            result => panic!("{result:?}"),
         }
     }
 

@@ -76,11 +76,15 @@ pub(in crate::api) fn undo() -> Operation {
 }
 
 pub(in crate::api) fn trial() -> Operation {
-    calls_service("Test a notification channel")
+    calls_service("Test a notification channel or a check")
         .details(
             "Sends a test notification through a channel of the part `rules`, or calls its \
-             heartbeat URL. Nothing is saved.",
+             heartbeat URL. In the part `checks`, runs a check once on the hub, for at most 10 s. \
+             Nothing is saved.",
         )
         .body::<NewTrial>()
-        .json::<TrialResult>(200, "Whether the test notification was delivered.")
+        .json::<TrialResult>(
+            200,
+            "Whether the test notification was delivered, or the check passed.",
+        )
 }

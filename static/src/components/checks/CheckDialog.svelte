@@ -3,15 +3,18 @@
   import { untrack } from 'svelte';
   import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
   import { fieldsOf, protocolOf, PROTOCOLS, type CheckKind } from '../../lib/checks/fields';
-  import { hubChecks, save, type HubCheck } from '../../lib/checks/saving';
-  import type { Checks } from '../../lib/generated';
+  import { hubChecks, save, test, type HubCheck } from '../../lib/checks/saving';
+  import type { Checks, CheckTrial } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
-  import { CHECK_FORM as MESSAGES } from '../../lib/messages/check-form';
+  import { CHECK_FORM as MESSAGES, CHECK_TEST } from '../../lib/messages/check-form';
+  import { FORM } from '../../lib/messages/settings';
+  import { Form } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { isMasked } from '../../lib/settings/values';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import CheckField from './CheckField.svelte';
+  import TestResult from './TestResult.svelte';
 
   interface Props {
     check?: HubCheck | undefined;
@@ -59,11 +62,51 @@
     draft.kind = kind;
     draft.address = kindOf(typed) === kind && withoutScheme(typed) === rest ? typed : rest;
   }
+
+  const form = new Form();
+  let testButton: HTMLElement | undefined = $state();
+  let lastTest: { of: string; result: CheckTrial | 'running'; hasAsked?: true } | undefined =
+    $state();
+  /** Identifies the values that affect a test. Its result is hidden once they change. */
+  const values = $derived(
+    JSON.stringify({ ...draft, texts: { ...draft.texts, display_name: '', group: '' } }),
+  );
+  const tested = $derived(lastTest?.of === values ? lastTest : undefined);
+
+  async function runTest() {
+    const of = values;
+    let result: CheckTrial | undefined;
+    lastTest = { of, result: 'running' };
+    try {
+      result = await test(part, draft, edited);
+    } finally {
+      lastTest = result && { of, result };
+    }
+  }
+
+  function useScheme(scheme: string) {
+    type(`${scheme}://${withoutScheme(draft.address).trim()}`);
+    testButton?.focus();
+    return form.run(runTest);
+  }
+
+  async function submit() {
+    // Only the checker can find out whether a domain's registry publishes its date.
+    const needsTest = draft.kind === 'domain' && !draft.texts.expires && part.state?.is_present;
+    if (needsTest && !tested) await runTest();
+    if (typeof tested?.result === 'object' && tested.result.verdict !== 'up' && !tested.hasAsked) {
+      tested.hasAsked = true;
+      return false;
+    }
+    return (saved = await save(part, draft, edited));
+  }
 </script>
 
 <Dialog
   heading={edited ? MESSAGES.edit(edited.title) : MESSAGES.add}
-  submit={async () => (saved = await save(part, draft, edited))}
+  {submit}
+  {form}
+  submitLabel={tested?.hasAsked ? CHECK_TEST.saveAnyway : FORM.save}
   closed={() => {
     closed(saved);
   }}
@@ -129,6 +172,19 @@
       </details>
     {/if}
   {/each}
+  {#snippet actions()}
+    <button
+      type="button"
+      aria-disabled={form.isBusy}
+      onclick={() => form.run(runTest)}
+      bind:this={testButton}>{CHECK_TEST.test}</button
+    >
+    <TestResult
+      result={tested?.result}
+      asks={tested?.hasAsked ?? false}
+      useScheme={draft.address === '' ? undefined : useScheme}
+    />
+  {/snippet}
 </Dialog>
 
 <style>

@@ -1,6 +1,6 @@
 /** Lists the checks in the hub's settings, and saves the check form to the dashboard's file. */
 
-import type { Checks } from '../generated';
+import type { Checks, CheckTrial } from '../generated';
 import { DRAFT_ERRORS } from '../messages/check-form';
 import { send } from '../request';
 import { validationError } from '../settings/form.svelte';
@@ -48,8 +48,8 @@ async function newName(part: Part, draft: CheckDraft): Promise<string> {
   return nameFor(urlOf(draft), [...hubNames, ...checks.map(({ name }) => name)], typed);
 }
 
-/** Saves the draft, and returns the check's name. Throws `RequestError`. */
-export async function save(part: Part, draft: CheckDraft, edited?: HubCheck): Promise<string> {
+/** The name and the table under which the draft is stored. Throws `RequestError`. */
+async function entryOf(part: Part, draft: CheckDraft, edited?: HubCheck) {
   const error = validate(draft, edited?.table);
   if (error !== undefined) {
     const message = error.key === 'url' ? DRAFT_ERRORS.noAddress : DRAFT_ERRORS.header(error.line);
@@ -58,6 +58,25 @@ export async function save(part: Part, draft: CheckDraft, edited?: HubCheck): Pr
   const name = edited?.name ?? (await newName(part, draft));
   const value = { ...tableOf(draft, edited?.table) };
   if (value.display_name === name) delete value.display_name;
+  return { name, value };
+}
+
+/** Runs the draft once on the hub, even if it is paused. Throws `RequestError`. */
+export async function test(
+  part: Part,
+  draft: CheckDraft,
+  edited?: HubCheck,
+): Promise<CheckTrial | undefined> {
+  const { name, value } = await entryOf(part, draft, edited);
+  const edit = { path: ['check', name], value: { ...value, enabled: true } };
+  const { check, text } = await part.trial(name, [edit]);
+  if (check?.needs) throw validationError([...edit.path, check.needs], text);
+  return check;
+}
+
+/** Saves the draft, and returns the check's name. Throws `RequestError`. */
+export async function save(part: Part, draft: CheckDraft, edited?: HubCheck): Promise<string> {
+  const { name, value } = await entryOf(part, draft, edited);
   await part.change([{ path: ['check', name], value }]);
   return name;
 }

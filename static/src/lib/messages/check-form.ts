@@ -16,6 +16,15 @@ export const CHECK_FORM = {
   none: 'None',
 } as const;
 
+export const CHECK_TEST = {
+  test: 'Test',
+  running: 'Testing from the hub…',
+  responds: (scheme: string) => `The server responds to ${scheme}://.`,
+  use: (scheme: string) => `Use ${scheme}://`,
+  question: 'The test did not pass, so this check will raise an alert. Save it anyway?',
+  saveAnyway: 'Save anyway',
+} as const;
+
 export const CONDITIONS = {
   add: 'Add JSON condition',
   one: (number: number) => `JSON condition ${number}`,

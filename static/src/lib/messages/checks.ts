@@ -104,7 +104,11 @@ export const DOMAINS = {
   heading: 'Registered until',
   /** The day in UTC, which registries and typed dates use. */
   day: (expiresMs: number) =>
-    new Date(expiresMs).toLocaleDateString('en-GB', { dateStyle: 'medium', timeZone: 'UTC' }),
+    new Date(expiresMs).toLocaleDateString(undefined, {
+      ...format.DAY,
+      year: 'numeric',
+      timeZone: 'UTC',
+    }),
   left: (expiresMs: number, nowMs: number) =>
     certificateLeft({ days: (expiresMs - nowMs) / 86_400_000 }),
 } as const;

@@ -92,7 +92,7 @@ export class Part {
     return this.#changing(`changes/${id}/undo`);
   }
 
-  /** Tests the channel `name` with `edits` applied, without saving them. Throws `RequestError`. */
+  /** Tests a channel or check with `edits` applied, without saving them. Throws `RequestError`. */
   trial(name: string, edits: readonly Edit[] = []): Promise<TrialResult> {
     return send('POST', `settings/${this.name}/trial`, { name, edits: this.#rebased(edits) });
   }

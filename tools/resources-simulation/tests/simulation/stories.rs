@@ -702,6 +702,6 @@ fn the_alert_of_a_domain_outlasts_a_restore_a_rename_and_a_silence() {
         "day 1 09:00:00 for 30000 s: the domain needs renewal
          day 1 10:00:00 for 900 s: a backup is made, and then restored
          day 1 12:00:00 for 0 s: hub is renamed
-         day 1 14:00:00 for 900 s: the checks are silenced",
+         day 1 14:00:00 for 900 s: checks and jobs are silenced",
     );
 }
