@@ -26,6 +26,9 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// written, so the checker's own default applies.
 const REDIRECTS: u64 = 10;
 
+/// The longest period that a job can have.
+pub(crate) const MAX_JOB_PERIOD: Duration = Duration::from_secs(366 * 86_400);
+
 /// The ranges and limits that the checker accepts.
 pub(crate) const EVERY_RANGE: RangeInclusive<Duration> =
     Duration::from_secs(1)..=Duration::from_secs(86_400);

@@ -13,16 +13,13 @@ use serde_json::{Value, json};
 use self::expectations::EndpointType;
 pub(crate) use self::source::{Source, read_directory};
 use self::variables::{has_variable, shown};
-use crate::draft::{Draft, TIMEOUT_RANGE, in_url};
+use crate::draft::{Draft, MAX_JOB_PERIOD, TIMEOUT_RANGE, in_url};
 use crate::fields::Fields;
 use crate::report::Report;
 
 /// The default interval and timeout of Gatus.
 const INTERVAL: Duration = Duration::from_secs(60);
 const TIMEOUT: Duration = Duration::from_secs(10);
-
-/// The longest period that a job can have.
-const MAX_JOB_PERIOD: Duration = Duration::from_secs(366 * 86_400);
 
 /// The keys without which the request would fail, each with the feature that the checker lacks for
 /// it. A check with such a key is imported as disabled.

@@ -11,7 +11,7 @@ use std::time::Duration;
 use serde_json::Value;
 
 use self::database::{Database, Row, parse_json};
-use crate::draft::{Draft, EVERY_RANGE, in_url};
+use crate::draft::{Draft, EVERY_RANGE, MAX_JOB_PERIOD, in_url};
 use crate::fields::Fields;
 use crate::report::{MAX_ENTRIES, Report};
 
@@ -257,6 +257,8 @@ fn job(
 ) -> Result<(), String> {
     draft.job(monitor.text("push_token").map(Into::into))?;
     draft.set("every", every);
+    // For Kuma, `msg=start` is a push like any other, which begins a new interval.
+    draft.set("timeout", every.saturating_add(tolerance).min(MAX_JOB_PERIOD));
     if !tolerance.is_zero() {
         draft.set("grace", tolerance);
         draft.differs(
@@ -266,7 +268,7 @@ fn job(
     draft.differs(
         "push monitors: became jobs; in each client, replace the address before /api/push/ by the \
          hub's. A job is late after its grace time, by default a tenth of its interval, and \
-         msg=start begins a run that must end in time",
+         msg=start begins a run that must end within the next interval",
     );
     draft.differs(
         "the `msg` of a push: Kuma sent it as the text of the notification; set `log_lines = true` on \

@@ -28,6 +28,8 @@ pub struct EventRule {
     pub enabled: bool,
     when: When,
     grace: Option<Time>,
+    /// The `timeout` of a job.
+    pub(super) timeout_ms: Option<u64>,
     pub repeat_ms: Option<u64>,
 }
 
@@ -158,7 +160,13 @@ impl EventTable {
 
 impl EventRule {
     pub(super) const fn new(repeat_ms: Option<u64>) -> Self {
-        Self { enabled: true, when: When::Every(defaults::EVENT_EVERY_MS), grace: None, repeat_ms }
+        Self {
+            enabled: true,
+            when: When::Every(defaults::EVENT_EVERY_MS),
+            grace: None,
+            timeout_ms: None,
+            repeat_ms,
+        }
     }
 
     pub(super) fn apply(&mut self, table: &EventTable) {
@@ -174,9 +182,10 @@ impl EventRule {
         self.grace_or_share_ms(10, defaults::MAX_PERIOD_GRACE_MS)
     }
 
-    /// How long a job may run after it has reported its start: its grace time, if one is set.
+    /// How long a job may run after it has reported its start: its timeout or else its grace time,
+    /// if one is set.
     pub fn longest_run_ms(&self) -> u64 {
-        self.grace_or_share_ms(1, defaults::DEFAULT_GRACE_MS)
+        self.timeout_ms.unwrap_or_else(|| self.grace_or_share_ms(1, defaults::DEFAULT_GRACE_MS))
     }
 
     /// The configured grace time, or else the period divided by `parts`, up to `max_ms`.

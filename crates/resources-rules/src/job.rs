@@ -37,6 +37,7 @@ pub(super) struct JobTable {
     cron: Option<Cron>,
     zone: Option<Zone>,
     grace: Option<Time>,
+    timeout: Option<Period>,
     repeat: Option<Repeat>,
     enabled: Option<bool>,
     display_name: Option<DisplayName>,
@@ -57,6 +58,7 @@ impl JobTable {
             cron,
             zone,
             grace,
+            timeout,
             repeat,
             enabled,
             display_name,
@@ -82,6 +84,7 @@ impl JobTable {
         }
         let mut runs = EventRule::new(repeat_ms);
         runs.apply(&table);
+        runs.timeout_ms = timeout.map(|it| it.0);
         let zone = runs.zone().or(file_zone).cloned().unwrap_or_default();
         Ok(JobRule { display_name, group, post_only, runs, zone })
     }

@@ -49,6 +49,9 @@
     if (edited) await editJob(edited, draft);
     else stored?.(await addJob(draft));
   }
+
+  /** Imports set this key. A new job does not need it, so its form stays short. */
+  const hasTimeout = untrack(() => draft.timeout !== '');
 </script>
 
 <Dialog heading={edited ? CHECK_FORM.edit(edited.title) : MESSAGES.add} {form} {submit} {closed}>
@@ -116,6 +119,11 @@
     hint={MESSAGES.graceHint}
     bind:value={draft.grace}
   />
+  {#if hasTimeout}<Field
+      {...MESSAGES.timeout}
+      path={at('timeout')}
+      bind:value={draft.timeout}
+    />{/if}
   <details>
     <summary>{CHECK_FORM.options}</summary>
     <Field

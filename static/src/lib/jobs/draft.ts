@@ -7,7 +7,7 @@ import type { SettingsTable } from '../settings/values';
 
 export const SCHEDULES = ['every', 'cron'] as const;
 
-const TEXTS = ['display_name', 'group', 'every', 'cron', 'zone', 'grace'] as const;
+const TEXTS = ['display_name', 'group', 'every', 'cron', 'zone', 'grace', 'timeout'] as const;
 
 export interface JobDraft extends Record<(typeof TEXTS)[number], string> {
   schedule: (typeof SCHEDULES)[number];
@@ -31,6 +31,7 @@ export function draftOf(stored: SettingsTable, localZone: string): JobDraft {
     // empty then, so that editing the job does not change its zone.
     zone: text('zone', hasCron ? '' : localZone),
     grace: text('grace'),
+    timeout: text('timeout'),
     post_only: stored.post_only === true,
   };
 }

@@ -16,6 +16,7 @@ export const JOB_FORM = {
   examples: 'Examples',
   zone: 'Time zone',
   grace: 'Grace time',
+  timeout: { label: 'Timeout', hint: 'How long a run may take after it reports its start.' },
   graceDefault: { every: '10% of the interval, at most 2 h', cron: '1 h' },
   graceHint: 'How late a ping may be. Allow for how long the job runs.',
   nextRuns: 'Next runs',
