@@ -61,6 +61,10 @@ pub(crate) struct Draft {
     pub(crate) comments: Vec<String>,
     /// Whether the entry is paused in the source, or was disabled by the import.
     pub(crate) is_disabled: bool,
+    /// The registered domain whose expiry the entry watches, and how many days before it warns.
+    pub(crate) domain: Option<(String, u64)>,
+    /// Whether that is all that the entry does, so that the domain's check replaces it.
+    pub(crate) is_only_domain: bool,
     keys: Vec<(&'static str, Value)>,
     /// The JSON conditions, each as a path, an operator and a value.
     fields: Vec<(String, &'static str, Value)>,
@@ -101,6 +105,25 @@ impl Draft {
 
     fn get(&mut self, key: &str) -> Option<&mut Value> {
         self.keys.iter_mut().find(|(known, _)| *known == key).map(|(_, value)| value)
+    }
+
+    /// The URL, unless it has environment variables.
+    pub(crate) fn url(&mut self) -> Option<&str> {
+        if let Value::Text(url) = self.get("url")? { Some(url) } else { None }
+    }
+
+    /// Replaces a bare TCP check of MySQL's port, for which the server would block the checker.
+    pub(crate) fn spare_mysql(&mut self) {
+        let server = self.url().and_then(|url| url.strip_prefix("tcp://")?.strip_suffix(":3306"));
+        if let Some(url) = server.map(|host| format!("mysql://{host}"))
+            && ["send", "contains", "lacks", "matches"].iter().all(|key| self.get(key).is_none())
+        {
+            self.set("url", url);
+            self.differs(
+                "port 3306: checked with mysql://, as MySQL and MariaDB block an address after 100 \
+                 bare connections",
+            );
+        }
     }
 
     pub(crate) fn has(&self, key: &str, text: &str) -> bool {
@@ -232,7 +255,7 @@ impl Draft {
     /// Raises `max_body` if the body is searched, because the other tools search a response of any
     /// length.
     pub(crate) fn read_whole_body(&mut self) {
-        let is_http = matches!(self.get("url"), Some(Value::Text(url)) if url.starts_with("http"));
+        let is_http = self.url().is_some_and(|url| url.starts_with("http"));
         let is_examined =
             ["contains", "lacks", "matches", "json"].iter().any(|key| self.get(key).is_some());
         if is_http && is_examined {
@@ -308,7 +331,7 @@ impl Draft {
     /// Adds the condition `operator` on the JSON field at `path`, such as `data.items[0].state`.
     ///
     /// # Errors
-    /// When the path has more than names and indexes.
+    /// When the path has more than names, indexes and selectors.
     pub(crate) fn json(
         &mut self,
         path: &str,
@@ -400,9 +423,14 @@ pub(crate) fn compile(pattern: &str) -> Option<Regex> {
     (pattern.len() <= MAX_PATTERN_BYTES).then(compile)?
 }
 
+/// A step of a JSON path that picks an element by a field, such as `[name="db"]`.
+pub(crate) const SELECTOR: &str =
+    r#"\[ *\w+(?:\.\w+)* *= *(?:"[^"\\]*"|'[^'\\]*'|0|-?[1-9]\d{0,17}|true|false) *\]"#;
+
 fn is_plain_path(path: &str) -> bool {
     static PATH: LazyLock<Result<Regex, regex_lite::Error>> = LazyLock::new(|| {
-        let (name, position) = (r"[^.\[\]*?$]+", r#"\[(?:\d{1,9}|"[^"]+"|'[^']+')\]"#);
+        let (name, position) =
+            (r"[^.\[\]*?$]+", format!(r#"(?:\[(?:\d{{1,9}}|"[^"]+"|'[^']+')\]|{SELECTOR})"#));
         Regex::new(&format!(r"^(?:\$|(?:{name}|{position})(?:\.{name}|{position})*)$"))
     });
     path.len() <= MAX_PATH_BYTES

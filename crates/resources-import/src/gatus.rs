@@ -122,7 +122,6 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
     let timeout = endpoint.duration("client.timeout").unwrap_or(TIMEOUT);
     let slowest = expectations::add(draft, kind, &conditions)?;
     draft.schedule(every, timeout);
-    // Drop a `[RESPONSE_TIME]` condition at or above the timeout, which could never be reached.
     if let Some(slow) = slowest.filter(|slow| *slow < timeout.min(*TIMEOUT_RANGE.end())) {
         draft.set("slow", slow.max(Duration::from_millis(1)));
         draft.differs(
@@ -131,6 +130,8 @@ fn check(draft: &mut Draft, endpoint: &mut Fields, names: [&str; 2]) -> Result<(
              and `hold = \"5m\"` to the rules file. To make it a failure, as in Gatus, remove \
              `slow` and set `timeout` to that time",
         );
+    } else if slowest.is_some() {
+        draft.note("`[RESPONSE_TIME]` is not imported: the timeout fails the check by then");
     }
     let body = endpoint.text("body").map(|body| {
         let placeholders = ["[ENDPOINT_NAME]", "[ENDPOINT_GROUP]", "[ENDPOINT_URL]"];

@@ -1,6 +1,7 @@
 //! Converts the monitors of Uptime Kuma 1 and 2. Push monitors become jobs, and the others checks.
 
 mod database;
+mod records;
 mod request;
 mod schema;
 
@@ -11,6 +12,7 @@ use std::time::Duration;
 use serde_json::Value;
 
 use self::database::{Database, Row, parse_json};
+use crate::domains::registered_domain;
 use crate::draft::{Draft, EVERY_RANGE, MAX_JOB_PERIOD, in_url};
 use crate::fields::Fields;
 use crate::report::{MAX_ENTRIES, Report};
@@ -20,8 +22,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 
 const MAX_PINGS: u64 = 20;
 
-/// How many days before a certificate expires Kuma first warns, by default.
-const CERTIFICATE_DAYS: u64 = 21;
+/// How many days before a certificate or domain expires Kuma first warns, by default.
+const WARNING_DAYS: u64 = 21;
 
 /// The maximum number of parent groups that are followed, as they may form a cycle.
 const MAX_PARENTS: usize = 32;
@@ -74,9 +76,11 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
         return Err("a monitor's name or ID, or a proxy, is too long; shorten it in Kuma".into());
     }
     let with_id = |row: Row| Some((row.get("id")?.as_str()?.to_owned(), row));
+    let settings = database.rows("setting")?;
+    let domain_days = warning_days(&settings, "domainExpiryNotifyDays").unwrap_or(WARNING_DAYS);
     let shared = Shared {
         proxies: proxies.into_iter().filter_map(with_id).collect(),
-        certificate_days: certificate_days(&database.rows("setting")?).unwrap_or(CERTIFICATE_DAYS),
+        certificate_days: warning_days(&settings, "tlsExpiryNotifyDays").unwrap_or(WARNING_DAYS),
     };
     let by_id: HashMap<_, _> =
         monitors.iter().filter_map(|it| Some((it["id"].as_str()?, it))).collect();
@@ -98,14 +102,11 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
             );
             continue;
         }
-        if monitor.is_on("domain_expiry_notification") {
-            report.note(
-                "domain expiry",
-                "not imported; the checker does not look up when a domain expires",
-            );
-        }
         report.add(&title, |draft| {
             fill(draft, &mut monitor, &shared)?;
+            if monitor.is_on("domain_expiry_notification") {
+                draft.domain = draft.url().and_then(registered_domain).map(|it| (it, domain_days));
+            }
             if push_token(row).is_some_and(|token| token_counts[token] > 1) {
                 draft.note(
                     "another push monitor has the same token, so the hub refuses its push URL; \
@@ -159,9 +160,9 @@ fn without_secrets(name: &str) -> String {
     url.as_ref().and_then(url::Url::host_str).unwrap_or(name).to_owned()
 }
 
-/// How many days before a certificate expires Kuma first warns, according to its table `setting`.
-fn certificate_days(settings: &[Row]) -> Option<u64> {
-    let is_it = |row: &&Row| row.get("key").is_some_and(|key| key == "tlsExpiryNotifyDays");
+/// How many days before an expiry Kuma first warns, according to its setting `name`.
+fn warning_days(settings: &[Row], name: &str) -> Option<u64> {
+    let is_it = |row: &&Row| row.get("key").is_some_and(|key| key == name);
     let days = settings.iter().find(is_it)?.get("value")?.as_str()?;
     parse_json::<Vec<u64>>(days)?.into_iter().max()
 }
@@ -200,20 +201,17 @@ fn fill(draft: &mut Draft, monitor: &mut Fields, shared: &Shared) -> Result<(), 
                 draft.note("packet_size is not imported: the checker's pings have a fixed size");
             }
         }
+        "postgres" | "mysql" | "redis" => database_server(draft, monitor, &kind)?,
         "dns" => dns(draft, monitor)?,
         "push" => return job(draft, monitor, every, tolerance),
         "manual" => return Err("its status is set by hand, so there is nothing to check".into()),
         "docker" => {
             return Err("the tracker of its host reports containers (docs/containers.md)".into());
         }
-        _ => {
-            return Err(format!(
-                "the checker has no check of {kind}; tcp:// can check a port of TCP"
-            ));
-        }
+        _ => return Err(format!("the checker has no check of {kind}; let a job run its client")),
     }
-    if matches!(&*kind, "port" | "smtp" | "dns") {
-        draft.differs("port, SMTP and DNS monitors: the timeout is at most 10s");
+    if matches!(&*kind, "port" | "smtp" | "dns" | "postgres" | "mysql" | "redis") {
+        draft.differs("port, SMTP, DNS and database monitors: the timeout is at most 10s");
     }
     draft.schedule(every, timeout);
     add_retries(draft, every, tolerance);
@@ -307,6 +305,30 @@ fn port(draft: &mut Draft, monitor: &mut Fields, is_smtp: bool, days: u64) -> Re
     Ok(())
 }
 
+fn database_server(draft: &mut Draft, monitor: &mut Fields, kind: &str) -> Result<(), String> {
+    let url = monitor.text("database_connection_string").ok_or("it has no connection string")?;
+    draft.set("url", url.trim());
+    // Kuma's form for MySQL has a field for the password, which overrides the one in the URL.
+    if let Some(password) = monitor.text("radius_password").filter(|_| kind == "mysql") {
+        if let Ok(mut url) = url::Url::parse(&url)
+            && url.set_password(None).is_ok()
+        {
+            draft.set("url", url.as_str());
+        }
+        draft.set("password", password);
+    }
+    if kind == "redis" && monitor.is_on("ignore_tls") {
+        draft.set("verify", false);
+    }
+    if kind != "redis" && monitor.text("database_query").is_some_and(|it| !it.trim().is_empty()) {
+        draft.note(
+            "its query is not run: a check signs in and tests that the server responds, but runs no \
+             commands; let a job run the query (docs/scheduled-jobs.md)",
+        );
+    }
+    Ok(())
+}
+
 fn seconds(monitor: &mut Fields, column: &str) -> Option<Duration> {
     let time = monitor.parse(column, |text| Duration::try_from_secs_f64(text.parse().ok()?).ok());
     time.filter(|time| !time.is_zero())
@@ -326,14 +348,10 @@ fn dns(draft: &mut Draft, monitor: &mut Fields) -> Result<(), String> {
     let port = port.map(|port| format!(":{port}")).unwrap_or_default();
     let (kind, name) = (monitor.text("dns_resolve_type").unwrap_or("A".into()), host(monitor)?);
     draft.set("url", format!("dns://{}{port}/{name}", in_url(server.trim())));
-    draft.set("type", kind);
-    if monitor
-        .parse("conditions", parse_json::<Vec<Value>>)
-        .is_some_and(|conditions| !conditions.is_empty())
-    {
-        draft.note(
-            "its conditions are not checked: they ask for any one record, and `answers` names all",
-        );
+    draft.set("type", &*kind);
+    let conditions: Vec<Value> = monitor.parse("conditions", parse_json).unwrap_or_default();
+    if let Err(reason) = records::require(draft, &kind, &conditions) {
+        draft.note(format!("its conditions are not checked: {reason}"));
     }
     Ok(())
 }

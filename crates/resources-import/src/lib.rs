@@ -10,6 +10,7 @@
 //! that does link them can pass their parsers as a [`Parser`], to validate the result.
 
 mod blackbox;
+mod domains;
 mod draft;
 mod entry;
 mod fields;

@@ -6,6 +6,7 @@ use resources_model::contract::List;
 use resources_model::text::plain_line;
 use resources_service::settings_file::SettingsFileError;
 
+use crate::domains::Domains;
 use crate::draft::Draft;
 use crate::entry::{Entry, Kind};
 use crate::value::Purpose;
@@ -54,6 +55,7 @@ pub struct Converted {
 pub(crate) struct Report {
     tool: &'static str,
     drafts: Vec<Draft>,
+    domains: Domains,
     left_out: Vec<String>,
     /// The notes that belong to no single entry.
     notes: Vec<String>,
@@ -85,7 +87,10 @@ impl Report {
         }
         let mut draft = Draft::titled(title);
         match fill(&mut draft) {
-            Ok(()) => self.drafts.push(draft),
+            Ok(()) => {
+                self.domains.add(&draft);
+                self.drafts.extend((!draft.is_only_domain).then_some(draft));
+            }
             Err(reason) => self.leave_out(title, &reason),
         }
     }
@@ -99,6 +104,7 @@ impl Report {
         let (mut drafts, mut names, mut enabled) = (Vec::new(), Names::default(), 0);
         for mut draft in std::mem::take(&mut self.drafts) {
             draft.read_whole_body();
+            draft.spare_mysql();
             draft.name = TRIAL.into();
             if let Err(reason) = validate(parser, draft.kind, &draft.toml(Purpose::Trial)) {
                 self.leave_out(&draft.title, &reason);
@@ -139,6 +145,7 @@ impl Report {
     /// # Errors
     /// When the source is too large, or `parser` rejects the result.
     pub(crate) fn finish(mut self, parser: Parser<'_>) -> Result<Converted, String> {
+        self.drafts.extend(std::mem::take(&mut self.domains).into_drafts());
         if self.is_overfull() {
             return Err(format!("it has more than {MAX_ENTRIES} entries; divide it"));
         }

@@ -9,6 +9,7 @@ use resources_model::text::parse_duration;
 use super::condition::Operator::{Above, AtLeast, AtMost, Below, Equal, Unequal};
 use super::condition::{Condition, Function, Operand};
 use super::variables::has_variable;
+use crate::domains::registered_domain;
 use crate::draft::{Draft, STATUS, compile};
 use crate::value::Value;
 
@@ -25,7 +26,7 @@ pub(super) enum EndpointType {
 
 const UNSUPPORTED_COMPARISON: &str = "the checker has no such comparison";
 
-const NO_REGISTRATIONS: &str = "the checker does not look up when a domain expires";
+const NO_DOMAIN: &str = "its url names no registered domain; add a domain:// check";
 
 /// The largest body length that can be tested. A regular expression does the counting, and gets
 /// slow beyond this.
@@ -63,11 +64,6 @@ pub(super) fn add(
     if conditions.len() > MAX_CONDITIONS {
         return Err(format!("it has more than {MAX_CONDITIONS} conditions"));
     }
-    // Leave out an endpoint that tests only the domain's expiry. The check would always be up,
-    // while seeming to watch the registration.
-    if !conditions.is_empty() && conditions.iter().all(|it| it.contains("[DOMAIN_EXPIRATION]")) {
-        return Err(NO_REGISTRATIONS.into());
-    }
     let mut expected = Expected { status: STATUS.collect(), ..Expected::default() };
     let mut lacks_status = false;
     for (number, text) in (1..).zip(conditions) {
@@ -95,6 +91,12 @@ pub(super) fn add(
             lacks_status |= condition.placeholder == "[STATUS]";
             draft.note(format!("condition {number}, {condition}, is not checked: {reason}"));
         }
+    }
+    draft.is_only_domain =
+        !conditions.is_empty() && conditions.iter().all(|it| it.contains("[DOMAIN_EXPIRATION]"));
+    // Such a check would always be up, while seeming to watch the registration.
+    if draft.is_only_domain && draft.domain.is_none() {
+        return Err(draft.notes.pop().unwrap_or_default());
     }
     if kind == EndpointType::Http && expected.status.len() == STATUS.count() && lacks_status {
         draft.note("it accepts the status 200-299 instead");
@@ -159,17 +161,21 @@ impl Expected {
                 draft.set("rcode", code);
             }
             ("[BODY]", EndpointType::Dns, Equal, Some(answer)) if path.is_empty() => {
-                if draft.has("type", "MX") || draft.has("type", "SRV") {
-                    return Err("`answers` needs whole records, with their priority");
+                if draft.has("type", "SRV") {
+                    return Err(
+                        "`includes` takes a whole SRV record, or its name without the port",
+                    );
                 }
                 self.needs_record = true;
-                draft.push("answers", answer);
+                draft.push("includes", answer);
                 draft.differs(
-                    "`[BODY]` of DNS: `answers` must name all records, where Gatus compared only the last",
+                    "`[BODY]` of DNS: any one record may have the value, where Gatus compared only the last",
                 );
             }
-            ("[DOMAIN_EXPIRATION]", ..) => {
-                return Err(NO_REGISTRATIONS);
+            ("[DOMAIN_EXPIRATION]", _, Above | AtLeast, Some(value)) => {
+                let name = draft.url().and_then(registered_domain).ok_or(NO_DOMAIN)?;
+                let days = time(value)?.as_secs().div_ceil(DAY_S);
+                draft.domain = draft.domain.take().max(Some((name, days)));
             }
             _ => return Err(UNSUPPORTED_COMPARISON),
         }

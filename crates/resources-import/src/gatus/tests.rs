@@ -337,3 +337,16 @@ fn a_huge_condition_or_table_of_headers_gets_a_note() {
     of(&format!("endpoints: [{{name: a, url: 'http://a', headers: {{{headers}}}}}]"))
         .notes("a", "not imported");
 }
+
+#[test]
+fn a_domain_gets_its_own_check_and_an_unreachable_response_time_a_note() {
+    let converted = crate::tests::of(
+        "endpoints:
+- {name: a, url: 'https://a.example.org', conditions: ['[DOMAIN_EXPIRATION] > 720h']}
+- {name: b, url: 'https://example.org', conditions: ['[DOMAIN_EXPIRATION] > 1h', '[RESPONSE_TIME] < 10000']}",
+    )
+    .unwrap();
+    assert!(converted.table("example.org").contains("domain_days = 30"));
+    converted.notes("b", "`[RESPONSE_TIME]` is not imported");
+    assert_eq!(converted.counts(), (2, 0, 0));
+}

@@ -1,13 +1,14 @@
 //! Converts the Uptime Kuma monitors that make an HTTP request.
 
 use std::collections::{BTreeSet, HashMap};
+use std::sync::LazyLock;
 
-use regex_lite::escape;
+use regex_lite::{Regex, escape};
 use serde_json::Value as Json;
 use url::Url;
 
 use super::database::{Row, parse_json};
-use crate::draft::{Draft, STATUS, in_url};
+use crate::draft::{Draft, SELECTOR, STATUS, in_url};
 use crate::fields::{self, Fields, MAX_PAIRS};
 use crate::value::Value;
 
@@ -184,7 +185,13 @@ fn query(draft: &mut Draft, monitor: &mut Fields) -> Result<(), &'static str> {
         .strip_prefix("$.")
         .or(path.strip_prefix('$').filter(|it| it.starts_with('[')))
         .unwrap_or(path);
-    if path != "$" && path.contains(|it: char| !it.is_alphanumeric() && !"_.[]".contains(it)) {
+    static SELECTORS: LazyLock<Regex> =
+        LazyLock::new(|| Regex::new(SELECTOR).expect("it is valid"));
+    let names = SELECTORS.replace_all(path, "");
+    if counted.is_some() && names != path {
+        return Err("the checker picks one element of a list, and cannot count those that match");
+    }
+    if path != "$" && names.contains(|it: char| !it.is_alphanumeric() && !"_.[]".contains(it)) {
         return Err("the checker evaluates no JSONata, only a path and $count()");
     }
     let number = || Value::number(expected.trim()).ok_or("its expected value is not a number");

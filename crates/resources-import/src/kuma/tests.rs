@@ -340,3 +340,41 @@ fn a_monitor_with_a_huge_or_deep_value_affects_no_other() {
     let insert = "INSERT INTO monitor (name, type, body) VALUES ('a', 'http', zeroblob(2000000))";
     assert!(upload(&[VERSION_1, insert]).unwrap_err().contains("too large"));
 }
+
+#[test]
+fn databases_domains_and_conditions_on_one_element_are_kept() {
+    let (dir, _kuma) = running(&[
+        VERSION_1,
+        VERSION_2,
+        r#"
+ALTER TABLE monitor ADD database_connection_string; ALTER TABLE monitor ADD database_query;
+ALTER TABLE monitor ADD radius_password;
+INSERT INTO monitor (name, type, database_connection_string, database_query, radius_password, ignore_tls) VALUES
+  ('orders', 'postgres', 'postgres://u:hunter@db/a', 'SELECT hunter', 'unused', 0),
+  ('blog', 'mysql', 'mysql://u:old@db/b', NULL, 'hunter@', 0), ('queue', 'redis', 'rediss://db', NULL, NULL, 1);
+INSERT INTO monitor (name, type, url, domain_expiry_notification, json_path, expected_value) VALUES
+  ('a', 'http', 'https://www.example.com.br', 1, NULL, NULL), ('b', 'http', 'https://me.duckdns.org', 1, NULL, NULL),
+  ('c', 'http', 'http://nas.lan', 1, NULL, NULL), ('d', 'http', 'http://example.org', 0, NULL, NULL),
+  ('pool', 'json-query', 'https://api.example.com.br', 1, 'pools[name="a b"].state', 'ok');
+INSERT INTO monitor (name, type, hostname, port, dns_resolve_server, dns_resolve_type, conditions) VALUES
+  ('port', 'port', 'db', 3306, NULL, NULL, '[]'),
+  ('mx', 'dns', 'a', 53, 'ns', 'MX', '[{"operator": "equals", "value": "mail.a"}]'),
+  ('txt', 'dns', 'a', 53, 'ns', 'TXT', '[{"operator": "contains", "value": "a.b"}, {"operator": "equals", "value": "c", "andOr": "or"}]');
+"#,
+    ]);
+    let converted = of(&dir);
+    for (name, expected) in [
+        ("orders", "\"postgres://u:hunter@db/a\"\nevery"),
+        ("blog", "\"mysql://u@db/b\"\npassword = \"hunter@\""),
+        ("queue", "\"rediss://db\"\nverify = false"),
+        ("port", "\"mysql://db\""),
+        ("example.com.br", "\"domain://example.com.br\""),
+        ("pool", r#"json = { 'pools[name="a b"].state' = "ok" }"#),
+        ("mx", "includes = [\"mail.a\"]"),
+        ("txt", r"matches = ['a\.b|^c$']"),
+    ] {
+        assert!(converted.table(name).contains(expected), "{}", converted.table(name));
+    }
+    converted.notes("orders", "its query is not run");
+    assert_eq!(converted.counts(), (12, 0, 0));
+}
