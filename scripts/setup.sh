@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Installs what is missing on this machine: `setup.sh build` for building and running,
 # `setup.sh package` for packages as well, `setup.sh measure` for benchmarks and chaos,
-# `setup.sh check` for lints and unit tests, `setup.sh test` (the default) for all tests.
+# `setup.sh check` for lints and unit tests, `setup.sh databases` for the tests of database checks,
+# `setup.sh test` (the default) for all other tests.
 # On Debian as root by apt; elsewhere it names what is missing and exits with 1. Quick when
 # nothing is missing.
 set -euo pipefail
 
 what=${1:-test}
 case $what in
-  build | check | package | measure | test) ;;
-  *) echo "usage: $0 [build|check|package|measure|test]" >&2; exit 2 ;;
+  build | check | databases | package | measure | test) ;;
+  *) echo "usage: $0 [build|check|databases|package|measure|test]" >&2; exit 2 ;;
 esac
 
 # The oldest Node that the page's tools run on, and the one installed when apt has only older ones.
@@ -86,6 +87,13 @@ look() {
     has_broker || { missing+=('RabbitMQ (rabbitmq-server)'); packages+=(rabbitmq-server); }
     has_nats || { missing+=("$(name_missing_nats)"); lacks_nats=1; }
     has_browser || { missing+=('Chromium'); packages+=(chromium chromium-headless-shell fonts-dejavu-core); }
+  fi
+  if [ "$what" = databases ]; then
+    has initdb || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null ||
+      { missing+=(PostgreSQL); packages+=(postgresql); }
+    has pgbouncer || [ -x /usr/sbin/pgbouncer ] || { missing+=(PgBouncer); packages+=(pgbouncer); }
+    has mariadb-install-db || { missing+=(MariaDB); packages+=(mariadb-server); }
+    has redis-server || { missing+=(Redis); packages+=(redis-server); }
   fi
   if [ "$what" = measure ]; then
     has prometheus || { left_out+=('Prometheus'); packages+=(prometheus); }

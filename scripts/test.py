@@ -35,7 +35,7 @@ DURATION = "On two cores this takes about 18 minutes in a clean clone, and 9 onc
 
 SECOND_TIER = (
     "Left to `make test-slow`: chaos over RabbitMQ, the simulation's search, the other browser tests, "
-    "rustdoc, documentation tests, the build of the benchmarks, and that of the dashboard "
+    "real databases, rustdoc, documentation tests, the build of the benchmarks, and that of the dashboard "
     "as in `cargo install`."
 )
 
@@ -108,7 +108,7 @@ class Suite:
         if self.crates:
             jobs.append(self.check_and_test_documentation)
         in_parallel(jobs, 2)
-        in_parallel(self.rust_tests("search"), 1)
+        in_parallel([*self.rust_tests("search"), self.test_databases], 2)
         if self.wants("dashboard"):
             self.test_script("dashboard: build as in `cargo install`", "test_fresh_build")
         self.test_in_browser("others")
@@ -178,6 +178,12 @@ class Suite:
         if not jobs and self.is_compiled and rust.CLI in self.crates and not self.test_filter:
             self.report.add(Stage(f"{kind} tests", 0, False, "none was found"))
         in_parallel(jobs, 1)
+
+    def test_databases(self) -> None:
+        if "resources-checker" in self.crates and self.report.run(
+            "databases: install", "scripts/setup.sh", "databases"
+        ):
+            self.test_script("checks of real databases", "test_databases")
 
     def rust_tests(self, kind: str) -> list[Callable[[], bool]]:
         """A job for each program that has tests of this kind."""

@@ -161,7 +161,7 @@ impl Postgres {
                 Err(failed("the server is starting, recovering or shutting down"))
             }
             "53300" => Err(failed(OUT_OF_CONNECTIONS)),
-            "08006" => Err(failed("the pooler cannot reach its database")),
+            "08006" => Err(failed("the pooler gets no connection to its database")),
             "28P01" => self.0.refusal(WRONG_PASSWORD),
             "28000" => self.0.refusal("the user is unknown, or may not connect in this way"),
             "3D000" | "42501" => self.0.refusal(WRONG_DATABASE),
@@ -176,7 +176,7 @@ impl Postgres {
 /// Parts of PgBouncer's messages, each with the code that PostgreSQL has for the same problem.
 const POOLER_ERRORS: [(&str, &str); 10] = [
     ("no more connections", "53300"),
-    ("query_wait_timeout", "53300"),
+    ("query_wait_timeout", "08006"),
     ("cannot connect to server", "08006"),
     ("server login", "08006"),
     ("authentication failed", "28P01"),
