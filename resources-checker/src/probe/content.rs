@@ -97,7 +97,7 @@ impl Content {
             }
             (None, true) if !self.lacks.is_empty() || !self.fields.is_empty() => {
                 let step = "`lacks` and `json` need the whole body; raise `max_body`".to_owned();
-                return mismatch(&format!("body larger than {}", self.limit()), step, true);
+                return mismatch(&format!("the body is larger than {}", self.limit()), step, true);
             }
             (None, _) if self.fields.is_empty() => return Ok(None),
             (None, _) => {}
@@ -106,7 +106,7 @@ impl Content {
         lease.during(document::MEMORY_FACTOR * json.len(), || {
             if let Err(error) = document::validate(json) {
                 let step = format!("the JSON is invalid at line {} of the body", error.line());
-                return mismatch("body is not JSON", step, true);
+                return mismatch("the body is not JSON", step, true);
             }
             let mut results = self.fields.iter().map(|field| field.mismatch(json.trim(), lease));
             results.find_map(Result::transpose).transpose()

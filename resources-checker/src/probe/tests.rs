@@ -126,10 +126,18 @@ async fn the_time_of_a_port_leaves_the_lookup_out() {
 async fn a_port_is_sent_a_text_and_read_until_the_expected_one() {
     let cases = [
         ("+PONG\r\n…", "matches = '^\\+PONG'", Status::Passed),
-        ("-ERR", "contains = 'PONG'", failed("text missing")),
-        ("-ERR…", "contains = 'PONG'\nlacks = 'ERR'", failed("forbidden text found")),
-        ("-ERR…", "contains = 'PONG'\nmax_body = 2", failed("text missing in the first 2 B")),
-        ("-ERR…", "contains = 'PONG'\ntimeout = '700ms'", failed("text missing")),
+        ("-ERR", "contains = 'PONG'", failed("the text \"PONG\" is missing")),
+        (
+            "-ERR…",
+            "contains = 'PONG'\nlacks = 'ERR'",
+            failed("the forbidden text \"ERR\" was found"),
+        ),
+        (
+            "-ERR…",
+            "contains = 'PONG'\nmax_body = 2",
+            failed("the text \"PONG\" is missing in the first 2 B"),
+        ),
+        ("-ERR…", "contains = 'PONG'\ntimeout = '700ms'", failed("the text \"PONG\" is missing")),
         ("", "lacks = 'ERR'", failed("connection closed without a response")),
     ];
     for (response, keys, status) in cases {

@@ -3,7 +3,9 @@
 use resources_core::service::reload::{Format as _, Source};
 use resources_model::contract::Labels;
 use resources_rules::Rules;
-use resources_service::editing::{EditError, Editable as _, SettingsDir, watch_settings};
+use resources_service::editing::{
+    EditError, EditResponse, Editable as _, SettingsDir, watch_settings,
+};
 use serde_json::Value;
 
 use super::RulesFile;
@@ -147,7 +149,7 @@ async fn a_test_from_the_dashboard_runs_no_program_of_the_operator() {
     let trial = |name| RulesFile.trial(try_join(operator, "").unwrap(), name);
     assert!(trial("run").err().unwrap().reason.contains("cannot run a program"));
     assert!(trial("none").is_err());
-    assert_eq!(trial("note").unwrap().await.unwrap(), "it is in the log");
+    assert_eq!(trial("note").unwrap().await, EditResponse::Tried(Ok("it is in the log".into())));
 }
 
 #[test]
@@ -176,7 +178,8 @@ async fn a_heartbeat_to_a_job_of_the_same_hub_is_a_warning_and_fails_its_test() 
         let settings =
             try_join(job, &format!("heartbeat.url = 'http://127.0.0.1:1/{path}'")).unwrap();
         let warnings = RulesFile::warnings(&settings).concat();
-        let error = RulesFile.trial(settings, "[heartbeat]").unwrap().await.unwrap_err();
+        let response = RulesFile.trial(settings, "[heartbeat]").unwrap().await;
+        let EditResponse::Tried(Err(error)) = response else { panic!("{response:?}") };
         for text in [warnings, error] {
             assert!(text.contains("own job self") == is_own && !text.contains("token-"), "{text}");
         }

@@ -72,7 +72,7 @@ max_body = "64MiB""#
         ("shell", &["tcp://example.org:22", "SSH-"]),
         ("chat", &["https://example.org/live", r#"Upgrade = "websocket""#, "status = 101"]),
         ("inside", &["socks5h://a:hunter@b:1", r#"client_key = "/b""#]),
-        ("dns", &["dns://192.0.2.53/example.org", r#"answers = ["192.0.2.1"]"#]),
+        ("dns", &["dns://192.0.2.53/example.org", r#"includes = ["192.0.2.1"]"#]),
     ] {
         assert!(
             parts.iter().all(|part| converted.table(name).contains(part)),
@@ -179,7 +179,7 @@ fn a_check_that_would_mean_something_else_is_left_out() {
     for (url, condition, reason) in [
         ("tcp://localhost:1", "[CONNECTED] == false", "no connection"),
         ("http://localhost", "[STATUS] == 0", "no status"),
-        ("http://localhost", "[DOMAIN_EXPIRATION] > 720h", "domain expires"),
+        ("http://localhost", "[DOMAIN_EXPIRATION] > 720h", "no registered domain"),
         ("udp://localhost:25", "[CONNECTED] == true", "udp"),
         ("hunter://localhost", "[CONNECTED] == true", "no known scheme"),
         ("http://anna:hunter@localhost:99999", "[CONNECTED] == true", "port"),

@@ -154,7 +154,7 @@ VALUES ('dns', 'dns', 'example.org', 5353, 'a, b', '[{"value": "x"}]');
         ("origin", &[r#"server_name = "shop""#, "socks5h://anna:hunter%40%25@a:1", "failures = 3"]),
         ("imap", &["tls://mail:143", r#"starttls = "imap""#, "certificate_days = 30"]),
         ("smtps", &["tls://mail:465", "^220"]),
-        ("backup", &["token = \"hunter6789\"\nevery = \"1m\"\ngrace = \"10m\""]),
+        ("backup", &["token = \"hunter6789\"\nevery = \"1m\"\ntimeout = \"11m\"\ngrace = \"10m\""]),
     ] {
         assert!(
             parts.iter().all(|part| converted.table(name).contains(part)),

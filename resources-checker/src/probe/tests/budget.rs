@@ -39,7 +39,12 @@ async fn checks_that_exceed_the_budget_together_all_get_their_result() {
     let (budget, server) = (budget(), Server::saying(ok(&text(600))).await);
     let checks = [0; 20].map(|_| check(&server.url("http"), "json = { '$' = 1 }"));
     let outcomes = join_all(checks.iter().map(|it| it.probe.attempt(LONG, LONG, budget))).await;
-    assert!(outcomes.iter().all(|it| it.status == failed("JSON field $ differs")), "{outcomes:?}");
+    assert!(
+        outcomes
+            .iter()
+            .all(|it| it.status == failed("status 200, but JSON field $ differs, expected 1")),
+        "{outcomes:?}"
+    );
     assert!((21..=60).contains(&server.requests().len()));
     drop((holding(budget, 2048).await, holding(budget, 1024).await));
 }

@@ -70,14 +70,27 @@ async fn the_records_of_the_type_are_compared_as_a_set() {
     for (keys, status) in [
         ("", Status::Passed),
         ("answers = ['10.0.0.1', '10.0.0.2']", Status::Passed),
-        ("answers = ['10.0.0.1']", failed("records differ")),
-        ("answers = []", failed("records differ")),
+        (
+            "answers = ['10.0.0.1']",
+            failed("records differ: expected 10.0.0.1, got 10.0.0.1, 10.0.0.2"),
+        ),
+        ("answers = []", failed("records differ: expected no record, got 10.0.0.1, 10.0.0.2")),
+        ("includes = '10.0.0.2'\nmatches = '1$'", Status::Passed),
+        (
+            "includes = '10.0.0.3'",
+            failed("the record \"10.0.0.3\" is missing; got 10.0.0.1, 10.0.0.2"),
+        ),
+        ("matches = '3$'", failed("no record matches \"3$\"")),
+        ("type = 'MX'\nincludes = 'xn--bcher-kva.test.'", Status::Passed),
         ("type = 'AAAA'", failed("empty answer")),
         ("type = 'AAAA'\nanswers = []", Status::Passed),
         ("type = 'cname'\nanswers = 'alias.TEST'", Status::Passed),
         ("type = 'MX'\nanswers = '10  bücher.test.'", Status::Passed),
         ("type = 'TXT'\nanswers = 'v=spf1 -All'", Status::Passed),
-        ("type = 'TXT'\nanswers = 'v=spf1 -all'", failed("records differ")),
+        (
+            "type = 'TXT'\nanswers = 'v=spf1 -all'",
+            failed("records differ: expected v=spf1 -all, got 1 record"),
+        ),
         ("rcode = 'NXDOMAIN'", failed("answer NOERROR")),
     ] {
         let outcome = attempt(&url, keys).await;

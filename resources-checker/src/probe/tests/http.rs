@@ -43,9 +43,9 @@ async fn a_broken_response_has_its_own_cause() {
     let unavailable = "HTTP/1.1 503 Hidden\r\n\r\n";
     let huge = format!("HTTP/1.1 200 OK\r\nA: {}…", "a".repeat(400_000));
     for (response, keys, cause) in [
-        (unavailable, "", "status 503"),
+        (unavailable, "", "status 503, expected 200-299"),
         (unavailable, "status = [200, '500-503']", ""),
-        ("HTTP/1.1 302 Found\r\n\r\n", "", "status 302"),
+        ("HTTP/1.1 302 Found\r\n\r\n", "", "status 302, expected 200-299"),
         ("HTTP/1.1 103 Hints\r\n\r\nHTTP/1.1 204 Fine\r\n\r\n…", "", ""),
         ("HTTP/1.0 200 OK\nOdd : a\nodder\n\nbody", "contains = 'body'", ""),
         ("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n…", "method = 'HEAD'", ""),
@@ -61,7 +61,7 @@ async fn a_broken_response_has_its_own_cause() {
         (&huge, "", "headers too large"),
         (&format!("HTTP/1.1 200 OK\n{}\n", "server:\n".repeat(38_000)), "", ""),
         (&redirect(302, "/"), "", "too many redirects"),
-        (&redirect(302, "/"), "redirects = 0", "status 302"),
+        (&redirect(302, "/"), "redirects = 0", "status 302, expected 200-299"),
         (&redirect(302, "/"), "status = 302", ""),
         (&redirect(302, "file:///a"), "", "redirect to an invalid URL"),
     ] {
@@ -137,17 +137,24 @@ async fn texts_and_fields_of_the_body_are_evaluated() {
         ok(r#"{"a": {"items": [{"n": 1.0}], "b.c": null}, "up": true, "id": 9007199254740993}"#);
     for (keys, cause) in [
         ("contains = ['items', 'up']\nlacks = 'down'\nmatches = '(?i)TRUE'", ""),
-        ("contains = ['items', 'Up']", "text missing"),
-        ("matches = '^up'", "text missing"),
-        ("lacks = ['down', 'null']", "forbidden text found"),
+        ("contains = ['items', 'Up']", "status 200, but the text \"Up\" is missing"),
+        ("matches = '^up'", "status 200, but a match of \"^up\" is missing"),
+        ("lacks = ['down', 'null']", "status 200, but the forbidden text \"null\" was found"),
         (r#"json = { '$.a.items[0].n' = 1, up = true, 'a["b.c"]' = 'null' }"#, ""),
-        ("json = { up = false }", "JSON field up differs"),
-        ("json = { id = 9007199254740992 }", "JSON field id differs"),
-        ("json = { 'a.items[1].n' = 1 }", "JSON field a.items[1].n missing"),
+        ("json = { up = false }", "status 200, but JSON field up differs, expected false"),
+        (
+            "json = { id = 9007199254740992 }",
+            "status 200, but JSON field id differs, expected 9007199254740992",
+        ),
+        (
+            "json = { 'a.items[1].n' = 1 }",
+            "status 200, but JSON field a.items[1].n missing, expected 1",
+        ),
     ] {
         assert_cause(&*json, keys, cause).await;
     }
-    assert_cause(ok("<html>"), "json = { up = true }", "body is not JSON").await;
+    assert_cause(ok("<html>"), "json = { up = true }", "status 200, but the body is not JSON")
+        .await;
     assert_cause(ok("\u{feff}[1]"), "json = { '[0]' = 1 }", "").await;
 }
 
@@ -157,9 +164,9 @@ async fn no_more_than_the_limit_is_read_of_a_body() {
     for (keys, cause) in [
         ("", ""),
         ("contains = 'early'", ""),
-        ("contains = 'late'", "text missing in the first 16.0 KiB"),
-        ("lacks = 'late'", "body larger than 16.0 KiB"),
-        ("json = { a = 1 }", "body larger than 16.0 KiB"),
+        ("contains = 'late'", "status 200, but the text \"late\" is missing in the first 16.0 KiB"),
+        ("lacks = 'late'", "status 200, but the body is larger than 16.0 KiB"),
+        ("json = { a = 1 }", "status 200, but the body is larger than 16.0 KiB"),
     ] {
         assert_cause(&*endless, &format!("max_body = '16KiB'\n{keys}"), cause).await;
     }
@@ -182,11 +189,16 @@ async fn a_compressed_body_cannot_hide_a_forbidden_text() {
         [head.into_bytes(), gzip(text)].concat()
     };
     let long = "error ".repeat(9000);
-    assert_cause(response("gzip", &long), "lacks = 'error error'", "forbidden text found").await;
+    assert_cause(
+        response("gzip", &long),
+        "lacks = 'error error'",
+        "status 200, but the forbidden text \"error error\" was found",
+    )
+    .await;
     assert_cause(
         response("gzip", &long),
         "lacks = 'x'\nmax_body = '2KiB'",
-        "body larger than 2.0 KiB",
+        "status 200, but the body is larger than 2.0 KiB",
     )
     .await;
     let mut deflated = b"HTTP/1.1 200 OK\r\nContent-Encoding: deflate\r\n\r\n".to_vec();
@@ -216,7 +228,12 @@ async fn a_body_is_searched_in_its_charset() {
             [format!("HTTP/1.1 200 OK\r\nContent-Type: {content_type}\r\n\r\n").as_bytes(), body]
                 .concat();
         assert_cause(&*response, &format!("contains = '{text}'"), "").await;
-        assert_cause(response, &format!("lacks = '{text}'"), "forbidden text found").await;
+        assert_cause(
+            response,
+            &format!("lacks = '{text}'"),
+            &format!("status 200, but the forbidden text \"{text}\" was found"),
+        )
+        .await;
     }
 }
 
@@ -264,7 +281,7 @@ async fn another_origin_gets_no_secret_and_no_outcome_has_one() {
         let keys = "method = 'POST'\nbody = 'hidden'\nheaders = { Key = 'hidden', User-Agent = 'Own' }\ncontains = 'x'";
         let check = check(&format!("http://u:hidden@{}/hidden", first.address), keys);
         let outcome = check.attempt().await;
-        assert_eq!(outcome.status, failed("text missing"));
+        assert_eq!(outcome.status, failed("status 200, but the text \"x\" is missing"));
         assert!(!format!("{outcome:?}{check:?}").contains("hidden"), "{outcome:?}");
         let request = other.requests().pop().unwrap();
         let rest = request.strip_prefix("GET /next?hidden HTTP/1.1").unwrap();

@@ -48,7 +48,7 @@ async fn a_check_with_too_large_a_pattern_or_too_many_headers_is_unknown_in_a_va
     }
     // An import from Gatus can have this pattern.
     let status = attempt(&url, &format!("{PATIENT}\nmatches = '(?s)^.{{20001}}'")).await.status;
-    assert_eq!(status, failed("text missing"));
+    assert_eq!(status, failed("status 200, but a match of \"(?s)^.{20001}\" is missing"));
 }
 
 #[tokio::test]
@@ -59,8 +59,8 @@ async fn a_response_that_is_too_deep_or_too_long_fails_its_check() {
     let deep = format!("{}{}", "[".repeat(12_800), "]".repeat(12_800));
     let bomb = gzip(&" ".repeat(1 << 20)).repeat(100);
     for (response, cause) in [
-        (with("A: b", deep.as_bytes()), "body is not JSON"),
-        (with("Content-Encoding: gzip", &bomb), "body larger than 1.0 MiB"),
+        (with("A: b", deep.as_bytes()), "status 200, but the body is not JSON"),
+        (with("Content-Encoding: gzip", &bomb), "status 200, but the body is larger than 1.0 MiB"),
         (with(&format!("A: {}", "a".repeat(30_720_000)), b""), "headers too large"),
         (with("Transfer-Encoding: chunked", &vec![b'0'; 1_638_400]), "body incomplete"),
         (redirect(302, &"a".repeat(100_000)).into(), "redirect to an invalid URL"),

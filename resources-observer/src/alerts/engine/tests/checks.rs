@@ -18,7 +18,10 @@ fn a_dead_target_is_one_alert_on_the_sample_that_completes_the_agreement() {
     let samples = world.step();
     world.receive(samples);
     assert_eq!(world.take(), ["+check:shop"]);
-    assert_eq!(world.note(), "status 503 (checked from hub, paris); not yet rechecked from tokyo");
+    assert_eq!(
+        world.note(),
+        "status 503 (checked from hub, paris); not yet rechecked from tokyo; address: https://shop.test"
+    );
     assert_eq!((world.published[0].host.as_str(), world.published[0].level), (Alert::CHECKS, None));
     assert_eq!(world.run(200), NONE);
     world.fail(ALL, "shop", "");
@@ -30,7 +33,10 @@ fn a_note_says_that_a_location_passes_once_it_has_checked_again() {
     let mut world = World::new("", THREE);
     world.fail("hub paris", "shop", "refused");
     assert_eq!(world.run(60), ["+check:shop"]);
-    assert_eq!(world.note(), "refused (checked from hub, paris); still up from tokyo");
+    assert_eq!(
+        world.note(),
+        "refused (checked from hub, paris); still up from tokyo; address: https://shop.test"
+    );
 }
 
 #[test]
@@ -58,7 +64,10 @@ fn a_rule_sets_locations_holds_and_repeats() {
     assert_eq!(world.run(100), NONE);
     world.fail("tokyo", "shop", "timed out");
     assert_eq!((world.run(30), world.run(10)), (vec![], vec!["+check:shop".into()]));
-    assert_eq!(world.note(), "refused (checked from hub, paris); timed out (checked from tokyo)");
+    assert_eq!(
+        world.note(),
+        "refused (checked from hub, paris); timed out (checked from tokyo); address: https://shop.test"
+    );
     assert_eq!(world.run(60), ["+check:shop"]);
     world.fail(ALL, "shop", "");
     assert_eq!((world.run(30), world.run(10)), (vec![], vec!["-check:shop".into()]));
@@ -360,7 +369,12 @@ fn a_pass_within_a_second_of_a_failure_is_not_taken_for_a_later_one() {
     world.fail("a", "shop", "status 503");
     world.run(5);
     let mut notes = world.published.iter().filter_map(|it| it.note.as_deref());
-    assert!(notes.next_back().unwrap().ends_with("not yet rechecked from b"));
+    assert!(
+        notes
+            .next_back()
+            .unwrap()
+            .ends_with("not yet rechecked from b; address: https://shop.test")
+    );
 }
 
 #[test]

@@ -71,7 +71,10 @@ fn a_dependent_that_fails_first_waits_for_a_slow_parent_with_a_bound() {
         };
         assert_eq!([world.run(10), world.run(400)], expected, "{parent}");
         if parent == "fails" {
-            assert_eq!(world.note(), "no reply (checked from hub); 1 host depends on it: db");
+            assert_eq!(
+                world.note(),
+                "no reply (checked from hub); address: https://uplink.test; 1 host depends on it: db"
+            );
         }
     }
 }

@@ -294,7 +294,10 @@ fn the_locations_that_pass_get_less_room_if_others_have_not_checked_again() {
         world.at("z").is_stuck = is_stuck;
         world.fail("a", "shop", "refused");
         assert_eq!(world.run(30), ["+check:shop"]);
-        assert_eq!(world.note(), format!("refused (checked from a); {expected}"));
+        assert_eq!(
+            world.note(),
+            format!("refused (checked from a); {expected}; address: https://shop.test")
+        );
     }
 }
 
