@@ -55,10 +55,13 @@ pub(super) async fn watch(live: &Live) {
 /// Follows which checks are paused in the settings that the hub's checker publishes in `dir`. Its
 /// results leave those out. Never returns.
 pub(crate) async fn watch_paused(live: &Live, dir: &Path) {
-    let mut changes = None;
+    let (mut changes, mut settings) = (None, editing::State::default());
     loop {
         changes = changes.or_else(|| exchange::Changes::new(dir).ok());
-        let settings: editing::State = exchange::state(dir).ok().flatten().unwrap_or_default();
+        // While the settings are unreadable, the last known ones stay.
+        if let Ok(read) = exchange::state(dir) {
+            settings = read.unwrap_or_default();
+        }
         let dashboard = settings.fallback.as_ref().unwrap_or(&settings.dashboard);
         let paused: Arc<[_]> = paused_in(&settings.operator).chain(paused_in(dashboard)).collect();
         if live.state().paused_checks != paused {
