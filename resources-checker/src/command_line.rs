@@ -11,7 +11,7 @@ use resources_service::reload::Source;
 /// The default path of the checks file.
 pub const DEFAULT_FILE: &str = "/etc/resources/checks.toml";
 
-/// Runs HTTP, TLS, TCP, ping and DNS checks.
+/// Runs HTTP, TLS, TCP, ping, DNS, database and domain checks.
 ///
 /// It writes the results to a directory, from which this host's tracker sends them. It does not
 /// connect to a broker, and its targets come only from files on this host.

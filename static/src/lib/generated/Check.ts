@@ -1,4 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
+import type { CheckDomain } from "./CheckDomain";
 import type { CheckJob } from "./CheckJob";
 import type { CheckLocation } from "./CheckLocation";
 import type { CheckResult } from "./CheckResult";
@@ -38,6 +39,10 @@ cause?: string,
  */
 is_paused?: boolean, 
 /**
+ * Whether the check has had results, but no success yet. That time is no outage.
+ */
+has_never_passed?: boolean, 
+/**
  * The shortest time between two attempts at any location; absent if none reports it.
  */
 every_ms?: number, 
@@ -63,6 +68,10 @@ uptime?: PeriodUptime,
  * The latest results, oldest first; absent without the parameter `results`.
  */
 results?: Array<CheckResult>, 
+/**
+ * Present if this check watches a domain's registration. It then has no uptime.
+ */
+domain?: CheckDomain, 
 /**
  * Present if this check is a job. Then `name` begins with `job:`, and `places` is empty.
  */
