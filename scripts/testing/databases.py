@@ -100,7 +100,7 @@ class ServerTest(unittest.TestCase):
             if not IS_ROOT or self.call(ip, "netns", "add", name).returncode:
                 self.skip_because("it needs root and network namespaces")
             self.addCleanup(self.must, ip, "netns", "delete", name)
-        self.must(ip, "-n", names[0], *"link add cable type veth peer name cable netns".split(), names[1])
+        self.must(ip, *f"-n {names[0]} link add cable type veth peer name cable netns {names[1]}".split())
         for number, name in enumerate(names, 1):
             self.must(ip, "-n", name, "address", "add", f"192.0.2.{number}/24", "dev", "cable")
             self.must(ip, "-n", name, "link", "set", "cable", "up")

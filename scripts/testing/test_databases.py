@@ -204,7 +204,7 @@ class Redis(ServerTest):
         port = free_port()
         tls = f"--tls-port {port} --tls-cert-file server.crt --tls-key-file server.key --tls-auth-clients no"
         self.serve(
-            "--requirepass", PASSWORD, *tls.split(), *"--user monitor on >a +ping".split(), reply="NOAUTH"
+            "--requirepass", PASSWORD, *f"{tls} --user monitor on >a +ping".split(), reply="NOAUTH"
         )
         for login in ("", f":{PASSWORD}@", "monitor:a@"):
             self.expect(f"redis://{login}localhost:{self.port}/2", "ok")

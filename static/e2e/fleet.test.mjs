@@ -245,9 +245,13 @@ describe('a known fleet', () => {
     for (const back of [() => page.goBack(), click(link('Back to hosts'))]) {
       // The host is the 65th, and in the upper half of the window.
       await page.evaluate(() => window.scrollTo(0, 64 * 52 + 100));
-      await link(host).hover();
-      const before = await scrollY();
+      // Playwright may scroll again when it retries a click, so the position is read in the event.
+      await page.evaluate(() => {
+        window.onpointerdown = () => (globalThis.clickedAt = window.scrollY);
+      });
       await link(host).click();
+      const before = await page.evaluate(() => globalThis.clickedAt);
+      assert.ok(before > 2_000);
       await page.getByRole('heading', { name: host }).waitFor();
       await back();
       await row(host).and(page.locator('[aria-selected="true"]')).waitFor();

@@ -20,7 +20,10 @@ pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
     }
     let credentials: Vec<_> = credentials.splitn(2, ':').map(encoded).collect();
     let mut url = format!("{scheme}://{}@{server}", credentials.join(":"));
-    for (index, parameter) in query.split('&').filter(|it| !it.is_empty()).enumerate() {
+    // A URL does not tell an empty password from none, but a parameter does.
+    let empty_password = credentials.get(1).filter(|it| it.is_empty()).map(|_| "password=");
+    let parameters = empty_password.into_iter().chain(query.split('&'));
+    for (index, parameter) in parameters.filter(|it| !it.is_empty()).enumerate() {
         let is_clear = |(name, value): &(&str, &str)| {
             is_word(name) && (matches!(*name, "user" | "password") || !value.contains('@'))
         };

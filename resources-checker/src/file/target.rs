@@ -21,7 +21,11 @@ pub(super) struct Target {
 fn find_scheme(word: &str) -> Result<(&'static ProtocolSpec, &'static str, Port), String> {
     let word = word.to_ascii_lowercase();
     // Connection strings may name a driver, as in `jdbc:mysql://` and `postgresql+asyncpg://`.
-    let word = word.trim_start_matches("jdbc:").split('+').next().unwrap_or_default();
+    // Other suffixes change how the server is reached, so they must not be ignored.
+    const TRANSPORTS: [&str; 6] = ["tls", "ssl", "srv", "sentinel", "socket", "unix"];
+    let word = word.trim_start_matches("jdbc:");
+    let is_driver = |suffix: &str| !TRANSPORTS.iter().any(|it| suffix.contains(it));
+    let word = word.split_once('+').filter(|it| is_driver(it.1)).map_or(word, |it| it.0);
     let alias = PROTOCOLS.iter().flat_map(ProtocolSpec::aliases).find(|it| it.0 == word);
     let word = alias.map_or(word, |it| it.1);
     let all = PROTOCOLS.iter().flat_map(|it| it.schemes.iter().map(move |one| (it, one.0, one.1)));

@@ -75,15 +75,14 @@ impl Database {
             [url.username(), url.password().unwrap_or_default(), url.path().trim_matches('/')];
         let [mut user, mut password, mut name] =
             parts.map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned());
-        let mut mode = None;
+        let mut modes = Vec::new();
         for (parameter, value) in url.query_pairs() {
             match &*parameter {
                 "user" => user = value.into(),
                 "password" => password = value.into(),
                 "dbname" | "database" => name = value.into(),
                 _ => {
-                    mode =
-                        mode.max(tls_mode(&parameter, &value).map_err(|it| keys.error("url", it))?);
+                    modes.extend(tls_mode(&parameter, &value).map_err(|it| keys.error("url", it))?)
                 }
             }
         }
@@ -99,9 +98,17 @@ impl Database {
         if [&user, &password, &name].iter().any(|it| it.contains('\0')) {
             return Err(keys.error("url", "the login contains a NUL character; remove it"));
         }
-        let mode = mode.unwrap_or(default_mode);
+        let is_off = modes.contains(&TlsMode::Off);
+        let mode =
+            if is_off { TlsMode::Off } else { modes.into_iter().max().unwrap_or(default_mode) };
         let verify = keys.read("verify", Value::switch)?.or(keys.has("authority").then_some(true));
         let mode = match verify {
+            Some(true) if is_off => {
+                return Err(keys.error(
+                    "url",
+                    "the URL turns TLS off, but `verify` or `authority` needs it; remove one",
+                ));
+            }
             Some(true) if mode != TlsMode::Off => TlsMode::Verified,
             Some(false) => mode.min(TlsMode::Required),
             _ => mode,
@@ -175,11 +182,13 @@ fn tls_mode(parameter: &str, value: &str) -> Result<Option<TlsMode>, &'static st
                 "a parameter names the server; write its host and port before the database",
             );
         }
+        ("sslnegotiation" | "sslsni" | "sslcompression" | "tlsversion" | "tlsversions", _) => {
+            return Ok(None);
+        }
+        // Ignoring any other could skip a verification that was asked for.
         _ if parameter.starts_with("ssl") || parameter.starts_with("tls") => {
-            return Err(
-                "a parameter for TLS is not supported; keep only sslmode, and name files with \
-                        `authority`, `client_certificate` and `client_key`",
-            );
+            return Err("a parameter for TLS is not supported; remove it, and name files with \
+                        `authority`, `client_certificate` and `client_key`");
         }
         _ => return Ok(None),
     }))

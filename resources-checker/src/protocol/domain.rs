@@ -114,21 +114,23 @@ impl Domain {
             Some(_) => Ok(()),
             None => self.refresh(now_ms, route, trace).await,
         };
-        let known_ms = self.typed_ms.or_else(|| Some(CACHE.lock().get(&self.name)?.expires_ms));
+        let known_ms =
+            self.typed_ms.or_else(|| Some(CACHE.lock().get(&self.list, &self.name)?.expires_ms));
         let Some(expires_ms) = known_ms else { return refreshed };
         let time = humantime::format_rfc3339(UNIX_EPOCH + Duration::from_millis(expires_ms));
         let date = format!("{:.10}", time.to_string());
         trace.outcome.expires_ms = known_ms;
         trace.step(format!("the domain is registered until {date}"));
-        match refreshed {
-            Ok(()) if expires_ms < now_ms => Err(failed(format!("the domain expired on {date}"))),
-            other => other,
+        if expires_ms < now_ms {
+            Err(failed(format!("the domain expired on {date}")))
+        } else {
+            refreshed
         }
     }
 
     /// Asks the registry, unless it has responded within a day. A failure keeps the known date.
     async fn refresh(&self, now_ms: u64, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-        let known = CACHE.lock().get(&self.name).filter(|it| now_ms <= it.expires_ms);
+        let known = CACHE.lock().get(&self.list, &self.name).filter(|it| now_ms <= it.expires_ms);
         let is_newer_than =
             |days| known.is_some_and(|it| now_ms.abs_diff(it.asked_ms) < days * DAY_MS);
         if std::mem::replace(&mut *self.has_asked.lock(), true) && is_newer_than(1) {

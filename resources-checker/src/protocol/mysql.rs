@@ -34,7 +34,7 @@ pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
     groups: &[ATTEMPTS, PROXY, LOGIN, VERIFY_BY_MODE, CERTIFICATES],
     read: |check| {
         let database = Database::read(check, TlsMode::IfOffered)?;
-        Ok(Box::new(Mysql { database, tls_failure: Remembered::default() }))
+        Ok(Box::new(Mysql { database, backoff: Remembered::default() }))
     },
 };
 
@@ -61,12 +61,32 @@ const MAX_LOGIN_PACKETS: usize = 8;
 #[derive(PartialEq)]
 pub(crate) struct Mysql {
     database: Database,
-    /// Why the TLS handshake last failed, and the number of attempts since it first did.
-    tls_failure: Remembered<Option<(Status, u32)>>,
+    backoff: Remembered<TlsBackoff>,
+}
+
+/// A TLS handshake that fails or stalls cannot be finished. So the pause before the next one doubles,
+/// which keeps their number far below 100.
+#[derive(Default)]
+struct TlsBackoff {
+    /// The attempts since TLS last worked. Each is counted beforehand, as its deadline may cancel it.
+    attempts: u32,
+    connection_id: u32,
+}
+
+impl TlsBackoff {
+    fn allows(&mut self, connection_id: u32) -> bool {
+        // A lower ID means that the server has restarted, and has forgotten its count.
+        if connection_id < std::mem::replace(&mut self.connection_id, connection_id) {
+            self.attempts = 0;
+        }
+        self.attempts += 1;
+        self.attempts == 1 || (self.attempts - 1).is_power_of_two()
+    }
 }
 
 /// The state of a handshake after the server's greeting.
 pub(crate) struct Handshake {
+    connection_id: u32,
     method: Method,
     nonce: Vec<u8>,
     uses_tls: bool,
@@ -78,11 +98,16 @@ impl Client for Mysql {
     }
 
     async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-        let mut tls_failure = self.recent_tls_failure();
+        let mut tls_failure = None;
         loop {
             let mut stream = route.connect(trace).await?;
             let mut handshake = self.read_greeting(&mut stream, trace).await?;
             handshake.uses_tls &= self.database.mode != TlsMode::Off && tls_failure.is_none();
+            if handshake.uses_tls && !self.backoff.lock().allows(handshake.connection_id) {
+                let cause = "TLS has failed repeatedly, and is retried rarely so that the server does not \
+                             block this host; pause and resume the check to retry now";
+                (handshake.uses_tls, tls_failure) = (false, Some(unknown(cause)));
+            }
             if !handshake.uses_tls {
                 let is_required = self.database.mode >= TlsMode::Required;
                 let flaw = is_required.then(|| tls_failure.unwrap_or_else(|| failed(NO_TLS)));
@@ -91,28 +116,16 @@ impl Client for Mysql {
             write_packet(&mut stream, 1, &login_header(&handshake)).await?;
             match self.database.tls.upgrade(stream, route, trace).await {
                 Ok((mut stream, verified)) => {
-                    *self.tls_failure.lock() = None;
+                    self.backoff.lock().attempts = 0;
                     return self.session(&mut stream, handshake, verified.err(), trace).await;
                 }
-                Err(status) => {
-                    self.tls_failure.lock().get_or_insert((status.clone(), 0));
-                    tls_failure = Some(status);
-                }
+                Err(status) => tls_failure = Some(status),
             }
         }
     }
 }
 
 impl Mysql {
-    /// The failure that this attempt assumes instead of trying TLS. A failed TLS handshake cannot be
-    /// finished, so the pause before the next one doubles, and their number stays far below 100.
-    fn recent_tls_failure(&self) -> Option<Status> {
-        let mut failure = self.tls_failure.lock();
-        let (status, attempts) = failure.as_mut()?;
-        *attempts += 1;
-        (!attempts.is_power_of_two()).then(|| status.clone())
-    }
-
     pub(crate) async fn read_greeting(
         &self,
         server: &mut dyn Connection,
@@ -132,6 +145,7 @@ impl Mysql {
             .split_at_checked(44)
             .ok_or_else(|| other_protocol(SPEC.label))?;
         Ok(Handshake {
+            connection_id: u32::from_le_bytes([fixed[0], fixed[1], fixed[2], fixed[3]]),
             method: Method::to_begin_with(until_nul(method).0),
             nonce: [&fixed[4..12], &fixed[31..43]].concat(),
             uses_tls: u32::from(u16::from_le_bytes([fixed[13], fixed[14]])) & WITH_TLS != 0,

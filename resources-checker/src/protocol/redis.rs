@@ -23,17 +23,26 @@ pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
     form: "redis://host",
     example: "redis://:password@cache.example.com",
     summary: "Up while Redis or Valkey takes clients. The login is optional, and rediss:// uses TLS.",
-    rest: UrlRest::ConnectionString(&[("valkey", "redis"), ("valkeys", "rediss")]),
+    rest: UrlRest::ConnectionString(&[
+        ("valkey", "redis"),
+        ("valkeys", "rediss"),
+        ("redis+tls", "rediss"),
+    ]),
     groups: &[ATTEMPTS, PROXY, LOGIN, CERTIFICATES, VERIFY],
     read,
 };
 
 fn read(check: Definition<'_>) -> ClientResult {
     let mode = if check.url.scheme() == "rediss" { TlsMode::Verified } else { TlsMode::Off };
-    let has_user_in_url = !check.url.username().is_empty();
+    let has_one_word =
+        !check.url.username().is_empty() && check.url.query_pairs().all(|it| it.0 != "password");
     let mut database = Database::read(check, mode)?;
+    // Redis does not negotiate TLS, so the scheme decides unless a parameter requires it.
+    if database.mode < TlsMode::Required {
+        (database.mode, database.tls.verify) = (mode, true);
+    }
     // As for redis-cli, a single word before the @ is a password.
-    if has_user_in_url && database.password.is_empty() && database.user != "default" {
+    if has_one_word && database.password.is_empty() && database.user != "default" {
         database.password = std::mem::take(&mut database.user);
     }
     Ok(Box::new(Redis(database)))

@@ -4,6 +4,7 @@
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
 use resources_service::editing::Editable as _;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
 use crate::{Check, ChecksFile};
 
@@ -20,6 +21,8 @@ fn a_pasted_connection_string_means_the_same_as_its_keys() {
         ("jdbc:postgresql://h/d?user=u&password=a@+#", "postgres://u@h/d", "password = 'a@+#'"),
         ("postgres://h?sslmode=verify-full&schema=x", "postgres://h", "verify = true"),
         ("mariadb://u:@h?ssl-mode=REQUIRED", "mysql://u@h?tls=true", "verify = false"),
+        ("redis://u:@h?ssl=false&ssl_cert_reqs=none", "redis://h", "user = 'u'"),
+        ("redis+tls://:p@h?sslmode=prefer&sslsni=1", "rediss://h", "password = 'p'"),
         ("valkey://secret@h", "redis://h", "password = 'secret'"),
         ("rediss://:p@h?ssl_cert_reqs=none", "rediss://h", "password = 'p'\nverify = false"),
     ] {
@@ -37,18 +40,42 @@ fn an_unclear_connection_string_is_refused_without_being_quoted() {
         ("postgres://h?sslrootcert=/hidden", "name files with `authority`"),
         ("postgres://h?sslmode=hidden", "the TLS mode is unknown"),
         ("postgres://h?host=hidden", "names the server"),
+        ("mysql+ssl://hidden", "the scheme is unknown"),
         ("mysql://hidden%00@h", "NUL"),
         (&format!("redis://:{}@h", "hidden?".repeat(120_000)), "longer than 8 KiB"),
     ] {
         let error = Check::from_url(url).unwrap_err();
         assert!(error.contains(words) && !error.contains("hidden"), "{error}");
     }
+    assert!(read("mysql://h?ssl=false", "verify = true").unwrap_err().contains("turns TLS off"));
 }
 
 #[test]
 fn only_a_bare_check_of_the_mysql_port_has_a_warning() {
     let checks = ["tcp://h:3306", "tcp://h:3307", "mysql://h:3306"].map(|it| read(it, "").unwrap());
     assert_eq!(checks.map(|check| ChecksFile::warnings(&vec![check]).len()), [1, 0, 0]);
+}
+
+#[tokio::test]
+async fn a_stalled_tls_handshake_of_mysql_is_repeated_ever_more_rarely_until_a_restart() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("mysql://{}?ssl=true", listener.local_addr().unwrap());
+    let (check, mut with_tls) = (read(&url, "").unwrap(), Vec::new());
+    for id in (10..22).chain([1]) {
+        let server = async {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let greeting = [&b"\x2f\0\0\0\x0a9\0"[..], &[id, 0, 0, 0], &[0xff; 40]].concat();
+            stream.write_all(&greeting).await.unwrap();
+            // A request for TLS has 32 bytes, and a login more.
+            stream.read_u8().await.unwrap() == 32
+        };
+        // Dropping the attempt does what its deadline would.
+        tokio::select! {
+            asks_for_tls = server => with_tls.extend(asks_for_tls.then_some(id)),
+            outcome = check.attempt() => panic!("{outcome:?}"),
+        }
+    }
+    assert_eq!(with_tls, [10, 11, 12, 14, 18, 1]);
 }
 
 fn responses() -> Vec<Vec<u8>> {

@@ -39,7 +39,7 @@ static TURN: Semaphore = Semaphore::const_new(1);
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Cache {
-    /// By domain.
+    /// By domain and list, so that a test with another list changes no other check's date.
     dates: BTreeMap<String, KnownDate>,
     /// By URL.
     lists: BTreeMap<String, ServerList>,
@@ -70,13 +70,13 @@ impl Cache {
         self.lists.extend(stored.lists);
     }
 
-    pub(super) fn get(&self, domain: &str) -> Option<KnownDate> {
-        self.dates.get(domain).copied()
+    pub(super) fn get(&self, list: &Url, domain: &str) -> Option<KnownDate> {
+        self.dates.get(&format!("{domain} {list}")).copied()
     }
 
-    pub(super) fn store(&mut self, domain: &str, date: KnownDate) {
+    pub(super) fn store(&mut self, list: &Url, domain: &str, date: KnownDate) {
         make_room(&mut self.dates, MAX_DATES, |it| it.asked_ms);
-        self.dates.insert(domain.to_owned(), date);
+        self.dates.insert(format!("{domain} {list}"), date);
         if let (Some(file), Ok(json)) = (&self.file, serde_json::to_vec(self))
             && let Err(error) = atomic_file::write_volatile(file, &json, Some(0o600))
         {
@@ -137,9 +137,11 @@ impl Lookup<'_> {
             Some(CauseKind::HttpStatus(404)) => LookupError::NotRegistered,
             _ => failure("the date from the registry", &status),
         })?;
-        CACHE
-            .lock()
-            .store(domain, KnownDate { expires_ms: expiry_in(&body)?, asked_ms: self.now_ms });
+        CACHE.lock().store(
+            self.list,
+            domain,
+            KnownDate { expires_ms: expiry_in(&body)?, asked_ms: self.now_ms },
+        );
         Ok(())
     }
 

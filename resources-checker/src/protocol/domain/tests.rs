@@ -46,6 +46,7 @@ async fn the_registry_is_asked_daily_and_its_failures_keep_the_date() {
         (240, tenth, "fails: the domain expired on 2030-01-10", Some(10), 5),
         (241, &expiring("2030-01-31T00:00:00Z"), "passes", Some(31), 6),
         (265, "HTTP/1.1 404 No\r\n\r\n", "cannot run: the registry does not know", Some(31), 7),
+        (999, busy, "fails: the domain expired", Some(31), 8),
     ] {
         *response.lock().unwrap() = reply.to_owned();
         let found = attempt_at(&check, hour).await;
@@ -53,7 +54,7 @@ async fn the_registry_is_asked_daily_and_its_failures_keep_the_date() {
         assert_eq!((found.1, registry.requests().len()), (day, requests), "{hour}");
     }
     assert!(registry.requests()[0].starts_with("GET /v1/domain/xn--bcher-kva.com.test "));
-    assert_eq!(list.requests().len(), 2, "once a week");
+    assert_eq!(list.requests().len(), 3, "once a week");
 }
 
 #[tokio::test]
@@ -73,7 +74,9 @@ fn a_date_outlasts_a_restart() {
     let (dir, mut before, mut after) =
         (tempfile::tempdir().unwrap(), Cache::default(), Cache::default());
     before.open(dir.path());
-    before.store("a.test", KnownDate { expires_ms: 7, asked_ms: 1 });
+    let [list, other] = [IANA_LIST, "http://other.test"].map(|it| it.parse().unwrap());
+    before.store(&list, "a.test", KnownDate { expires_ms: 7, asked_ms: 1 });
     after.open(dir.path());
-    assert_eq!(after.get("a.test").unwrap().expires_ms, 7);
+    assert!(after.get(&other, "a.test").is_none());
+    assert_eq!(after.get(&list, "a.test").unwrap().expires_ms, 7);
 }

@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { SettingsTable } from '../settings/values';
-import { draftOf, isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
+import {
+  draftOf,
+  isName,
+  kindOf,
+  nameFor,
+  tableOf,
+  urlOf,
+  validate,
+  type CheckDraft,
+} from './draft';
 
 const HIDDEN = { hidden: true };
 const STORED = {
@@ -18,6 +27,12 @@ function withText(stored: SettingsTable, key: string, text: string): CheckDraft 
   draft.texts[key] = text;
   return draft;
 }
+
+it('recognises a pasted connection string, and keeps its password out of the name', () => {
+  const urls = ['jdbc:mariadb://h', 'postgresql+asyncpg://h', 'rediss://h'];
+  expect(urls.map(kindOf)).toEqual(['mysql', 'postgres', 'redis']);
+  expect(nameFor('mysql://u:a@hidden/b@h', [])).toBe('check');
+});
 
 describe('the form of a check', () => {
   it('takes the scheme from the kind, unless the address has one', () => {
