@@ -205,9 +205,9 @@ impl Feed {
         });
         let new = uptime::never_passed(&self.state, &down.collect::<Vec<_>>()).await;
         for (subject, observed) in file.shown().map(subject).zip(&mut observed) {
-            if matches!(&subject, Subject::Check(name) if new.contains(name)) {
-                observed.verdict = Verdict::Unknown;
-            }
+            // Before its first success, a check's failure is no more public than in its hold time.
+            observed.is_within_hold |=
+                matches!(&subject, Subject::Check(name) if new.contains(name));
             (observed.periods, observed.since_first) =
                 uptime.get(&subject).cloned().unwrap_or_default();
             observed.outages = self.outages.get(&subject).cloned().unwrap_or_default();

@@ -55,7 +55,12 @@ describe('checks and the status page in the settings', () => {
     await button(entry).click();
   }
 
+  /** The check passes first, as its failure would otherwise be no outage. */
   async function addFailingCheck() {
+    if (!(await stored('checks')).check?.web) {
+      await set('checks', ['check', 'web'], { url: `http://${target}/` });
+      await until(async () => (await hub.api('admin', 'GET', 'checks/web')).body.verdict === 'up');
+    }
     await set('checks', ['check', 'web'], { url: `http://${target}/down`, retry: 'off' });
     await until(async () => (await hub.api('admin', 'GET', 'checks/web')).body.verdict === 'down');
   }
@@ -176,7 +181,7 @@ describe('checks and the status page in the settings', () => {
     await field('Value').fill('2');
     await button('Save').click();
     await verdict('down');
-    await shows(/JSON field jobs has the wrong length \(failure \d of 50 before an alert\)/);
+    await shows(/JSON field jobs has the wrong length, .* \(failure \d of 50 before an alert\)/);
 
     await choose('queue', 'Edit…');
     await open('Request and connection');

@@ -82,7 +82,7 @@ impl Database {
                 "password" => password = value.into(),
                 "dbname" | "database" => name = value.into(),
                 _ => {
-                    modes.extend(tls_mode(&parameter, &value).map_err(|it| keys.error("url", it))?)
+                    modes.extend(tls_mode(&parameter, &value).map_err(|it| keys.error("url", it))?);
                 }
             }
         }

@@ -73,6 +73,14 @@ async fn publish(dashboard: &Dashboard, sample: &Value) {
         .unwrap();
 }
 
+/// Lets the check `name` pass an hour ago, so that its failures are outages.
+async fn pass_once(dashboard: &Dashboard, host: &str, name: &str) {
+    let passed_ms = now_ms() - 3_600_000;
+    let mut sample = sample(host, 0, &check(name, "ok", passed_ms));
+    sample["timestamp_ms"] = passed_ms.into();
+    publish(dashboard, &sample).await;
+}
+
 /// Waits until the JSON of the page is as expected.
 async fn until(address: SocketAddr, what: &str, is_expected: impl Fn(&Value) -> bool) -> Value {
     let read = async || send_to(address, "GET", "/status/status.json", &[], "").await.json();
@@ -88,6 +96,7 @@ async fn an_outage_is_an_incident_from_its_start_to_its_end() {
     assert_eq!((&page["has_news"], &page["state"]), (&json!(false), &json!("unknown")));
 
     let failed_ms = now_ms() - 60_000;
+    pass_once(&dashboard, "place", "shop").await;
     publish(&dashboard, &sample("place", 1, &check("shop", "failed", failed_ms))).await;
     // After a start, history and the live view each read the stream, and either may be ahead.
     let is_down = |page: &Value| page["state"] == "down" && page["incidents"][0].is_object();
@@ -115,8 +124,10 @@ async fn an_outage_is_public_as_soon_as_it_has_enough_failures() {
     let dashboard = file.dashboard(&[]).await;
     let mut shop = check("shop", "failed", now_ms() - 60_000);
     shop["facts"] = json!({"hold_ms": "90000000", "failures": "1 of 2"});
+    pass_once(&dashboard, "place", "shop").await;
     publish(&dashboard, &sample("place", 1, &shop)).await;
-    let page = until(dashboard.address, "it has a result", |page| page["has_news"] == true).await;
+    let has_failure = |page: &Value| page["has_news"] == true && page["state"] != "up";
+    let page = until(dashboard.address, "it has the failure", has_failure).await;
     assert_eq!((&page["state"], &page["incidents"]), (&json!("unknown"), &json!([])));
 
     shop["facts"] = json!({"hold_ms": "90000000"});
@@ -134,6 +145,7 @@ async fn an_incident_keeps_its_id_when_it_is_corrected_after_a_restart() {
     let failed_ms = now_ms() - 60_000;
     for (location, from_ms) in [("early", failed_ms), ("late", failed_ms - 600_000)] {
         let dashboard = Dashboard::start(&args).await;
+        pass_once(&dashboard, location, "shop").await;
         publish(&dashboard, &sample(location, 1, &check("shop", "failed", from_ms))).await;
         let has_start = |page: &Value| page["incidents"][0]["from_ms"] == from_ms;
         let page = until(dashboard.address, "it has this start", has_start).await;

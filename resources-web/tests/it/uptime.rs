@@ -182,6 +182,8 @@ async fn uptime_rules_and_absences_survive_a_restart() {
 async fn only_maintenance_is_left_out_of_uptime() {
     let dashboard = Dashboard::start(&["--history", "memory"]).await;
     let now = now_ms();
+    let passed_ms = now - 61 * MINUTE_MS;
+    publish_checks(&dashboard, "p", passed_ms, shop(None, passed_ms)).await;
     publish_checks(&dashboard, "p", now, shop(Some("refused"), now - 60 * MINUTE_MS)).await;
     for (id, host, resource, maintenance, minutes) in [
         ("muted", "resources.checks", None, false, 50),
@@ -219,7 +221,7 @@ async fn a_check_has_its_names_and_keeps_its_latest_results_over_a_restart() {
     assert!(csv.ends_with(",My Shop,Büro\r\n"), "{csv}");
     assert_eq!(get(&first, "checks/shop").await["results"], Value::Null);
     assert_eq!(get(&first, "checks?only=blog").await["checks"], json!([]));
-    assert_eq!(get(&first, "checks/shop/uptime").await["first_ms"], now - 9_000);
+    assert_eq!(get(&first, "checks/shop/uptime").await["first_ms"], now, "its first success");
     assert_eq!(first.get("/api/v1/checks?results=51").await.status, 400);
 
     let second = Dashboard::start_over(first.stop().await, &history).await;

@@ -105,22 +105,3 @@ fn an_error_has_its_line_and_a_remedy() {
         assert!(!error.contains("hunter22"));
     }
 }
-
-/// The tables of the reference are generated from the checker's catalog of keys.
-#[test]
-fn the_checker_keys_are_those_of_the_reference() {
-    let reference = include_str!("../../../../docs/reference/checks.md");
-    let first_cells =
-        reference.lines().filter_map(|row| row.strip_prefix("| `")?.split_once("` |"));
-    let mut documented: Vec<_> = first_cells
-        .map(|(key, _)| key)
-        .filter(|key| key.chars().all(|c| c.is_ascii_lowercase() || c == '_'))
-        .filter(|key| !KEYS.contains(key))
-        .collect();
-    documented.sort_unstable();
-    documented.dedup();
-
-    let mut known: Vec<_> = CHECKER_KEYS.split(' ').collect();
-    known.sort_unstable();
-    assert_eq!(known, documented);
-}

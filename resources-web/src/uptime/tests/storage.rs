@@ -12,7 +12,8 @@ fn remove(stored: &mut Stored, host: &str, successor: Option<&str>, second: u64)
 #[test]
 fn a_renamed_location_keeps_its_uptime_and_a_removed_one_loses_it() {
     let mut stored = Stored::new(100);
-    for second in (0..=40).step_by(4) {
+    stored.write([listing("old", 0, &[("shop", "ok", 0)])]);
+    for second in (4..=40).step_by(4) {
         stored.write([listing("old", second, &[("shop", "answered", 0)])]);
     }
     stored.write([44, 48].map(|second| listing("new", second, &[("shop", "failed", 0)])));

@@ -46,6 +46,7 @@ fn routes() -> Vec<(String, String)> {
 /// Gives the hub an outage, maintenance and an ordinary silence, with the marker in all their
 /// texts.
 async fn fill(dashboard: &Dashboard, login: &[(&str, &str)]) {
+    super::pass_once(dashboard, "zzsecret-host", "zzsecret-check").await;
     let mut failed = check("zzsecret-check", "failed", now_ms() - 60_000);
     failed["text"] = "zzsecret-cause".into();
     failed["facts"] = json!({"target": "https://zzsecret-target.example"});

@@ -1,6 +1,7 @@
 //! Checks that the times and durations that people read are those of the alert, in their own time
 //! zone. The module `times` compares those with the world.
 
+use resources_model::alert_subject::AlertSubject;
 use resources_model::contract::{AlertKind, EndReason};
 
 use super::{Findings, Oracle};
@@ -22,6 +23,9 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
             let expected = match alert.end_reason() {
                 None | Some(EndReason::Recovered) if alert.progress().is_dormant() => {
                     format!("ended {}", clock(alert.end_ms()))
+                }
+                None if matches!(AlertSubject::of(alert), AlertSubject::Domain(_)) => {
+                    "14 days left".to_owned()
                 }
                 None => clock(alert.episode_ms()),
                 Some(EndReason::Recovered) if alert.kind == AlertKind::Restarted => {
