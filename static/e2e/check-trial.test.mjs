@@ -88,6 +88,10 @@ describe('testing a check before it is saved', () => {
     await button('Save').click();
     await shows('Domain needs renewal');
     await stage.isAccessible('domain');
+    await button('Actions for shop.test').click();
+    await button('Silence…').click();
+    await stage.page.getByRole('dialog').locator('[type="submit"]').click();
+    await until(async () => (await get('silences')).silences[0]?.resource === 'domain:shop.test');
     assert.equal((await get('checks/shop.test?period=24h')).uptime, undefined);
 
     await begin('domain://shop.example');

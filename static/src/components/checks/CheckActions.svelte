@@ -2,7 +2,8 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { alerts } from '../../lib/alerts/alerts.svelte';
-  import { CHECK, CHECKS_HOST, jobOf } from '../../lib/alerts/kinds';
+  import { CHECK, CHECKS_HOST, DOMAIN, jobOf } from '../../lib/alerts/kinds';
+  import { kindOf, targetOf } from '../../lib/checks/draft';
   import type { HubCheck } from '../../lib/checks/saving';
   import { homeOf } from '../../lib/jobs/saving';
   import { CHECK_ACTIONS as MESSAGES } from '../../lib/messages/check-form';
@@ -26,16 +27,27 @@
     form: Form;
     /** Called after the check was removed. It must move the focus, since the menu may be gone. */
     removed: () => void;
+    /** A silence of a domain check covers its expiry alert. */
+    isDomain?: boolean;
     isRow?: boolean;
     children?: Snippet;
   }
-  const { name, title, hubCheck, form, removed, isRow = false, children }: Props = $props();
+  const {
+    name,
+    title,
+    hubCheck,
+    form,
+    removed,
+    isDomain = kindOf(targetOf(hubCheck?.table ?? {})) === 'domain',
+    isRow = false,
+    children,
+  }: Props = $props();
 
   const { part, path } = $derived(homeOf(name));
   const isJob = $derived(jobOf(name) !== undefined);
   const isEditable = $derived(hubCheck?.source === 'page' && !part.isLocked);
   let isEdited = $state(false);
-  const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
+  const subject = $derived({ host: CHECKS_HOST, resource: `${isDomain ? DOMAIN : CHECK}:${name}` });
 
   const set = (keys: readonly string[], value: unknown) =>
     form.run(() => part.change([{ path: [...path, ...keys], value }]));
@@ -71,7 +83,9 @@
       <button type="button" onclick={() => openEndSilence(subject)}>{END_SILENCE}…</button>
     {/if}
     <button type="button" onclick={() => openSilence(subject)}>{MESSAGES.silence}</button>
-    <button type="button" onclick={() => openSilence(subject, true)}>{MESSAGES.maintenance}</button>
+    {#if !isDomain}<button type="button" onclick={() => openSilence(subject, true)}
+        >{MESSAGES.maintenance}</button
+      >{/if}
   {/if}
   {@render children?.()}
   {#if isEditable}

@@ -92,12 +92,11 @@
     return check?.has_never_passed ? messages.NEVER_PASSED.notice : '';
   });
 
-  const subject = $derived({ host: CHECKS_HOST, resource: `${CHECK}:${name}` });
-  const checkAlerts = new ActiveByRule(() => subject);
-  const expiryAlerts = new ActiveByRule(() => ({
-    ...subject,
-    resource: `${newest.response?.domain ? DOMAIN : CERTIFICATE}:${name}`,
-  }));
+  const isDomain = $derived(newest.response?.domain !== undefined);
+  const subjectOf = (family: string) => ({ host: CHECKS_HOST, resource: `${family}:${name}` });
+  const subject = $derived(subjectOf(isDomain ? DOMAIN : CHECK));
+  const checkAlerts = new ActiveByRule(() => subjectOf(CHECK));
+  const expiryAlerts = new ActiveByRule(() => subjectOf(isDomain ? DOMAIN : CERTIFICATE));
 
   $effect(() => {
     if (isAdmin) void part.load();
@@ -138,7 +137,7 @@
       {/if}
     </div>
     <div class="cluster actions">
-      <CheckActions {name} {title} {hubCheck} {form} removed={focusHeading}>
+      <CheckActions {name} {title} {hubCheck} {form} {isDomain} removed={focusHeading}>
         <a href={link('alerts', { show: 'history', ...subject })}>{messages.ONE.past}</a>
         {#if check}
           <CsvButton
