@@ -198,8 +198,8 @@ async fn only_maintenance_is_left_out_of_uptime() {
         publish(&dashboard, &format!("{host}.silence"), silence).await;
     }
     until(&dashboard, "checks/shop", "/in_maintenance", json!(true)).await;
+    until(&dashboard, "uptime?check=shop", "/rows/0/down_ms", json!(40 * MINUTE_MS)).await;
     let rows = get(&dashboard, "uptime?check=shop&host=p").await["rows"].take();
-    assert_eq!(rows[0]["down_ms"], 40 * MINUTE_MS);
     assert_eq!(rows[1]["maintenance_ms"].as_u64().unwrap() / MINUTE_MS, 30);
     dashboard.stop().await;
 }

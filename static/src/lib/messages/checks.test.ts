@@ -35,7 +35,7 @@ describe('a check in words', () => {
     [0.25, '6 h left'],
     [-2.5, 'expired 2 d ago'],
   ])('has a certificate with %f days', (days, text) => {
-    expect(plain(messages.certificateLeft({ days, needsRenewal: false }))).toBe(text);
+    expect(plain(messages.certificateLeft({ days }))).toBe(text);
   });
 
   it('has short numbers in a list', () => {
