@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use resources_history::Reader;
 use resources_history::alerts::{absences, job_spans};
-use resources_history::spans::{check_names, first_pass_ms, host_names};
+use resources_history::spans::{check_names, established_ms, host_names};
 use resources_model::checks::{Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
 use resources_model::jobs::PREFIX;
@@ -71,7 +71,7 @@ pub(crate) async fn never_passed(state: &AppState, checks: &[Check]) -> BTreeSet
                 reader.refresh().await;
             }
             let without_pass = reader.read(move |connection| {
-                names.retain(|name| matches!(first_pass_ms(connection, name), Ok(None)));
+                names.retain(|name| matches!(established_ms(connection, name), Ok(None)));
                 Ok(names)
             });
             names = without_pass.await.ok()?;

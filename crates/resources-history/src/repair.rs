@@ -129,7 +129,7 @@ fn content(table: &str) -> Option<&'static str> {
             Some("records of which samples arrived; those that arrive again count twice")
         }
         "host_span" | "absence" => Some("records of the uptime of hosts"),
-        "check_span" => Some("records of the uptime of checks"),
+        "check_span" | "established_check" => Some("records of the uptime of checks"),
         "job" | "job_run" | "job_span" => Some("runs and uptime of jobs; restart the observer"),
         "removed" => Some("records of removed hosts"),
         _ => None,

@@ -13,7 +13,7 @@ use resources_model::contract::{Analysis, List};
 use rusqlite::Connection;
 
 pub use checks::{
-    CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, first_pass_ms, locations_of,
+    CheckSpan, WHOLE_LOCATION, check_names, check_spans, each_span, established_ms, locations_of,
 };
 pub use hosts::{HostSpan, host_names, host_spans};
 

@@ -162,7 +162,7 @@ impl Sources {
         // Failures before the first success are usually a typo in a new check, and no outage.
         let passes = locations.iter().flat_map(|it| &it.0).filter(|span| span.vote == Vote::Up);
         let passed_ms =
-            passes.map(|it| it.since_ms).chain(spans::first_pass_ms(connection, name)?).min();
+            passes.map(|it| it.since_ms).chain(spans::established_ms(connection, name)?).min();
         segments.retain_mut(|Segment { time, .. }| {
             time.start = time.start.max(passed_ms.unwrap_or(u64::MAX));
             time.start < time.end

@@ -292,8 +292,15 @@ pub fn locations_of(
     Ok(locations)
 }
 
-/// When a check first passed at any location, as far as its spans reach back.
-pub fn first_pass_ms(connection: &Connection, check: &str) -> rusqlite::Result<Option<u64>> {
+/// Since when a check's failures are outages: from its first success at any location, or from the
+/// start for a check in `established_check`. `None` if it has never passed.
+pub fn established_ms(connection: &Connection, check: &str) -> rusqlite::Result<Option<u64>> {
+    if connection
+        .prepare_cached("SELECT 1 FROM established_check WHERE name = ?1")?
+        .exists([check])?
+    {
+        return Ok(Some(0));
+    }
     let (mut first, mut times) = (connection.prepare_cached(FIRST_PASS)?, Vec::new());
     for (id, _) in locations_of(connection, check)? {
         times.extend(first.query_row((id, check), |row| row.get::<_, u64>(0)).optional()?);

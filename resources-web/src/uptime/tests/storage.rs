@@ -27,3 +27,16 @@ fn a_renamed_location_keeps_its_uptime_and_a_removed_one_loses_it() {
     assert_eq!((stored.count("host_span"), stored.count("check_span")), (0, 0));
     assert_eq!(stored.read(input(Subject::Check("shop".into())), Period::Day), None);
 }
+
+#[test]
+fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
+    let mut stored = Stored::new(100);
+    stored.write([listing("p", 30, &[("old", "answered", 0)])]);
+    stored
+        .connect()
+        .execute_batch("DROP TABLE established_check; PRAGMA user_version = 11")
+        .unwrap();
+    let mut stored = stored.restart();
+    stored.write([listing("p", 60, &[("old", "answered", 0), ("new", "answered", 40)])]);
+    assert_eq!([stored.check("old").1, stored.check("new").1], [60, 0]);
+}
