@@ -203,9 +203,7 @@ class Redis(ServerTest):
     def test_logins_and_tls(self) -> None:
         port = free_port()
         tls = f"--tls-port {port} --tls-cert-file server.crt --tls-key-file server.key --tls-auth-clients no"
-        self.serve(
-            "--requirepass", PASSWORD, *f"{tls} --user monitor on >a +ping".split(), reply="NOAUTH"
-        )
+        self.serve("--requirepass", PASSWORD, *f"{tls} --user monitor on >a +ping".split(), reply="NOAUTH")
         for login in ("", f":{PASSWORD}@", "monitor:a@"):
             self.expect(f"redis://{login}localhost:{self.port}/2", "ok")
             self.assertIn(

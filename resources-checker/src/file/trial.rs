@@ -55,9 +55,9 @@ fn speaks_scheme(outcome: &Outcome) -> bool {
 /// The protocol's other scheme, if the target speaks it. That attempt has only the check's host, port
 /// and route, as its secrets were entered for the first scheme.
 async fn working_scheme(check: &Check) -> Option<String> {
-    let (own, rest) = check.target.split_once("://")?;
+    let (first, rest) = check.target.split_once("://")?;
     let (scheme, _) =
-        Target::parse(&check.target).ok()?.protocol.schemes.iter().find(|it| it.0 != own)?;
+        Target::parse(&check.target).ok()?.protocol.schemes.iter().find(|it| it.0 != first)?;
     let mut other = Check::from_url(&format!("{scheme}://{rest}")).ok()?;
     let route = &mut Arc::get_mut(&mut other.probe)?.route;
     *route = Route { port: route.port, ..check.probe.route.clone() };

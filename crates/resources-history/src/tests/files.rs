@@ -52,7 +52,7 @@ fn a_foreign_or_newer_file_is_rejected_and_not_changed() {
         (b"notes to myself\n".to_vec(), "not a database"),
         (b"SQLite format 3\0 and then nothing".to_vec(), "damaged"),
         (database(7, 1), "another program"),
-        (database(ours, 12), "newer version"),
+        (database(ours, 13), "newer version"),
     ] {
         let dir = TestDirectory::new();
         std::fs::write(dir.file(), &bytes).unwrap();
