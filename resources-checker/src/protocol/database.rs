@@ -140,7 +140,7 @@ impl Database {
     }
 
     /// The result of the check if the server refuses the login for this `reason`.
-    pub(super) fn refusal(&self, reason: &str) -> Result<(), Status> {
+    pub(super) fn refused(&self, reason: &str) -> Result<(), Status> {
         if self.has_login() {
             return Err(unknown(format!(
                 "the server is running, but the check cannot sign in: {reason}"

@@ -176,7 +176,7 @@ impl Mysql {
         close(server, if is_signed_in { QUIT } else { b"" }, trace).await;
         match flaw {
             Some(flaw) => Err(flaw),
-            None if !is_signed_in && !method.is_supported() => database.refusal(
+            None if !is_signed_in && !method.is_supported() => database.refused(
                 "the user is unknown, or has neither caching_sha2_password nor mysql_native_password",
             ),
             None => self.verdict(&reply),
@@ -227,12 +227,12 @@ impl Mysql {
                 "the server has blocked this host; remove any tcp:// check of it, and flush its host cache",
             )),
             1130 => Err(unknown("the server has no user for this host; create one")),
-            1045 | 1251 | 1524 | 1698 => self.database.refusal(WRONG_PASSWORD),
-            1044 | 1049 => self.database.refusal(WRONG_DATABASE),
-            1226 => self.database.refusal("the user has reached its own limit of connections"),
-            1820 | 1862 => self.database.refusal("the password has expired"),
-            3118 | 3955 | 4150 | 4151 => self.database.refusal("the account is locked"),
-            3159 => self.database.refusal("TLS is required"),
+            1045 | 1251 | 1524 | 1698 => self.database.refused(WRONG_PASSWORD),
+            1044 | 1049 => self.database.refused(WRONG_DATABASE),
+            1226 => self.database.refused("the user has reached its own limit of connections"),
+            1820 | 1862 => self.database.refused("the password has expired"),
+            3118 | 3955 | 4150 | 4151 => self.database.refused("the account is locked"),
+            3159 => self.database.refused("TLS is required"),
             _ => Err(failed(format!("the server rejects clients with error {code}"))),
         }
     }

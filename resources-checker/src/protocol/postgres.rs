@@ -113,7 +113,7 @@ impl Postgres {
                 (b'Z', _) if std::mem::replace(&mut is_ready, true) => break Ok(()),
                 (b'Z', _) => frontend::query(STATEMENT, &mut out),
                 (b'R', [0, 0, 0, SIGNED_IN]) => Ok(()),
-                (b'R', _) if password.is_empty() => break database.refusal("a password is needed"),
+                (b'R', _) if password.is_empty() => break database.refused("a password is needed"),
                 (b'R', [0, 0, 0, CLEAR_TEXT]) => frontend::password_message(password, &mut out),
                 (b'R', &[0, 0, 0, MD5, a, b, c, d]) => {
                     let hash = md5_hash(user.as_bytes(), password, [a, b, c, d]);
@@ -128,12 +128,12 @@ impl Postgres {
                     let derive = move |_: &_| Ok(scram.update(&body[4..]).map(|()| scram));
                     match search(false, &trace.lease, derive).await? {
                         Ok(updated) => scram = updated,
-                        Err(_) => break database.refusal("its SCRAM settings are not supported"),
+                        Err(_) => break database.refused("its SCRAM settings are not supported"),
                     }
                     frontend::sasl_response(scram.message(), &mut out)
                 }
                 (b'R', [0, 0, 0, SASL_FINAL, proof @ ..]) => scram.finish(proof),
-                (b'R', _) => break database.refusal("the user must have a password as its method"),
+                (b'R', _) => break database.refused("the user must have a password as its method"),
                 _ => Ok(()),
             };
             written.map_err(invalid)?;
@@ -162,9 +162,9 @@ impl Postgres {
             }
             "53300" => Err(failed(OUT_OF_CONNECTIONS)),
             "08006" => Err(failed("the pooler gets no connection to its database")),
-            "28P01" => self.0.refusal(WRONG_PASSWORD),
-            "28000" => self.0.refusal("the user is unknown, or may not connect in this way"),
-            "3D000" | "42501" => self.0.refusal(WRONG_DATABASE),
+            "28P01" => self.0.refused(WRONG_PASSWORD),
+            "28000" => self.0.refused("the user is unknown, or may not connect in this way"),
+            "3D000" | "42501" => self.0.refused(WRONG_DATABASE),
             _ if code.len() == 5 && code.bytes().all(|it| it.is_ascii_alphanumeric()) => {
                 Err(failed(format!("the server rejects clients with SQLSTATE {code}")))
             }

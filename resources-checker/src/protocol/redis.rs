@@ -95,9 +95,9 @@ impl Redis {
             // This error has no code of its own.
             _ if reply.starts_with("-ERR max number of clients") => Err(failed(OUT_OF_CONNECTIONS)),
             "-DENIED" => Err(unknown("the server is in protected mode; give it a password")),
-            "-NOAUTH" | "-WRONGPASS" => self.0.refusal(WRONG_PASSWORD),
-            "-ERR" if is_about_login => self.0.refusal(WRONG_PASSWORD),
-            "-NOPERM" => self.0.refusal("the user may not send PING"),
+            "-NOAUTH" | "-WRONGPASS" => self.0.refused(WRONG_PASSWORD),
+            "-ERR" if is_about_login => self.0.refused(WRONG_PASSWORD),
+            "-NOPERM" => self.0.refused("the user may not send PING"),
             _ if reply.starts_with('-') => Err(failed("the server rejects PING")),
             _ => Err(other_protocol(SPEC.label)),
         }

@@ -75,7 +75,7 @@ impl Cache {
     }
 
     pub(super) fn store(&mut self, list: &Url, domain: &str, date: KnownDate) {
-        make_room(&mut self.dates, MAX_DATES, |it| it.asked_ms);
+        evict_oldest(&mut self.dates, MAX_DATES, |it| it.asked_ms);
         self.dates.insert(format!("{domain} {list}"), date);
         if let (Some(file), Ok(json)) = (&self.file, serde_json::to_vec(self))
             && let Err(error) = atomic_file::write_volatile(file, &json, Some(0o600))
@@ -85,7 +85,7 @@ impl Cache {
     }
 }
 
-fn make_room<T>(entries: &mut BTreeMap<String, T>, max: usize, asked_ms: fn(&T) -> u64) {
+fn evict_oldest<T>(entries: &mut BTreeMap<String, T>, max: usize, asked_ms: fn(&T) -> u64) {
     let oldest_ms = entries.values().map(asked_ms).min().filter(|_| entries.len() >= max);
     entries.retain(|_, entry| Some(asked_ms(entry)) != oldest_ms);
 }
@@ -151,7 +151,7 @@ impl Lookup<'_> {
             let list = serde_json::from_slice(&self.get(self.list.clone()).await?);
             let list = list.map_err(|_| failed("the response is not such a list"))?;
             let lists = &mut CACHE.lock().lists;
-            make_room(lists, MAX_LISTS, |it| it.asked_ms);
+            evict_oldest(lists, MAX_LISTS, |it| it.asked_ms);
             lists.insert(self.list.to_string(), ServerList { asked_ms: self.now_ms, ..list });
         }
         Ok(())
