@@ -38,14 +38,15 @@ function measure(host) {
 describe('a known fleet', () => {
   const stage = useStage();
   let server;
-  let observer;
 
   before(async () => {
     const url = brokerUrl('fleet');
     server = stage.keep(await startAll({ brokerUrl: url, args: ['--host', OWN] }));
     const publisher = stage.keep(await Publisher.connect(url));
     await publisher.measures(NAMES.map((host) => [host, measure(host)]));
-    observer = stage.keep(new Observer(publisher, server.url));
+    const observer = stage.keep(new Observer(publisher, server.url));
+    // Without heartbeats, a banner would appear during some test and move the rows.
+    await observer.live();
     await observer.raise(ALERTED.map((host) => ({ host, kind: 'clock' })));
     await observer.isKnown();
   });
@@ -294,7 +295,6 @@ describe('a known fleet', () => {
 
   it('begins in the first third of a phone, with five hosts above the navigation', async () => {
     const page = await stage.useNewPage({ width: 390, height: 844, isMobile: true });
-    await observer.live();
     await open();
     // If the server has stalled, a notice takes up space for a moment.
     await until(async () => (await grid().boundingBox()).y < 844 / 3);
