@@ -18,6 +18,8 @@ pub mod jobs;
 pub mod limit;
 pub mod metric;
 pub mod millis;
+#[cfg(feature = "zones")]
+pub mod month;
 pub mod quantity;
 pub mod remedy;
 pub mod serde_error;
