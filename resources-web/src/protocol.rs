@@ -104,8 +104,8 @@ pub use resources_model::uptime::{Period, PeriodUptime, Times};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub use settings::{
-    CheckImport, Editing, ImportedEntry, NewChange, NewTrial, PartSettings, SettingsChanges,
-    SettingsOverview, TrialResult,
+    CheckImport, Editing, ImportedEntry, ImportedPage, NewChange, NewTrial, PartSettings,
+    SettingsChanges, SettingsOverview, TrialResult,
 };
 pub use storage::{StorageProblem, StorageProblemKind};
 pub(crate) use tracker::SERVER_VERSION;

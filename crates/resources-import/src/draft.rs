@@ -48,6 +48,8 @@ pub(crate) struct Draft {
     /// The entry's name in the source, from which `name` is derived.
     pub(crate) title: String,
     pub(crate) name: String,
+    /// The ID by which status pages of the source refer to the entry.
+    pub(crate) source_id: Option<String>,
     /// Notes on what was lost in the conversion. They contain no secrets.
     pub(crate) notes: Vec<String>,
     /// The settings that were kept with a different meaning, as `SUBJECT: TEXT`. Entries with the

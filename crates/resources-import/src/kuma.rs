@@ -1,6 +1,7 @@
 //! Converts the monitors of Uptime Kuma 1 and 2. Push monitors become jobs, and the others checks.
 
 mod database;
+mod pages;
 mod records;
 mod request;
 mod schema;
@@ -33,7 +34,7 @@ const MAX_SHARED_BYTES: usize = 4_096;
 const MAX_ID_BYTES: usize = 20;
 
 /// The other tables with user data: their names, what they hold, and what to do instead.
-const OTHER_TABLES: [(&str, &str, &str); 5] = [
+const OTHER_TABLES: [(&str, &str, &str); 4] = [
     (
         "notification",
         "notifications",
@@ -41,7 +42,6 @@ const OTHER_TABLES: [(&str, &str, &str); 5] = [
          alerts, even if its monitor had no notification",
     ),
     ("maintenance", "maintenance", "create silences in the dashboard (docs/silences.md)"),
-    ("status_page", "status pages", "see docs/status-page.md"),
     ("monitor_tag", "tags", "rules select checks by name"),
     ("heartbeat", "past results", "uptime begins with the first check"),
 ];
@@ -103,6 +103,7 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
             continue;
         }
         report.add(&title, |draft| {
+            draft.source_id = Some(id.clone());
             fill(draft, &mut monitor, &shared)?;
             if monitor.is_on("domain_expiry_notification") {
                 draft.domain = draft.url().and_then(registered_domain).map(|it| (it, domain_days));
@@ -129,6 +130,10 @@ pub(crate) fn convert(file: &Path) -> Result<Report, String> {
             draft.note_rest(&monitor.rest(1).into_iter().filter(is_set).collect::<Vec<_>>());
             Ok(())
         });
+    }
+    match pages::convert(&database, &monitors, &settings) {
+        Ok(pages) => report.pages = pages,
+        Err(reason) => report.note("status pages", &format!("not imported: {reason}")),
     }
     for (table, subject, advice) in OTHER_TABLES {
         if database.has_rows(table) {

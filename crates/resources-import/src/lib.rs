@@ -17,6 +17,7 @@ mod fields;
 mod gatus;
 mod healthchecks;
 mod kuma;
+mod page;
 mod report;
 mod upload;
 mod value;
@@ -29,6 +30,7 @@ use std::path::{Path, PathBuf};
 use resources_service::{Failure, read_text};
 
 pub use self::entry::{Entry, Kind};
+pub use self::page::Page;
 use self::report::Report;
 pub use self::report::{Converted, Parser};
 pub use self::upload::Upload;

@@ -3,12 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::contract::List;
+use resources_model::jobs;
 use resources_model::text::plain_line;
 use resources_service::settings_file::SettingsFileError;
 
 use crate::domains::Domains;
 use crate::draft::Draft;
 use crate::entry::{Entry, Kind};
+use crate::page::{self, Page};
 use crate::value::Purpose;
 
 /// The start of the error for a converted file that the parser rejects as a whole, although it
@@ -40,6 +42,10 @@ pub struct Converted {
     pub jobs_toml: String,
     /// The checks and jobs of both files.
     pub entries: Vec<Entry>,
+    /// The status pages, which refer to `entries` by name.
+    pub pages: Vec<Page>,
+    /// The same pages as a settings file.
+    pub pages_toml: String,
     /// The notes on entries that were left out, and those that apply to several entries, each as
     /// `SUBJECT: TEXT`.
     pub general_notes: Vec<String>,
@@ -56,6 +62,7 @@ pub(crate) struct Report {
     tool: &'static str,
     drafts: Vec<Draft>,
     domains: Domains,
+    pub(crate) pages: Vec<Page>,
     left_out: Vec<String>,
     /// The notes that belong to no single entry.
     notes: Vec<String>,
@@ -151,7 +158,7 @@ impl Report {
         }
         let drafts = self.accepted(parser);
         self.note_differences(&drafts);
-        let Self { tool, left_out, notes, .. } = self;
+        let Self { tool, left_out, notes, mut pages, .. } = self;
         let general_notes = [&*left_out, &notes].concat();
         let mut notes = general_notes.clone();
         let variables = drafts.iter().flat_map(|draft| draft.variables.clone()).collect();
@@ -181,8 +188,28 @@ impl Report {
         for Entry { name, notes: entry_notes, .. } in &entries {
             notes.extend(entry_notes.iter().map(|note| format!("{name}: {note}")));
         }
-        let left_out = left_out.len();
-        Ok(Converted { tool, toml, jobs_toml, entries, general_notes, notes, variables, left_out })
+        let names = drafts
+            .iter()
+            .filter_map(|draft| {
+                let prefix = if draft.kind == Kind::Job { jobs::PREFIX } else { "" };
+                Some((draft.source_id.as_deref()?, [prefix, &draft.name].concat()))
+            })
+            .collect();
+        pages.iter_mut().for_each(|page| page.resolve(&names));
+        notes.extend(pages.iter().flat_map(Page::named_notes));
+        let (left_out, pages_toml) = (left_out.len(), page::toml(&pages)?);
+        Ok(Converted {
+            tool,
+            toml,
+            jobs_toml,
+            entries,
+            pages,
+            pages_toml,
+            general_notes,
+            notes,
+            variables,
+            left_out,
+        })
     }
 }
 

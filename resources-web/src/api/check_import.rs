@@ -11,14 +11,14 @@ use axum::Json;
 use axum::body::Body;
 use axum::http::StatusCode;
 use futures_util::StreamExt as _;
-use resources_import::{Converted, Entry, Upload};
+use resources_import::{Converted, Entry, Page, Upload};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use super::request::Context;
 use super::run_blocking;
 use crate::error::{ApiError, ApiResult};
-use crate::protocol::{CheckImport, ImportedEntry};
+use crate::protocol::{CheckImport, ImportedEntry, ImportedPage};
 
 pub(crate) const PATH: &str = "/api/v1/check-import";
 
@@ -37,7 +37,7 @@ pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImpo
     // Move the permit into the thread. If the browser disconnects, this handler is dropped, but the
     // conversion continues and must still block other uploads.
     let converted = run_blocking(move || (upload.convert(), permit).0).await?;
-    let Converted { tool, entries, general_notes, variables, left_out, .. } =
+    let Converted { tool, entries, pages, general_notes, variables, left_out, .. } =
         converted.map_err(ApiError::bad_request)?;
     let entry = |Entry { kind, name, title, table, notes, .. }| ImportedEntry {
         kind: kind.key().into(),
@@ -49,6 +49,10 @@ pub(super) async fn convert(cx: Context, body: Body) -> ApiResult<Json<CheckImpo
     Ok(Json(CheckImport {
         tool: tool.into(),
         entries: entries.into_iter().map(entry).collect(),
+        pages: pages
+            .into_iter()
+            .map(|Page { name, table, notes, .. }| ImportedPage { name, table, notes })
+            .collect(),
         left_out,
         notes: general_notes,
         variables: variables.into_iter().collect(),

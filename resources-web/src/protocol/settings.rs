@@ -123,6 +123,8 @@ pub struct CheckImport {
     pub tool: String,
     /// The checks and jobs.
     pub entries: Vec<ImportedEntry>,
+    /// The status pages. Saving one publishes it.
+    pub pages: Vec<ImportedPage>,
     /// How many entries of the file could not be converted. `notes` names them.
     pub left_out: usize,
     /// Notes about what was left out, and notes that apply to several entries.
@@ -149,5 +151,18 @@ pub struct ImportedEntry {
     #[cfg_attr(test, ts(type = "Record<string, unknown>", optional))]
     pub table: Option<Value>,
     /// Notes about the entry's settings that could not be converted.
+    pub notes: Vec<String>,
+}
+
+/// A converted status page.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct ImportedPage {
+    /// The page's name in the part `status`; `default` for the main page.
+    pub name: String,
+    /// The page's settings, which refer to the checks and jobs by their `name`.
+    #[cfg_attr(test, ts(type = "Record<string, unknown>"))]
+    pub table: Value,
+    /// Notes about what could not be converted.
     pub notes: Vec<String>,
 }

@@ -93,7 +93,7 @@ impl Database {
         let columns: Vec<_> =
             names.iter().map(|it| format!("\"{}\"", it.replace('"', "\"\""))).collect();
         let query =
-            format!("SELECT {} FROM {table} NOT INDEXED LIMIT {max_rows}", columns.join(", "));
+            format!("SELECT {} FROM \"{table}\" NOT INDEXED LIMIT {max_rows}", columns.join(", "));
         let mut query = self.connection.prepare(&query).map_err(unreadable)?;
         let (mut found, mut rows, mut bytes) =
             (query.query([]).map_err(unreadable)?, Vec::new(), 0);

@@ -378,3 +378,39 @@ INSERT INTO monitor (name, type, hostname, port, dns_resolve_server, dns_resolve
     converted.notes("orders", "its query is not run");
     assert_eq!(converted.counts(), (12, 0, 0));
 }
+
+#[test]
+fn a_status_page_keeps_its_order_groups_domains_and_pinned_incident() {
+    let (dir, _kuma) = running(&[
+        VERSION_1,
+        r#"
+INSERT INTO monitor (id, name, type, url, parent, active, push_token) VALUES
+  (1, 'Web', 'group', '', NULL, 1, ''), (2, 'Inner', 'group', '', 1, 1, ''), (3, 'a', 'http', 'http://a', 1, 1, ''),
+  (4, 'b', 'http', 'http://b', 2, 1, ''), (5, 'paused', 'http', 'http://c', 1, 0, ''),
+  (6, 'web', 'push', '', NULL, 1, 'hunter'), (7, 'Box', 'docker', '', NULL, 1, ''), (8, 'Loop', 'group', '', 8, 1, '');
+CREATE TABLE status_page (id, slug, title, description, footer_text, published);
+INSERT INTO status_page VALUES (1, 'acme', 'Acme', '**Our** [shop](https://a)', 'Bye', 1), (2, 'default', 'Home', NULL, '', 0);
+CREATE TABLE status_page_cname (status_page_id, domain); INSERT INTO status_page_cname VALUES (1, 'a.example');
+CREATE TABLE "group" (id, name, public, weight, status_page_id);
+INSERT INTO "group" VALUES (1, 'Last', 1, 10, 1), (2, 'First', 1, 9, 1), (3, 'Hidden', 0, 1, 1);
+CREATE TABLE monitor_group (monitor_id, group_id, weight);
+INSERT INTO monitor_group VALUES (6, 1, 2), (1, 1, 1), (3, 2, 1), (7, 2, 2), (8, 2, 3), (4, 3, 1);
+CREATE TABLE incident (title, content, created_date, pin, status_page_id);
+INSERT INTO incident VALUES ('Slow', 'Sorry', '2026-01-31 18:00:00', 1, 1), ('Old', '', '', 0, 1);"#,
+    ]);
+    let Converted { pages, pages_toml, .. } = of(&dir);
+    let expected = serde_json::json!({
+        "title": "Acme", "description": "Our shop (https://a)", "domains": ["a.example"],
+        "note": [{"at": "2026-01-31T18:00:00Z", "pinned": true, "text": "Slow\nSorry"}],
+        "show": [
+            {"check": "a", "name": "a", "group": "First"},
+            {"checks": ["a", "b"], "name": "Web", "group": "Last"},
+            {"check": "job:web", "name": "web 2", "group": "Last"},
+        ],
+    });
+    assert_eq!((&pages[0].table, &pages[1].table["private"]), (&expected, &true.into()));
+    for named in ["footer", "not pinned", "Markdown", "Box is left", "Loop is left", "[page.acme]"]
+    {
+        assert!(pages_toml.contains(named), "{named}: {pages_toml}");
+    }
+}

@@ -1,5 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 import type { ImportedEntry } from "./ImportedEntry";
+import type { ImportedPage } from "./ImportedPage";
 
 /**
  * `POST /api/v1/check-import`.
@@ -13,6 +14,10 @@ tool: string,
  * The checks and jobs.
  */
 entries: Array<ImportedEntry>, 
+/**
+ * The status pages. Saving one publishes it.
+ */
+pages: Array<ImportedPage>, 
 /**
  * How many entries of the file could not be converted. `notes` names them.
  */
