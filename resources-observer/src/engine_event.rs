@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use resources_model::contract::{AlertMessage, HostName, PendingAlert, TraceParent};
+use resources_model::uptime::UptimeDigest;
 use resources_rules::Rules;
 use resources_store::FallbackReason;
 
@@ -51,12 +52,16 @@ pub(crate) struct EngineStatus {
     pub(crate) pending: Vec<PendingAlert>,
 }
 
-/// The engine's input to a daily or weekly summary.
+/// The engine's input to a summary.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SummaryInput {
     /// How many hosts and checks are monitored, which means that they raise an alert when down.
     pub(crate) hosts: usize,
     pub(crate) checks: usize,
+    /// The other hosts, such as those that are often switched off. Their downtime is not listed.
+    pub(crate) unwatched: Vec<HostName>,
+    /// What the web server has sent since the last input.
+    pub(crate) uptime: Vec<UptimeDigest>,
     pub(crate) disks: Vec<DiskUsage>,
     /// The rules, for the display names of hosts.
     pub(crate) rules: Rules,

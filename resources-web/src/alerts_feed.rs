@@ -169,6 +169,9 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
                         .alert_lag
                         .observe(metrics::seconds_between(event.timestamp_ms(), now_ms));
                 }
+                if let Event::Heartbeat(_, heartbeat) = &event {
+                    live.uptime_requests.send_replace(heartbeat.uptime_requests.clone());
+                }
                 events.push(event);
             }
             // While catching up, the messages are from before startup. An earlier run of the server

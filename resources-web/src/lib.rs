@@ -16,7 +16,8 @@
 //!   history.
 //! - `server` binds the ports, accepts connections, and starts and stops all tasks. `api` responds
 //!   to requests from the `state`, and `assets` has the dashboard's files.
-//! - `status_page_feed` renders the public status page of `resources-status` ahead of requests.
+//! - `status_page_feed` keeps the status pages of `resources-status` current.
+//! - `summary_uptime` computes the uptime for the observer's summaries.
 //! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, against the users of `resources-accounts`. `security`
@@ -53,6 +54,7 @@ mod server;
 mod service_metrics;
 mod state;
 mod status_page_feed;
+mod summary_uptime;
 mod throttled_log;
 mod uptime;
 
@@ -71,7 +73,7 @@ pub use config::{
     EditingArgs, HistoryArgs, HistoryStorage, INSTALLER_PORT, LoginArgs, LoginMode, OidcArgs,
     RelayArgs, Settings, StatusPageArgs, WebArgs, check_users_path, default_users,
 };
-pub use resources_status::logo_file;
+pub use resources_status::{Pages as StatusPages, logo_files};
 pub use security::{HostRule, Network, OriginRule};
 pub use server::{Server, check_certificate};
 

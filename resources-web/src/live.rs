@@ -75,6 +75,8 @@ pub(crate) struct Live {
     board_has_messages: Notify,
     /// Notified when the database has all changes of alerts and jobs.
     pub(crate) alerts_written: Notify,
+    /// The periods for whose uptime the observer's summaries are waiting.
+    pub(crate) uptime_requests: watch::Sender<Vec<[u64; 2]>>,
     /// The number of the journal's last message. A session that has read the whole journal waits
     /// for this to change.
     end: watch::Sender<u64>,
@@ -115,6 +117,7 @@ impl Live {
             alert_without_host: Notify::new(),
             board_has_messages: Notify::new(),
             alerts_written: Notify::new(),
+            uptime_requests: watch::Sender::default(),
             end: watch::Sender::new(0),
             next_columns_turn: Instant::now().into(),
             searches: Arc::new(Semaphore::new(MAX_SEARCHES)),

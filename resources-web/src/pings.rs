@@ -19,6 +19,7 @@ use resources_model::contract::{Topic, TraceParent};
 use resources_model::jobs::{
     HEARTBEAT_MS, MaintenanceEnds, Output, PING_KEY, Ping, PingMessage, Signal, WEB_HEARTBEAT_KEY,
 };
+use resources_model::uptime::UptimeDigest;
 use resources_service::lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
@@ -87,7 +88,7 @@ impl Receiving {
         self.since_ms.take_if(|_| has_paused);
         self.last_ms = if has_paused { now_ms } else { now_ms.max(self.last_ms + 1) };
         let receiving_since_ms = *self.since_ms.get_or_insert(self.last_ms);
-        PingMessage { at_ms: self.last_ms, receiving_since_ms, ping, maintenance }
+        PingMessage { at_ms: self.last_ms, receiving_since_ms, ping, maintenance, uptime: None }
     }
 
     /// Records that the last message may not have been stored.
@@ -118,7 +119,7 @@ impl Pings {
 }
 
 /// Publishes `ping`, and returns once it would survive a crash of any part of the hub. Without a
-/// ping it publishes a heartbeat.
+/// ping it publishes a heartbeat, which may carry the `uptime` for a summary.
 ///
 /// # Errors
 /// A message that says why the ping might not have been stored, and what to do.
@@ -127,11 +128,12 @@ pub(crate) async fn store(
     bus: &Bus,
     live: &Live,
     ping: Option<Ping>,
+    uptime: Option<UptimeDigest>,
 ) -> Result<(), String> {
     let publisher = pings.publisher.get_or_init(|| bus.isolated_publisher());
     let (maintenance, has_jobs) =
         live.alerts(|board| (board.maintenance(now_ms()), !board.jobs().is_empty()));
-    let body = lock(&pings.receiving).next(now_ms(), ping, maintenance);
+    let body = PingMessage { uptime, ..lock(&pings.receiving).next(now_ms(), ping, maintenance) };
     let key = if has_jobs || body.ping.is_some() { PING_KEY } else { WEB_HEARTBEAT_KEY };
     let topic = Topic::new(key).map_err(|error| error.to_string())?;
     let message = Message::json(topic, &body, body.at_ms, TraceParent::begin())
@@ -186,7 +188,7 @@ pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
         // While alerts are read, the jobs' tokens are not known yet, so no ping can be received.
         // Without jobs a failure is not logged, as a hub needs no observer.
         if status != AlertsStatus::Reading
-            && let Err(cause) = store(pings, bus, live, None).await
+            && let Err(cause) = store(pings, bus, live, None, None).await
             && has_jobs
         {
             failures.warn("pings of jobs cannot be stored", &cause);

@@ -27,7 +27,7 @@ use resources_core::service::{Failure, GRACE, now_ms, within};
 use resources_history::handover::Handover;
 use resources_history::{History, OpenError, Recording};
 use resources_service::editing::Part;
-use resources_status::{Cache, Rendered, StatusSettingsReceiver};
+use resources_status::{Cache, StatusSettingsReceiver};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
@@ -52,7 +52,7 @@ use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::state::{AppState, Moves};
-use crate::{api, feed, security, status_page_feed};
+use crate::{api, feed, security, status_page_feed, summary_uptime};
 
 /// The number of connections that may wait to be accepted.
 const BACKLOG: u32 = 1024;
@@ -171,9 +171,7 @@ impl Server {
         if let Some((_, address)) = &status_listener {
             tracing::info!("serving only the status page and ping URLs on http://{address}/");
         }
-        let status_page = Cache::default();
-        status_page
-            .set(status_file.borrow().as_ref().map(|file| Rendered::provisional(file, now_ms())));
+        let status_page = Cache::new(status_file.clone(), now_ms());
         let state = AppState {
             live: Arc::new(live),
             history,
@@ -216,9 +214,9 @@ impl Server {
         self.status_listener.as_ref().map(|(_, address)| *address)
     }
 
-    /// Whether the status page is on now.
+    /// Whether the main status page is public now.
     pub fn has_status_page(&self) -> bool {
-        self.status_file.borrow().is_some()
+        self.status_file.borrow().find(None, None).is_some()
     }
 
     /// The path under which the dashboard is served.
@@ -359,6 +357,9 @@ fn spawn_background_tasks(
     let heartbeats =
         async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
     tasks.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
+    let shared = Arc::clone(state);
+    let summaries = async move { summary_uptime::respond(&shared).await };
+    tasks.spawn(closing.clone().run_until_cancelled_owned(summaries).map(|_| Ok(())));
     if let Some(dir) = state.settings.args.edit.dir.of(Part::Checks.name()) {
         let shared = Arc::clone(state);
         let paused = async move { watch_paused(&shared.live, &dir).await };

@@ -1,10 +1,12 @@
-//! Renders the public status page ahead of requests, and keeps its cache current.
+//! Keeps the model of each status page current, so that a request reads no history.
 //!
-//! An *event* here is any change of the live state, or of the status page's settings. After each
-//! event, this task reads the [`CurrentStates`], which is cheap, and compares them with the states
-//! that the page shows. Only if they differ, or if enough time has passed, does it read uptime from
-//! history and render the page. The shortest and the longest time between two renderings are set in
-//! `defaults`.
+//! An *event* here is any change of the live state, or of the pages' settings. After each event,
+//! this task reads the `current` states, which is cheap, and compares them with those that each page
+//! shows. Only for the pages that differ, or after enough time for all, does it read the `past` and
+//! build a new model.
+
+mod current;
+mod past;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -12,60 +14,50 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_core::service::now_ms;
-use resources_history::alerts::Maintenance;
-use resources_model::checks::Verdict;
-use resources_model::jobs;
+use resources_model::uptime::KEPT_MS;
 use resources_service::atomic_file;
+use resources_status::defaults::MAIN_PAGE;
 use resources_status::{
-    EntrySource, MaintenanceWindow, Observed, Published, Rendered, ResultFlow, StatusFile,
+    EntrySource, Observed, Pages, Published, Rendered, ResultFlow, StatusFile,
     StatusSettingsReceiver,
 };
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinError, spawn_blocking};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
+use self::current::{CurrentStates, LiveView, subjects};
 use crate::defaults::{MAX_RENDER_INTERVAL, MIN_RENDER_INTERVAL, STATUS_PLANNED_MS};
-use crate::error::ApiError;
-use crate::protocol::{Period, PeriodUptime};
+use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
 use crate::throttled_log::ThrottledLog;
-use crate::uptime::{self, MaintenanceWindows, Subject, Timeline, TimelinePages};
+use crate::uptime::{MaintenanceWindows, Subject, TimelinePages};
 
-/// If reading history takes longer than this, the page is rendered without uptime.
+/// If reading history takes longer than this, the remaining pages get no uptime.
 const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// The pause after a rendering is at least this many times as long as the rendering, so that a
-/// large page with a flapping check takes a bounded share of a core.
-const PAUSE_FACTOR: u32 = 4;
+/// The pause after a change is this many times as long as reading history for it took, so that a
+/// flapping check on many large pages takes a small share of a core.
+const PAUSE_FACTOR: u32 = 30;
 
-/// A host's outage that raised no alert, such as a quick reboot, is shown as an incident only if it
-/// lasted at least this long.
-const HOST_HOLD_MS: u64 = 5 * 60_000;
-
-/// The part of the status page's content that does not come from history.
-#[derive(Debug, Clone, PartialEq)]
-struct CurrentStates {
-    file: Arc<StatusFile>,
-    /// Whether samples and check results currently reach this server.
-    news: ResultFlow,
-    /// One for each entry, without uptime and outages.
-    observed: Vec<Observed>,
-}
-
-/// The uptime in each period, and since the first result.
-type Uptimes = (Vec<PeriodUptime>, Option<PeriodUptime>);
-
-/// The state that the rendering task keeps between two renderings.
 struct Feed {
     state: Arc<AppState>,
     failures: ThrottledLog,
     /// The checks and hosts that were already logged as unknown.
-    missing: BTreeSet<EntrySource>,
-    /// The maintenance (`planned`) and the outages that were last read. They are used while history
-    /// cannot be read, so that no incident or maintenance leaves the page and then returns as new.
+    missing: BTreeSet<Subject>,
+    /// The maintenance that was last read, which is used while history cannot be read.
     planned: MaintenanceWindows,
-    /// The start and the end of each outage, which has no end while it lasts.
-    outages: BTreeMap<Subject, Vec<(u64, Option<u64>)>>,
+    pages: BTreeMap<String, PageState>,
+}
+
+/// What the task keeps between two models of a page.
+#[derive(Default)]
+struct PageState {
+    shown: Option<CurrentStates>,
+    /// Whether the last two models had the same states.
+    is_settled: bool,
+    /// The outages that were last read, by the entry's checks or host. They are used while history
+    /// cannot be read, so that no incident leaves the page and then returns as new.
+    outages: BTreeMap<(Vec<EntrySource>, usize), Outages>,
     /// The incidents and feed entries that the page has shown. They are kept across restarts, so
     /// that their ids stay the same.
     published: Published,
@@ -75,225 +67,161 @@ struct Feed {
     stored: Option<u64>,
 }
 
-/// Renders until `stop`.
+/// The start and the end of each outage, which has no end while it lasts.
+type Outages = Vec<(u64, Option<u64>)>;
+
+/// Updates the pages until `stop`.
 pub(crate) async fn run(
     state: Arc<AppState>,
-    files: StatusSettingsReceiver,
+    settings: StatusSettingsReceiver,
     stop: CancellationToken,
 ) {
-    let (failures, missing, planned, outages) = Default::default();
-    let history_file = state.settings.args.history.file().ok().flatten();
-    let published_file = history_file.map(|file| file.with_extension("status.json"));
-    let json = published_file.as_ref().and_then(|file| std::fs::read(file).ok());
-    let published: Published =
-        json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
-    let stored = published.revision();
-    let feed =
-        Feed { state, failures, missing, planned, outages, published, published_file, stored };
-    stop.run_until_cancelled(feed.keep_current(files)).await;
+    let (failures, missing, planned, pages) = Default::default();
+    let feed = Feed { state, failures, missing, planned, pages };
+    stop.run_until_cancelled(feed.keep_current(settings)).await;
 }
 
 impl Feed {
-    async fn keep_current(mut self, mut files: StatusSettingsReceiver) {
+    async fn keep_current(mut self, mut settings: StatusSettingsReceiver) {
         let mut events = self.state.live.changes();
         let started = Instant::now();
-        let mut is_reloaded = false;
-        let mut shown: Option<CurrentStates> = None;
-        let mut due = started;
+        let (mut due, first) = (started, Arc::clone(&settings.borrow()));
         // History is written a moment after an event, so what is read from it right away may be
         // outdated. Each event is therefore followed by a second comparison, and each change by a
-        // second rendering.
+        // second model.
         let mut had_event = false;
         loop {
-            is_reloaded |= files.has_changed().unwrap_or(false);
-            let file = files.borrow_and_update().clone();
-            let Some(file) = file else {
-                self.state.status_page.set(None);
-                if files.changed().await.is_err() {
+            let pages = Arc::clone(&settings.borrow_and_update());
+            self.pages.retain(|name, _| pages.all().iter().any(|page| page.name() == name));
+            self.state.status_page.update(Vec::new(), &pages);
+            if pages.all().is_empty() {
+                if settings.changed().await.is_err() {
                     return std::future::pending().await;
                 }
-                (is_reloaded, shown) = (true, None);
                 continue;
-            };
+            }
             events.mark_unchanged();
             let began = Instant::now();
-            let current = self.current_states(file).await;
-            // Do not warn about unknown checks and hosts right after startup, because they need a
-            // moment to report.
-            if current.news != ResultFlow::Interrupted
-                && (is_reloaded || began >= started + MAX_RENDER_INTERVAL)
+            self.read_maintenance(&pages).await;
+            let view = LiveView::new(&self.state);
+            // Checks and hosts need a moment to report after startup.
+            if view.flow == ResultFlow::Arriving
+                && (!Arc::ptr_eq(&pages, &first) || began >= started + MAX_RENDER_INTERVAL)
             {
-                self.log_missing(&current.file);
+                self.log_missing(&pages, &view);
             }
-            let has_changed = shown.as_ref() != Some(&current);
-            if has_changed || began >= due {
-                let rendered = self.render(current.file).await;
-                let is_settled = !has_changed && shown.as_ref() == Some(&rendered);
-                due = if is_settled { began + MAX_RENDER_INTERVAL } else { began };
-                shown = Some(rendered);
+            let is_due = began >= due;
+            let mut outdated = pages.all().to_vec();
+            outdated.retain(|file| {
+                let known = self.pages.get(file.name()).filter(|page| page.is_settled && !is_due);
+                known.is_none_or(|page| page.shown != Some(view.states(file, &self.planned)))
+            });
+            let mut pause = MIN_RENDER_INTERVAL;
+            if is_due {
+                self.update(&outdated, &pages).await;
+                due = began + MAX_RENDER_INTERVAL;
+            } else if !outdated.is_empty() {
+                pause = (self.update(&outdated, &pages).await * PAUSE_FACTOR)
+                    .clamp(pause, MAX_RENDER_INTERVAL / 2);
             }
-            sleep(
-                (began.elapsed() * PAUSE_FACTOR)
-                    .clamp(MIN_RENDER_INTERVAL, MAX_RENDER_INTERVAL / 2),
-            )
-            .await;
-            let next_check = if had_event { began } else { due };
-            had_event = tokio::select! {
-                biased;
-                Ok(()) = files.changed() => {
-                    is_reloaded = true;
-                    true
+            let is_settled = !had_event && self.pages.values().all(|page| page.is_settled);
+            let next_event = async {
+                sleep(pause).await;
+                tokio::select! {
+                    biased;
+                    Ok(()) = events.changed() => true,
+                    () = sleep_until(if is_settled { due } else { began }) => false,
                 }
-                Ok(()) = events.changed() => true,
-                () = sleep_until(next_check) => false,
+            };
+            // New settings end the pause, because requests wait for them.
+            had_event = tokio::select! {
+                Ok(()) = settings.changed() => true,
+                is_event = next_event => is_event,
             };
         }
     }
 
-    async fn current_states(&mut self, file: Arc<StatusFile>) -> CurrentStates {
-        let now_ms = now_ms();
-        let coming = now_ms..now_ms + STATUS_PLANNED_MS;
-        let subjects: Vec<Subject> = file.shown().map(subject).collect();
-        let read =
-            self.state.alerts.read(move |file| MaintenanceWindows::read(file, coming, &subjects));
-        match read.await {
+    async fn read_maintenance(&mut self, pages: &Pages) {
+        let (coming, subjects) = (now_ms()..now_ms() + STATUS_PLANNED_MS, subjects(pages.all()));
+        match self
+            .state
+            .alerts
+            .read(move |file| MaintenanceWindows::read(file, coming, &subjects))
+            .await
+        {
             Ok(planned) => self.planned = planned,
             Err(error) => {
                 self.failures.warn("the status page lacks new maintenance", &error.to_string());
             }
         }
-        let locations = self.state.live.locations(now_ms);
-        let observe = |shown| {
-            let subject = subject(shown);
-            let verdict = uptime::current(&self.state, &subject, now_ms);
-            Observed {
-                verdict,
-                is_paused: matches!(&subject, Subject::Check(name) if locations.check(name).is_some_and(|it| it.is_paused)),
-                is_within_hold: matches!(&subject, Subject::Check(name) if locations.is_pending(name)),
-                maintenance: self.planned.covering(&subject).map(window).collect(),
-                ..Observed::UNKNOWN
-            }
-        };
-        let news = if self.state.live.blocked_reason().is_some() {
-            ResultFlow::Interrupted
-        } else {
-            ResultFlow::Arriving
-        };
-        CurrentStates { news, observed: file.shown().map(observe).collect(), file }
     }
 
-    /// Renders the page, and returns the states that it shows. Reading history can take seconds, so
-    /// the states are read again afterwards. States from before the read could contradict the
-    /// incidents, for example by showing a check as up during its outage.
-    async fn render(&mut self, file: Arc<StatusFile>) -> CurrentStates {
-        let mut uptime = BTreeMap::new();
-        if self.state.history.reader().is_some() {
-            let read = timeout(READ_TIMEOUT, self.read_uptime(&file)).await;
-            match read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow"))) {
-                Ok(read) => uptime = read,
-                Err(error) => self
-                    .failures
-                    .warn("the status page lacks uptime and new incidents", error.message()),
-            }
+    /// Builds new models of `files`. Returns how long it took to read their history.
+    async fn update(&mut self, files: &[Arc<StatusFile>], all: &Pages) -> Duration {
+        for name in files.iter().map(|file| file.name()) {
+            self.pages.entry(name.to_owned()).or_insert_with(|| PageState::load(&self.state, name));
         }
-        let current = self.current_states(file).await;
-        let CurrentStates { file, news, mut observed } = current.clone();
-        let locations = self.state.live.locations(now_ms());
-        let down = file.shown().zip(&observed).filter_map(|(shown, observed)| match shown {
-            EntrySource::Check(name) if observed.verdict == Verdict::Down => locations.check(name),
-            _ => None,
-        });
-        let new = uptime::never_passed(&self.state, &down.collect::<Vec<_>>()).await;
-        for (subject, observed) in file.shown().map(subject).zip(&mut observed) {
-            // Before its first success, a check's failure is no more public than in its hold time.
-            observed.is_within_hold |=
-                matches!(&subject, Subject::Check(name) if new.contains(name));
-            (observed.periods, observed.since_first) =
-                uptime.get(&subject).cloned().unwrap_or_default();
-            observed.outages = self.outages.get(&subject).cloned().unwrap_or_default();
+        let mut pasts = Vec::new();
+        let read = timeout(READ_TIMEOUT, self.read_history(files, &mut pasts)).await;
+        let read = read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow")));
+        if let Err(error) = &read {
+            self.failures.warn("the status page lacks uptime and new incidents", error.message());
         }
-        let mut published = self.published.clone();
-        let render =
-            move || (Rendered::new(&mut published, &file, &observed, news, now_ms()), published);
-        match spawn_blocking(render).await {
-            Ok((rendered, published)) => {
-                self.published = published;
-                self.store().await;
-                self.state.status_page.set(Some(rendered));
-            }
-            Err(error) => self.failures.warn("cannot render the status page", &error.to_string()),
-        }
-        current
-    }
-
-    /// Stores `published` if it has changed. A failure is retried with the next rendering.
-    async fn store(&mut self) {
-        let revision = self.published.revision();
-        let Some(file) = self.published_file.clone().filter(|_| revision != self.stored) else {
-            return;
-        };
-        let published = self.published.clone();
-        let write =
-            move || atomic_file::write(&file, &serde_json::to_vec(&published)?, Some(0o600));
-        match spawn_blocking(write).await.unwrap_or_else(|error| Err(error.into())) {
-            Ok(()) => self.stored = revision,
-            Err(error) => self
-                .failures
-                .warn("cannot store the IDs of the status page's incidents", &error.to_string()),
-        }
-    }
-
-    /// Returns the uptime of each known check and host, and keeps their outages.
-    async fn read_uptime(
-        &mut self,
-        file: &StatusFile,
-    ) -> Result<BTreeMap<Subject, Uptimes>, ApiError> {
-        let distinct = BTreeSet::from_iter(file.shown().map(subject)).into_iter().collect();
-        let mut pages = TimelinePages::new(&self.state, distinct, Period::Year, now_ms()).await?;
-        let locations = self.state.live.locations(now_ms());
-        let listed = file.shown().filter_map(|shown| match shown {
-            EntrySource::Check(name) => Some((&**name, locations.hold_ms(name))),
-            EntrySource::Host(_) => None,
-        });
-        let (holds, locations) = (self.published.update_holds(listed), Arc::new(locations));
-        let numbers = move |subject: &Subject, timeline: &Timeline| {
-            let hold_ms = match subject {
-                Subject::Host(_) => HOST_HOLD_MS,
-                Subject::Check(name) if name.starts_with(jobs::PREFIX) => 0,
-                Subject::Check(name) => {
-                    holds.get(name).copied().unwrap_or(locations.quorums.hold_ms(name))
+        // Reading history can take seconds. States from before could contradict the incidents, for
+        // example by showing a check as up during its outage.
+        let mut view = LiveView::new(&self.state);
+        let shown: Vec<_> = files.iter().map(|file| view.states(file, &self.planned)).collect();
+        view.hold_back_new_checks(files).await;
+        let mut pasts = pasts.into_iter();
+        for (file, shown) in files.iter().zip(shown) {
+            let Some(page) = self.pages.get_mut(file.name()) else { continue };
+            page.is_settled = page.shown.replace(shown) == page.shown;
+            match page.build(view.states(file, &self.planned), pasts.next()).await {
+                Ok(rendered) => {
+                    if let Err(error) = page.store().await {
+                        self.failures.warn(
+                            "cannot store the IDs of the status page's incidents",
+                            &error.to_string(),
+                        );
+                    }
+                    self.state.status_page.update(vec![rendered], all);
                 }
-            };
-            let is_alerting = matches!(subject, Subject::Check(name) if !locations.is_pending(name)
-                && locations.check(name).is_some_and(|check| check.verdict == Verdict::Down));
-            let periods = Period::ALL.map(|period| timeline.uptime(period)).to_vec();
-            ((periods, timeline.uptime_since_first()), timeline.incidents(hold_ms, is_alerting))
-        };
-        let (mut uptime, mut all_outages) = (BTreeMap::new(), BTreeMap::new());
-        while let Some(page) = pages.next_with_subject(numbers.clone()).await? {
-            for (subject, (uptimes, outages)) in page {
-                uptime.insert(subject.clone(), uptimes);
-                all_outages.insert(subject, outages);
+                Err(error) => {
+                    self.failures.warn("cannot render the status page", &error.to_string());
+                }
             }
         }
-        self.outages = all_outages;
-        Ok(uptime)
+        read.unwrap_or_default()
+    }
+
+    /// Adds the past of each of `files` to `pasts`. Returns how long that took, without the wait for
+    /// history's commit.
+    async fn read_history(
+        &mut self,
+        files: &[Arc<StatusFile>],
+        pasts: &mut Vec<Vec<Observed>>,
+    ) -> ApiResult<Duration> {
+        if self.state.history.reader().is_none() {
+            return Ok(Duration::ZERO);
+        }
+        let now_ms = now_ms();
+        let from_ms = now_ms.saturating_sub(KEPT_MS);
+        let mut timelines =
+            TimelinePages::new(&self.state, subjects(files), from_ms, now_ms).await?;
+        let (began, view) = (Instant::now(), LiveView::new(&self.state));
+        for file in files {
+            let page = self.pages.get_mut(file.name()).ok_or_else(ApiError::internal)?;
+            pasts.push(past::read(&mut timelines, file, &view, &mut page.published, now_ms).await?);
+        }
+        Ok(began.elapsed())
     }
 
     /// Logs each unknown check or host once, until it becomes known.
-    fn log_missing(&mut self, file: &StatusFile) {
-        let live = &self.state.live;
-        let locations = live.locations(now_ms());
-        let is_missing = |shown: &&EntrySource| match shown {
-            EntrySource::Check(name) => locations.check(name).is_none(),
-            EntrySource::Host(host) => !live.fleet(|fleet| fleet.has(host.as_str())),
-        };
-        let missing: BTreeSet<EntrySource> = file.shown().filter(is_missing).cloned().collect();
-        for shown in missing.difference(&self.missing) {
-            let (kind, name) = match shown {
-                EntrySource::Check(name) => ("check", &**name),
-                EntrySource::Host(name) => ("host", name.as_str()),
-            };
+    fn log_missing(&mut self, pages: &Pages, view: &LiveView) {
+        let missing: BTreeSet<_> =
+            subjects(pages.all()).into_iter().filter(|it| !view.has(it)).collect();
+        for subject in missing.difference(&self.missing) {
+            let (kind, name) = (subject.kind(), subject.name());
             tracing::warn!(
                 "the status page shows the {kind} {name} as unknown, because no such {kind} \
                  reports; if the name is wrong, correct it in the settings of the status page"
@@ -303,14 +231,53 @@ impl Feed {
     }
 }
 
-fn subject(shown: &EntrySource) -> Subject {
-    match shown {
-        EntrySource::Check(name) => Subject::Check(name.clone()),
-        EntrySource::Host(host) => Subject::Host(host.clone()),
+impl PageState {
+    fn load(state: &AppState, name: &str) -> Self {
+        let extension =
+            if name == MAIN_PAGE { "status.json" } else { &format!("status.{name}.json") };
+        let history_file = state.settings.args.history.file().ok().flatten();
+        let published_file = history_file.map(|file| file.with_extension(extension));
+        let json = published_file.as_ref().and_then(|file| std::fs::read(file).ok());
+        let published: Published =
+            json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
+        Self { stored: published.revision(), published, published_file, ..Self::default() }
     }
-}
 
-fn window(maintenance: &Maintenance) -> MaintenanceWindow {
-    let Maintenance { from_ms, until_ms, ref notice, repeats, .. } = *maintenance;
-    MaintenanceWindow { from_ms, until_ms, notice: notice.as_deref().map(str::to_owned), repeats }
+    /// Builds a model from the current states, and from each entry's `past` if that could be read.
+    async fn build(
+        &mut self,
+        current: CurrentStates,
+        past: Option<Vec<Observed>>,
+    ) -> Result<Rendered, JoinError> {
+        let CurrentStates { file, flow, mut observed } = current;
+        let (known, mut past) = (std::mem::take(&mut self.outages), past.into_iter().flatten());
+        for ((sources, needed), entry) in file.shown().zip(&mut observed) {
+            let key = (sources.to_vec(), needed);
+            match past.next() {
+                Some(past) => {
+                    (entry.periods, entry.since_first) = (past.periods, past.since_first);
+                    (entry.months, entry.outages) = (past.months, past.outages);
+                }
+                None => entry.outages = known.get(&key).cloned().unwrap_or_default(),
+            }
+            self.outages.insert(key, entry.outages.clone());
+        }
+        let mut published = self.published.clone();
+        let build =
+            move || (Rendered::new(&mut published, &file, &observed, flow, now_ms()), published);
+        let (rendered, published) = spawn_blocking(build).await?;
+        self.published = published;
+        Ok(rendered)
+    }
+
+    /// Stores `published` if it has changed. A failure is retried with the next model.
+    async fn store(&mut self) -> std::io::Result<()> {
+        let revision = self.published.revision();
+        if let Some(file) = self.published_file.clone().filter(|_| revision != self.stored) {
+            let json = serde_json::to_vec(&self.published)?;
+            spawn_blocking(move || atomic_file::write(&file, &json, Some(0o600))).await??;
+            self.stored = revision;
+        }
+        Ok(())
+    }
 }

@@ -8,11 +8,12 @@
 
 mod check;
 mod host;
+pub(crate) mod service;
 mod sources;
 mod subject;
 mod timeline;
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,6 +23,8 @@ use resources_history::spans::{check_names, established_ms, host_names};
 use resources_model::checks::{Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
 use resources_model::jobs::PREFIX;
+use resources_model::uptime::KEPT_MS;
+use resources_model::zone::Zone;
 
 use crate::defaults::MAX_REPORTED_OUTAGES;
 use crate::error::{ApiError, history_reader};
@@ -36,18 +39,29 @@ pub(crate) use timeline::Timeline;
 /// How many subjects are read at a time. Between two such pages, other requests get their turn.
 const PAGE: usize = 200;
 
-/// The current verdict of a check or host. A host is down only while the observer reports it as
-/// offline.
-pub(crate) fn current(state: &AppState, subject: &Subject, now_ms: u64) -> Verdict {
-    let live = &state.live;
-    match subject {
-        Subject::Check(name) => {
-            live.locations(now_ms).check(name).map_or(Verdict::Unknown, |check| check.verdict)
-        }
-        Subject::Host(host) if last_sample(live, host, now_ms).is_some() => Verdict::Up,
-        Subject::Host(host) if live.alerts(|board| board.is_offline(host)) => Verdict::Down,
-        Subject::Host(_) => Verdict::Unknown,
+/// The current verdict of a host. It is down only while the observer reports it as offline.
+pub(crate) fn host_verdict(live: &Live, host: &HostName, now_ms: u64) -> Verdict {
+    match last_sample(live, host, now_ms) {
+        Some(_) => Verdict::Up,
+        None if live.alerts(|board| board.is_offline(host)) => Verdict::Down,
+        None => Verdict::Unknown,
     }
+}
+
+/// The display name, or else the name, of each check and host that is monitored now.
+pub(crate) fn titles(live: &Live, now_ms: u64) -> HashMap<Subject, Box<str>> {
+    let mut titles = HashMap::new();
+    for Check { name, display_name, .. } in live.locations(now_ms).checks() {
+        let title = display_name.unwrap_or_else(|| name.trim_start_matches(PREFIX).into());
+        titles.insert(Subject::Check(name), title);
+    }
+    live.fleet(|fleet| {
+        for host in fleet.hosts() {
+            let title = fleet.display_name(host.name()).unwrap_or(host.name().as_str());
+            titles.insert(Subject::Host(host.name().clone()), title.into());
+        }
+    });
+    titles
 }
 
 /// The names of the `checks` that have never passed. While history is off, busy or damaged, none is
@@ -88,28 +102,32 @@ fn last_sample(live: &Live, host: &HostName, now_ms: u64) -> Option<LastSample> 
         .filter(|last_sample| now_ms < last_sample.late_ms && live.blocked_reason().is_none())
 }
 
-/// The uptime of `subject` in every period, and its outages.
+/// The uptime of `subject` in every period and in the months of `zone`, and its outages.
 ///
 /// # Errors
 /// 404 for an unknown subject, 503 when history is off or cannot be read.
 pub(crate) async fn report(
     state: &AppState,
     subject: &Subject,
+    zone: Zone,
     now_ms: u64,
 ) -> Result<Uptime, ApiError> {
     let report = move |timeline: &Timeline| {
-        let mut outages = timeline.outages(Period::Year);
+        let mut outages = timeline.outages(Period::Year.until(now_ms));
         let omitted = outages.len().saturating_sub(MAX_REPORTED_OUTAGES);
         outages.truncate(MAX_REPORTED_OUTAGES);
         Uptime {
             first_ms: timeline.first_ms.map(|ms| ms.max(Period::Year.start_ms(now_ms))),
             periods: Period::ALL.map(|period| timeline.uptime(period)).into(),
+            months: timeline.months(&zone),
+            time_zone: zone.name.clone(),
             outages,
             omitted_outages: omitted.try_into().unwrap_or(u32::MAX),
         }
     };
     let subjects = vec![subject.clone()];
-    let mut pages = TimelinePages::new(state, subjects, Period::Year, now_ms).await?;
+    let mut pages =
+        TimelinePages::new(state, subjects, now_ms.saturating_sub(KEPT_MS), now_ms).await?;
     let found = pages.next(report).await?.and_then(|mut page| page.pop());
     found.map(|(_, uptime)| uptime).ok_or_else(|| subject.unknown())
 }
@@ -144,16 +162,16 @@ pub(crate) struct TimelinePages<'a> {
 }
 
 impl<'a> TimelinePages<'a> {
-    /// Prepares to read timelines that are valid for `period` and shorter periods.
+    /// Prepares to read timelines that are valid from `from_ms` until now.
     pub(crate) async fn new(
         state: &'a AppState,
         subjects: Vec<Subject>,
-        period: Period,
+        from_ms: u64,
         now_ms: u64,
     ) -> Result<Self, ApiError> {
         let reader = history_reader(&state.history)?;
         reader.refresh().await;
-        let (from_ms, mut locations) = (period.start_ms(now_ms), state.live.locations(now_ms));
+        let mut locations = state.live.locations(now_ms);
         let checks = subjects.iter().filter(|subject| matches!(subject, Subject::Check(_)));
         let checks: HashSet<Box<str>> = checks.map(|check| check.name().into()).collect();
         locations.all.retain(|_| !checks.is_empty());
@@ -166,18 +184,16 @@ impl<'a> TimelinePages<'a> {
         Ok(Self { state, reader, subjects: subjects.into_iter(), sources, from_ms, now_ms })
     }
 
+    /// Starts again with `subjects`, which must be among those that `new` got.
+    pub(crate) fn restart(&mut self, subjects: Vec<Subject>) {
+        self.subjects = subjects.into_iter();
+    }
+
     /// Maps the next page of timelines with `make`; `None` after the last page. Unknown subjects
     /// are left out.
     pub(crate) async fn next<T: Send + 'static>(
         &mut self,
         make: impl Fn(&Timeline) -> T + Send + 'static,
-    ) -> Result<Option<Vec<(Subject, T)>>, ApiError> {
-        self.next_with_subject(move |_, timeline| make(timeline)).await
-    }
-
-    pub(crate) async fn next_with_subject<T: Send + 'static>(
-        &mut self,
-        make: impl Fn(&Subject, &Timeline) -> T + Send + 'static,
     ) -> Result<Option<Vec<(Subject, T)>>, ApiError> {
         let Self { state, from_ms, now_ms, .. } = *self;
         let ask = |subject: Subject| {
@@ -210,8 +226,7 @@ impl<'a> TimelinePages<'a> {
         let page = self.reader.read(move |connection| {
             let mut page = Vec::with_capacity(input.len());
             let add = |subject, timeline: &Timeline| {
-                let made = make(&subject, timeline);
-                page.push((subject, made));
+                page.push((subject, make(timeline)));
             };
             sources.each_timeline(connection, input, add)?;
             Ok(page)

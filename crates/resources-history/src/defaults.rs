@@ -21,10 +21,6 @@ pub(crate) const MAX_CLEARED: u32 = 100_000;
 /// The maximum number of cleared alerts in an in-memory database.
 pub(crate) const MAX_CLEARED_IN_MEMORY: u32 = 10_000;
 
-/// How long maintenance is kept after its end: longer than the longest period for which uptime is
-/// shown.
-pub(crate) const MAINTENANCE_RETENTION_MS: u64 = 400 * 24 * 60 * 60 * 1_000;
-
 /// The maximum number of ended maintenance silences. The oldest are deleted.
 pub(crate) const MAX_PAST_MAINTENANCE: u64 = 100_000;
 
@@ -70,8 +66,8 @@ pub(crate) const MAX_LEFT_OUT: usize = 20;
 /// The maximum length of a series name.
 pub(crate) const MAX_SERIES_NAME_BYTES: usize = 1_024;
 
-/// How long the spans of uptime are kept, whatever the retention of the tiers.
-pub(crate) const UPTIME_KEPT_MS: u64 = 370 * 24 * 3_600_000;
+/// How long the spans of uptime and past maintenance are kept, whatever the retention of the tiers.
+pub(crate) const UPTIME_KEPT_MS: u64 = resources_model::uptime::KEPT_MS;
 
 /// The maximum number of checks with spans at one location. Beyond that, the spans of the checks
 /// that the location reported longest ago are deleted.

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::checks::Verdict;
 use crate::contract::{DisplayName, MAX_TIME_MS, Report};
+use crate::uptime::UptimeDigest;
 
 /// The prefix that turns a job's name into a check name. Other check names contain no colon.
 pub const PREFIX: &str = "job:";
@@ -49,7 +50,7 @@ pub const TOKEN_LENGTH: std::ops::RangeInclusive<usize> = 10..=64;
 pub type TokenDigest = [u8; 32];
 
 /// A ping, or a heartbeat of the web server. Times are by that server's clock.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct PingMessage {
     /// When the ping was received, or when the heartbeat was made. No two pings of a job have the
     /// same time.
@@ -63,6 +64,9 @@ pub struct PingMessage {
     /// The maintenance of checks and jobs that is running.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub maintenance: MaintenanceEnds,
+    /// The uptime that the observer has requested for a summary.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uptime: Option<UptimeDigest>,
 }
 
 /// When maintenance ends, by the resource that it covers, such as `check:shop`.

@@ -1,9 +1,11 @@
-//! Holds the status page's responses, rendered and compressed in advance. A request only picks one
-//! of them.
+//! Holds the newest model of each status page, and the responses that were rendered from it.
+//!
+//! A page has hundreds of documents, of which few are ever requested. So each is rendered at its
+//! first request, and at most once for each model.
 
 use std::collections::BTreeMap;
-use std::io::Write as _;
-use std::sync::{Arc, LazyLock};
+use std::io::{Read as _, Write as _};
+use std::sync::{Arc, LazyLock, Mutex};
 
 use axum::http::header::{
     ACCEPT_ENCODING, ACCESS_CONTROL_ALLOW_ORIGIN, CACHE_CONTROL, CONNECTION, CONTENT_ENCODING,
@@ -14,16 +16,22 @@ use axum::response::{IntoResponse as _, Response};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use bytes::Bytes;
 use flate2::Compression;
+use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
+use resources_model::month::Month;
 use resources_model::uptime::Period;
+use resources_service::lock;
 use ring::digest::{SHA256, digest};
-use tokio::sync::watch;
+use tokio::sync::{OnceCell, Semaphore, watch};
+use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 
 use super::file::StatusFile;
 use super::model::{Observed, ResultFlow, StatusPage};
+use super::pages::Pages;
 use super::published::Published;
-use super::render::{badge, feed, html};
+use super::render::{badge, feed, html, report};
+use super::settings_format::StatusSettingsReceiver;
 use crate::defaults::STATUS_OUTDATED_AFTER;
 use crate::etag::{entity_tag, is_unchanged};
 
@@ -31,14 +39,20 @@ use crate::etag::{entity_tag, is_unchanged};
 /// while delaying updates only a little.
 const CACHING: &str = "public, max-age=10, must-revalidate";
 
+/// Documents are rendered one at a time, so that visitors cannot occupy all cores. The number of
+/// connections limits how many requests wait.
+static RENDERING: Semaphore = Semaphore::const_new(1);
+
 static STYLE_HASH: LazyLock<String> =
     LazyLock::new(|| BASE64_STANDARD.encode(digest(&SHA256, html::STYLE.as_bytes())));
 
-/// One of the documents that the status page serves. In a badge, the string is the slug of the
-/// check or host that it shows.
+/// One of the documents that the status page serves. A string is the slug of an entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Document {
     Page(Period),
+    /// The report for a month, or for the default month.
+    Report(Option<Month>),
+    Months(String),
     Json,
     Feed,
     Badge,
@@ -49,7 +63,7 @@ pub enum Document {
 impl Document {
     const fn media_type(&self) -> &'static str {
         match self {
-            Self::Page(_) => "text/html; charset=utf-8",
+            Self::Page(_) | Self::Report(_) | Self::Months(_) => "text/html; charset=utf-8",
             Self::Json => "application/json",
             Self::Feed => "application/atom+xml; charset=utf-8",
             Self::Badge | Self::StateBadge(_) | Self::UptimeBadge(..) => "image/svg+xml",
@@ -57,51 +71,41 @@ impl Document {
     }
 }
 
-/// One document, uncompressed and compressed, with its entity tag.
+/// One document with its entity tag. Nearly all clients accept the compressed form, which takes a
+/// twentieth of the memory, so only that is kept.
 #[derive(Debug)]
 struct Body {
-    plain: Bytes,
     gzip: Bytes,
     tag: String,
 }
 
 impl Body {
-    fn new(text: String) -> Self {
+    fn new(text: &str) -> Self {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
         let gzip = encoder.write_all(text.as_bytes()).and_then(|()| encoder.finish());
         let tag = entity_tag(digest(&SHA256, text.as_bytes()).as_ref());
-        Self { gzip: gzip.expect("memory takes every write").into(), plain: text.into(), tag }
+        Self { gzip: gzip.expect("memory takes every write").into(), tag }
+    }
+
+    fn plain(&self) -> Vec<u8> {
+        let mut plain = Vec::new();
+        GzDecoder::new(&*self.gzip).read_to_end(&mut plain).expect("we compressed it");
+        plain
     }
 }
 
-type Bodies = BTreeMap<Document, Body>;
+/// The requested documents, by whether they are fresh. Only existing documents are entered.
+type Bodies = BTreeMap<(Document, bool), Arc<OnceCell<Body>>>;
 
-fn bodies(page: &StatusPage, feed: String) -> Bodies {
-    let json = serde_json::to_string(page).expect("the model has only texts as keys");
-    let mut all = vec![
-        (Document::Json, json),
-        (Document::Feed, feed),
-        (Document::Badge, badge::overall(page)),
-    ];
-    all.extend(Period::ALL.map(|period| (Document::Page(period), html::page(page, period))));
-    for entry in &page.entries {
-        all.push((Document::StateBadge(entry.slug.clone()), badge::state(page, entry)));
-        all.extend(Period::ALL.map(|period| {
-            (Document::UptimeBadge(entry.slug.clone(), period), badge::uptime(page, entry, period))
-        }));
-    }
-    all.into_iter().map(|(document, text)| (document, Body::new(text))).collect()
-}
-
-/// One rendering of all documents.
+/// One model of a page, and its documents.
 #[derive(Debug)]
 pub struct Rendered {
-    fresh: Bodies,
-    /// The documents with every state unknown, which are served if no newer rendering arrives in
-    /// time. They cannot be rendered on demand, because they are needed only when rendering has
-    /// stopped working.
-    outdated: Bodies,
-    /// From this time on, `outdated` is served instead of `fresh`.
+    file: Arc<StatusFile>,
+    page: StatusPage,
+    /// The feed is rendered with the model, as that records the dates of its entries.
+    feed: String,
+    bodies: Mutex<Bodies>,
+    /// From this time on, the documents show every state as unknown.
     outdated_at: Instant,
     /// The `Content-Security-Policy` header.
     policy: HeaderValue,
@@ -110,11 +114,11 @@ pub struct Rendered {
 }
 
 impl Rendered {
-    /// Renders all documents, and updates `published`, the record of incident ids and feed dates.
+    /// Builds the model, and updates `published`, the record of incident ids and feed dates.
     /// `observed` has one element for each entry of `file`.
     pub fn new(
         published: &mut Published,
-        file: &StatusFile,
+        file: &Arc<StatusFile>,
         observed: &[Observed],
         flow: ResultFlow,
         now_ms: u64,
@@ -130,38 +134,90 @@ impl Rendered {
         );
         Self {
             outdated_at: Instant::now() + STATUS_OUTDATED_AFTER,
-            fresh: bodies(&page, feed.clone()),
-            outdated: bodies(&page.outdated(), feed),
+            file: Arc::clone(file),
+            page,
+            feed,
+            bodies: Mutex::default(),
             is_provisional: false,
             policy: policy.try_into().expect("the file allows only ASCII in a site"),
         }
     }
 
-    /// Renders the page for a server that has just started: every state is unknown, and there are
+    /// The model for a server that has just started: every state is unknown, and there are
     /// no incidents.
-    pub fn provisional(file: &StatusFile, now_ms: u64) -> Self {
+    pub fn provisional(file: &Arc<StatusFile>, now_ms: u64) -> Self {
         let observed = vec![Observed::UNKNOWN; file.entries.len()];
         let rendered =
             Self::new(&mut Published::default(), file, &observed, ResultFlow::Interrupted, now_ms);
         Self { is_provisional: true, ..rendered }
     }
 
-    /// Returns the response to a request with these headers; `None` for the badge of an unknown
-    /// entry.
-    pub fn respond(&self, document: &Document, request: &HeaderMap) -> Option<Response> {
-        let bodies = if Instant::now() < self.outdated_at { &self.fresh } else { &self.outdated };
-        let body = bodies.get(document)?;
+    fn has(&self, document: &Document) -> bool {
+        match document {
+            Document::Months(slug)
+            | Document::StateBadge(slug)
+            | Document::UptimeBadge(slug, _) => {
+                self.page.entries.iter().any(|entry| entry.slug == *slug)
+            }
+            Document::Report(Some(month)) => {
+                Month::kept(self.page.made_ms, &self.page.zone).any(|kept| kept == *month)
+            }
+            _ => true,
+        }
+    }
+
+    pub(crate) fn text(&self, document: &Document, is_fresh: bool) -> Option<String> {
+        let page = if is_fresh { &self.page } else { &self.page.clone().outdated() };
+        let entry = |slug: &str| page.entries.iter().find(|entry| entry.slug == slug);
+        Some(match document {
+            Document::Page(period) => html::page(page, *period),
+            Document::Report(month) => report::of_month(page, *month),
+            Document::Months(slug) => report::of_entry(page, entry(slug)?),
+            Document::Json => {
+                serde_json::to_string(page).expect("the model has only texts as keys")
+            }
+            Document::Feed => self.feed.clone(),
+            Document::Badge => badge::overall(page),
+            Document::StateBadge(slug) => badge::state(page, entry(slug)?),
+            Document::UptimeBadge(slug, period) => badge::uptime(page, entry(slug)?, *period),
+        })
+    }
+
+    /// Returns the response to a request with these headers; `None` for an unknown entry or month.
+    pub async fn respond(
+        self: Arc<Self>,
+        document: &Document,
+        request: &HeaderMap,
+    ) -> Option<Response> {
+        let key =
+            self.has(document).then(|| (document.clone(), Instant::now() < self.outdated_at))?;
+        let cell = Arc::clone(lock(&self.bodies).entry(key.clone()).or_default());
+        if !cell.initialized() {
+            let (permit, rendered, cell) =
+                (RENDERING.acquire().await.ok()?, Arc::clone(&self), Arc::clone(&cell));
+            // The thread stores its result itself, as the visitor may disconnect meanwhile.
+            let render = move || {
+                if !cell.initialized()
+                    && let Some(text) = rendered.text(&key.0, key.1)
+                {
+                    cell.set(Body::new(&text)).ok();
+                }
+                drop(permit);
+            };
+            spawn_blocking(render).await.ok()?;
+        }
+        let body = cell.get()?;
         let kind = (CONTENT_TYPE, document.media_type());
         let content = if is_unchanged(request, &body.tag) {
             StatusCode::NOT_MODIFIED.into_response()
         } else if accepts_gzip(request) {
             ([kind, (CONTENT_ENCODING, "gzip")], body.gzip.clone()).into_response()
         } else {
-            ([kind], body.plain.clone()).into_response()
+            ([kind], body.plain()).into_response()
         };
         let headers = [
             (ETAG, body.tag.as_str()),
-            (CACHE_CONTROL, CACHING),
+            (CACHE_CONTROL, if self.file.is_private { "private, no-store" } else { CACHING }),
             (VARY, "accept-encoding"),
             (ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
             // Close the connection. A visitor needs only one request, and the number of connections
@@ -170,7 +226,8 @@ impl Rendered {
         ];
         let embedding = [("cross-origin-resource-policy", "cross-origin")];
         let policy = [(CONTENT_SECURITY_POLICY, self.policy.clone())];
-        Some((headers, embedding, policy, content).into_response())
+        let robots = self.file.is_private.then_some([("x-robots-tag", "noindex, nofollow")]);
+        Some((headers, embedding, policy, robots, content).into_response())
     }
 }
 
@@ -183,25 +240,57 @@ fn accepts_gzip(request: &HeaderMap) -> bool {
     })
 }
 
-/// Holds the newest rendering; `None` while the status page is off.
-#[derive(Debug, Default)]
-pub struct Cache(watch::Sender<Option<Arc<Rendered>>>);
+/// Holds the newest model of each page, by the page's name.
+#[derive(Debug)]
+pub struct Cache {
+    settings: StatusSettingsReceiver,
+    pages: watch::Sender<BTreeMap<String, Arc<Rendered>>>,
+}
 
 impl Cache {
-    pub fn get(&self) -> Option<Arc<Rendered>> {
-        self.0.borrow().clone()
+    /// Starts with a provisional model of each page.
+    pub fn new(settings: StatusSettingsReceiver, now_ms: u64) -> Self {
+        let pages = Arc::clone(&settings.borrow());
+        let cache = Self { settings, pages: watch::Sender::default() };
+        cache.update(
+            pages.all().iter().map(|page| Rendered::provisional(page, now_ms)).collect(),
+            &pages,
+        );
+        cache
     }
 
-    pub fn set(&self, rendered: Option<Rendered>) {
-        self.0.send_replace(rendered.map(Arc::new));
+    /// Replaces some models, and drops those of pages that `settings` lacks.
+    pub fn update(&self, new: Vec<Rendered>, settings: &Pages) {
+        self.pages.send_modify(|pages| {
+            pages.extend(new.into_iter().map(|it| (it.file.name.clone(), Arc::new(it))));
+            pages.retain(|name, _| settings.all().iter().any(|page| page.name == *name));
+        });
     }
 
-    /// Waits until the rendering that was made at startup, before history was read, has been
-    /// replaced. That provisional rendering lacks all incidents.
-    pub async fn settled(&self) {
-        let is_settled =
-            |it: &Option<Arc<Rendered>>| it.as_ref().is_none_or(|it| !it.is_provisional);
-        self.0.subscribe().wait_for(is_settled).await.ok();
+    /// Finds a page as [`Pages::find`] does, and waits until its model has the current settings. So
+    /// a replaced link or a removed entry is gone as soon as the change is saved.
+    pub async fn get(
+        &self,
+        host: Option<&str>,
+        key: Option<&str>,
+        document: &Document,
+    ) -> Option<Arc<Rendered>> {
+        // A provisional model has no history. In its feed, notes about incidents would appear as
+        // announcements, which feed readers would keep.
+        let needs_history =
+            matches!(document, Document::Feed | Document::Report(_) | Document::Months(_));
+        let mut pages = self.pages.subscribe();
+        loop {
+            let file = Arc::clone(self.settings.borrow().find(host, key)?);
+            let rendered = pages.borrow_and_update().get(&file.name).cloned();
+            if let Some(rendered) = rendered
+                && (Arc::ptr_eq(&rendered.file, &file) || rendered.file == file)
+                && !(needs_history && rendered.is_provisional)
+            {
+                return Some(rendered);
+            }
+            pages.changed().await.ok()?;
+        }
     }
 }
 

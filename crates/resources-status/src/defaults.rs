@@ -2,7 +2,16 @@
 
 use std::time::Duration;
 
-/// The maximum number of entries on the page. An entry is a check or a host.
+/// The name of the main page, whose keys are at the top level of the settings.
+pub const MAIN_PAGE: &str = "default";
+
+/// The maximum number of pages beside the main page.
+pub(crate) const MAX_PAGES: usize = 100;
+
+/// The maximum number of checks in one entry.
+pub(crate) const MAX_ENTRY_CHECKS: usize = 50;
+
+/// The maximum number of entries on a page.
 pub(crate) const MAX_STATUS_ENTRIES: usize = 200;
 
 /// The maximum number of notes in the settings.

@@ -1,23 +1,25 @@
-//! Parses and validates the status page's settings: its entries, which are the checks and hosts
+//! Parses and validates one status page's settings: its entries, which are the checks and hosts
 //! that it shows, their public names, and the operator's notes.
 
-mod format;
 mod logo;
 mod values;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::Arc;
 
 use resources_model::contract::HostName;
 use resources_model::zone::Zone;
-use resources_service::settings_file::{self, SettingsFileError, SpannedError};
+use resources_service::settings_file::SpannedError;
+use ring::digest::{SHA256, digest};
 use serde::Deserialize;
-use tokio::sync::watch;
 use toml::{Spanned, Value};
 
-use crate::defaults::{MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES};
-pub use format::watch_settings;
-pub use logo::logo_file;
+use crate::defaults::{
+    MAX_ENTRY_CHECKS, MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES,
+};
+use crate::language::Language;
+pub use logo::logo_files;
+pub(crate) use values::domain_name;
 pub use values::slug;
 
 /// The maximum number of characters in a title, a name or a group.
@@ -26,12 +28,17 @@ const MAX_NAME: usize = 100;
 /// The maximum number of characters in the description or a note.
 const MAX_TEXT: usize = 4_000;
 
-/// Receives the active settings; `None` while the status page is off.
-pub type StatusSettingsReceiver = watch::Receiver<Option<Arc<StatusFile>>>;
-
-/// The validated settings of a status page, which have at least one entry.
+/// The validated settings of a status page.
 #[derive(Debug, Clone, PartialEq)]
 pub struct StatusFile {
+    pub(super) name: String,
+    /// `None` for a private page that has no secret, and so cannot be opened.
+    pub(super) key: Option<Key>,
+    pub(super) is_private: bool,
+    pub(super) has_domains: bool,
+    pub(super) language: Language,
+    /// The percentage of uptime that each entry should reach in a month.
+    pub(super) target: Option<f64>,
     pub(super) title: String,
     pub(super) description: Option<String>,
     /// The logo, as a data URL.
@@ -47,7 +54,18 @@ pub struct StatusFile {
     pub(super) withdrawn: Vec<String>,
 }
 
-/// The check or host behind an entry. Its internal name is never shown to visitors.
+/// The hash of a public page's name or a private page's secret. With hashes, neither the time that
+/// a comparison takes nor a log can reveal a secret.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct Key([u8; 32]);
+
+impl Key {
+    pub(super) fn of(text: &str) -> Self {
+        Self(digest(&SHA256, text.as_bytes()).as_ref().try_into().expect("SHA-256 has 32 bytes"))
+    }
+}
+
+/// A check or host behind an entry. Its internal name is never shown to visitors.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum EntrySource {
     Check(Box<str>),
@@ -56,7 +74,9 @@ pub enum EntrySource {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Entry {
-    pub(super) shown: EntrySource,
+    pub(super) shown: Vec<EntrySource>,
+    /// How many of `shown` must be up.
+    pub(super) needed: usize,
     pub(super) name: String,
     pub(super) slug: String,
     pub(super) group: Option<String>,
@@ -66,6 +86,7 @@ pub(super) struct Entry {
 pub(super) struct Note {
     pub(super) at_ms: u64,
     pub(super) until_ms: Option<u64>,
+    pub(super) is_pinned: bool,
     pub(super) text: String,
     /// The names of the entries that the note is about; empty if it is about all.
     pub(super) about: Vec<String>,
@@ -76,13 +97,23 @@ type Text = Spanned<String>;
 /// The file as it was written. Values keep their positions, so that an error can name its line.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct RawFile {
+pub(super) struct RawFile {
     title: Option<Text>,
     description: Option<Text>,
     logo: Option<Spanned<Value>>,
     url: Option<Text>,
     time_zone: Option<Text>,
     frame_sites: Option<Spanned<Value>>,
+    domains: Option<Spanned<Value>>,
+    #[serde(default)]
+    private: bool,
+    secret: Option<Spanned<Value>>,
+    language: Option<Text>,
+    #[serde(default)]
+    phrases: BTreeMap<String, Text>,
+    target: Option<Spanned<Value>>,
+    #[serde(default)]
+    pub(super) page: BTreeMap<Text, Self>,
     #[serde(default)]
     show: Vec<Spanned<RawEntry>>,
     #[serde(default)]
@@ -101,6 +132,8 @@ struct RawWithdrawal {
 #[serde(deny_unknown_fields)]
 struct RawEntry {
     check: Option<Text>,
+    checks: Option<Spanned<Value>>,
+    needed: Option<Spanned<i64>>,
     host: Option<Text>,
     name: Option<Text>,
     group: Option<Text>,
@@ -111,25 +144,38 @@ struct RawEntry {
 struct RawNote {
     at: Spanned<Value>,
     until: Option<Spanned<Value>>,
+    #[serde(default)]
+    pinned: bool,
     text: Text,
     about: Option<Spanned<Value>>,
 }
 
 impl StatusFile {
-    /// Parses the `text` of the file at `path`; `None` if it has no entries.
-    pub fn parse(path: &str, text: &str) -> Result<Option<Self>, SettingsFileError> {
-        let directory = Path::new(path).parent().unwrap_or(Path::new(""));
-        settings_file::parse(path, text, |text| toml::from_str::<RawFile>(text)?.check(directory))
+    pub fn name(&self) -> &str {
+        &self.name
     }
 
-    /// The check or host of each entry.
-    pub fn shown(&self) -> impl Iterator<Item = &EntrySource> {
-        self.entries.iter().map(|entry| &entry.shown)
+    pub const fn zone(&self) -> &Zone {
+        &self.zone
+    }
+
+    /// The checks or the host of each entry, and how many of them must be up.
+    pub fn shown(&self) -> impl Iterator<Item = (&[EntrySource], usize)> {
+        self.entries.iter().map(|entry| (&*entry.shown, entry.needed))
     }
 }
 
 impl RawFile {
-    fn check(self, directory: &Path) -> Result<Option<StatusFile>, SpannedError> {
+    /// Validates the page `name`, and enters it into `domains`, which has the page of each domain.
+    pub(super) fn check(
+        self,
+        name: &str,
+        directory: &Path,
+        domains: &mut BTreeMap<String, String>,
+    ) -> Result<StatusFile, SpannedError> {
+        if let Some(inner) = self.page.keys().next() {
+            return Err(SpannedError::of(inner, "a page cannot have pages; write [page.NAME]"));
+        }
         if let Some(extra) = self.show.get(MAX_STATUS_ENTRIES) {
             let reason =
                 format!("a status page can show at most {MAX_STATUS_ENTRIES} entries; remove some");
@@ -157,7 +203,25 @@ impl RawFile {
         let logo = self.logo.map(|raw| {
             logo::data_url(raw.get_ref(), directory).map_err(|it| SpannedError::of(&raw, it))
         });
-        let file = StatusFile {
+        let own_domains = values::texts("domains", self.domains.as_ref())?;
+        for raw in &own_domains {
+            let owner = domains.entry(values::domain(raw)?).or_insert_with(|| name.to_owned());
+            if owner != name {
+                let reason = format!(
+                    "{} is also a domain of the page {owner:?}; give it to only one page",
+                    raw.get_ref()
+                );
+                return Err(SpannedError::of(raw, reason));
+            }
+        }
+        let secret = self.secret.as_ref().map(|raw| values::secret(raw, name)).transpose()?;
+        Ok(StatusFile {
+            name: name.to_owned(),
+            key: secret.or((!self.private).then_some(name)).map(Key::of),
+            is_private: self.private || secret.is_some(),
+            has_domains: !own_domains.is_empty(),
+            language: values::language(self.language.as_ref(), &self.phrases)?,
+            target: self.target.as_ref().map(values::target).transpose()?,
             title: title.unwrap_or_else(|| "Status".to_owned()),
             description: description.transpose()?,
             logo: logo.transpose()?,
@@ -167,27 +231,42 @@ impl RawFile {
             withdrawn: withdrawn.collect::<Result<_, _>>()?,
             zone,
             entries,
-        };
-        Ok(Some(file).filter(|file| !file.entries.is_empty()))
+        })
+    }
+}
+
+fn sources(table: &Spanned<RawEntry>) -> Result<Vec<EntrySource>, SpannedError> {
+    const SEVERAL: &str = "this [[show]] has more than one of `check`, `checks` and `host`; write one [[show]] for each";
+    let RawEntry { check, checks, host, .. } = table.get_ref();
+    match (check, checks, host) {
+        (Some(check), None, None) => Ok(vec![EntrySource::Check(values::check(check)?)]),
+        (None, None, Some(host)) => HostName::new(host.get_ref().trim())
+            .map(|host| vec![EntrySource::Host(host)])
+            .map_err(|error| SpannedError::of(host, error)),
+        (None, Some(raw), None) => {
+            let texts = values::texts("checks", Some(raw))?;
+            let names: BTreeSet<_> = texts.iter().map(values::check).collect::<Result<_, _>>()?;
+            if names.len() < texts.len() || !(1..=MAX_ENTRY_CHECKS).contains(&names.len()) {
+                return Err(SpannedError::of(
+                    raw,
+                    format!("name 1 to {MAX_ENTRY_CHECKS} checks, each only once"),
+                ));
+            }
+            Ok(names.into_iter().map(EntrySource::Check).collect())
+        }
+        (None, None, None) => {
+            let reason = "this [[show]] shows nothing; add check = \"NAME\" or host = \"NAME\"";
+            Err(SpannedError::of(table, reason))
+        }
+        (.., Some(host)) => Err(SpannedError::of(host, SEVERAL)),
+        (_, Some(checks), _) => Err(SpannedError::of(checks, SEVERAL)),
     }
 }
 
 fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, SpannedError> {
-    let RawEntry { check, host, name, group } = table.get_ref();
-    let shown = match (check, host) {
-        (Some(check), None) => EntrySource::Check(values::check(check)?),
-        (None, Some(host)) => EntrySource::Host(
-            HostName::new(host.get_ref().trim()).map_err(|error| SpannedError::of(host, error))?,
-        ),
-        (Some(_), Some(host)) => {
-            let reason = "this [[show]] has both `check` and `host`; write one [[show]] for each";
-            return Err(SpannedError::of(host, reason));
-        }
-        (None, None) => {
-            let reason = "this [[show]] shows nothing; add check = \"NAME\" or host = \"NAME\"";
-            return Err(SpannedError::of(table, reason));
-        }
-    };
+    let RawEntry { needed, name, group, .. } = table.get_ref();
+    let shown = sources(table)?;
+    let needed = needed.as_ref().map_or(Ok(shown.len()), |raw| values::needed(raw, shown.len()))?;
     let Some(raw) = name else {
         let reason = "this [[show]] has no `name`, and internal names are never shown; add the \
                       name for visitors, such as name = \"Shop\"";
@@ -209,7 +288,7 @@ fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, SpannedE
         return Err(SpannedError::of(raw, reason));
     }
     let group = group.as_ref().map(|group| values::line("group", group)).transpose()?;
-    Ok(Entry { shown, name, slug, group })
+    Ok(Entry { shown, needed, name, slug, group })
 }
 
 fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedError> {
@@ -233,7 +312,7 @@ fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedEr
         }
     }
     let text = values::lines("text", &raw.text)?;
-    Ok(Note { at_ms, until_ms: until_ms.transpose()?, text, about })
+    Ok(Note { at_ms, until_ms: until_ms.transpose()?, is_pinned: raw.pinned, text, about })
 }
 
 #[cfg(test)]

@@ -40,6 +40,9 @@ pub(crate) struct StatusNote {
     /// Until when the note applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) until_ms: Option<u64>,
+    /// Whether the note is an announcement that stays above the entries.
+    #[serde(skip)]
+    pub(crate) is_pinned: bool,
     /// The note as plain text, which may have several lines.
     pub(crate) text: String,
     /// The names of the entries that the note is about. Empty if it is about all entries.
@@ -50,7 +53,8 @@ impl StatusNote {
     /// Whether this note is still shown above the entries. This applies only to an announcement,
     /// which is a note that belongs to no incident.
     pub(crate) fn is_current(&self, now_ms: u64) -> bool {
-        now_ms < self.until_ms.unwrap_or(self.at_ms + STATUS_NOTE_ON_TOP_MS)
+        let default_ms = if self.is_pinned { u64::MAX } else { self.at_ms + STATUS_NOTE_ON_TOP_MS };
+        now_ms < self.until_ms.unwrap_or(default_ms)
     }
 }
 
@@ -59,7 +63,8 @@ impl StatusIncident {
     /// whole minutes, because the page shows minutes and people copy their times from it.
     pub(crate) fn covers_note(&self, note: &StatusNote) -> bool {
         let minutes = self.covered_ms.0 / MINUTE_MS..=self.covered_ms.1 / MINUTE_MS;
-        minutes.contains(&(note.at_ms / MINUTE_MS))
+        !note.is_pinned
+            && minutes.contains(&(note.at_ms / MINUTE_MS))
             && (note.about.is_empty() || note.about.iter().any(|name| self.about.contains(name)))
     }
 }

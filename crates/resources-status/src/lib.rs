@@ -1,4 +1,4 @@
-//! Renders the public status page, from its settings to the bytes that visitors get.
+//! Renders the status pages, from their settings to the bytes that visitors get.
 //!
 //! The module `file` parses the settings, which say what is shown. `model` combines them with the
 //! hub's state into a page that holds only public texts and numbers. `render` sees only that model,
@@ -15,30 +15,31 @@ pub mod defaults;
 pub mod etag;
 mod file;
 mod incident;
+mod language;
 mod model;
+mod pages;
 mod published;
 mod render;
+mod settings_format;
 
 pub use cache::{Cache, Document, Rendered};
-pub use file::{EntrySource, StatusFile, StatusSettingsReceiver, logo_file, slug, watch_settings};
+pub use file::{EntrySource, StatusFile, logo_files, slug};
 pub use model::StatusPage;
 pub use model::{MaintenanceWindow, Observed, ResultFlow};
+pub use pages::Pages;
 pub use published::Published;
 pub use render::DEFAULT_PERIOD;
+pub use settings_format::{StatusSettingsReceiver, watch_settings};
 
-/// Parses the settings of a status page and renders it, for fuzzing and tests. Returns whether they
-/// are valid and have an entry.
+/// Parses the settings of status pages and renders them, for fuzzing and tests. Returns whether
+/// they are valid and have an entry.
 pub fn render_any(text: &str) -> bool {
-    let Ok(Some(file)) = StatusFile::parse("status.toml", text) else {
-        return false;
-    };
-    let observed = vec![Observed::UNKNOWN; file.entries.len()];
-    Rendered::new(
-        &mut Published::default(),
-        &file,
-        &observed,
-        ResultFlow::Interrupted,
-        1_800_000_000_000,
-    );
-    true
+    let pages = Pages::parse("status.toml", text).unwrap_or_default();
+    for page in pages.all() {
+        let rendered = Rendered::provisional(page, 1_800_000_000_000);
+        for document in [Document::Page(DEFAULT_PERIOD), Document::Report(None), Document::Badge] {
+            rendered.text(&document, true);
+        }
+    }
+    !pages.all().is_empty()
 }

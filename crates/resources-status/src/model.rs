@@ -7,13 +7,15 @@
 mod events;
 
 use resources_model::checks::Verdict;
-use resources_model::uptime::{Period, PeriodUptime, Times};
+use resources_model::uptime::{Availability, MonthUptime, Period, PeriodUptime, Times};
 use resources_model::zone::Zone;
 use serde::Serialize;
 
-use super::file::{Entry, EntrySource, StatusFile};
+use super::file::{Entry, EntrySource, StatusFile, slug};
 pub(super) use super::incident::{StatusIncident, StatusNote};
+use super::language::Language;
 use super::published::Published;
+use crate::defaults::MAIN_PAGE;
 pub(super) use events::StatusMaintenance;
 
 /// Whether the results of checks and hosts currently reach the web server.
@@ -32,6 +34,8 @@ pub struct Observed {
     pub is_paused: bool,
     /// Whether the entry is down, but still within the hold time of its alert.
     pub is_within_hold: bool,
+    /// For an entry of several checks: their combined state, and whether all of them are up.
+    pub combined: Option<(Availability, bool)>,
     /// Running and planned maintenance.
     pub maintenance: Vec<MaintenanceWindow>,
     /// The uptime in each period; empty without history.
@@ -39,6 +43,7 @@ pub struct Observed {
     /// The uptime since the entry's first result. If the entry is younger than the selected period,
     /// the page shows this instead of that period's uptime.
     pub since_first: Option<PeriodUptime>,
+    pub months: Vec<MonthUptime>,
     /// The start and the end of each outage that is long enough for an incident. An ongoing outage
     /// has no end.
     pub outages: Vec<(u64, Option<u64>)>,
@@ -52,8 +57,43 @@ impl Observed {
         maintenance: Vec::new(),
         periods: Vec::new(),
         since_first: None,
+        combined: None,
+        months: Vec::new(),
         outages: Vec::new(),
     };
+
+    /// The current state of an entry of several `checks`, of which `needed` must be up.
+    pub fn combine(checks: Vec<Self>, needed: usize, now_ms: u64) -> Self {
+        let states = checks.iter().map(|check| check.availability(now_ms));
+        let are_all_up = states.clone().all(|it| it == Availability::Up);
+        Self {
+            // Here the verdict only shows that there are current results.
+            verdict: checks
+                .iter()
+                .map(|it| it.verdict)
+                .find(|it| *it != Verdict::Unknown)
+                .unwrap_or(Verdict::Unknown),
+            combined: Some((Availability::at_least(needed, states), are_all_up)),
+            is_paused: checks.iter().all(|check| check.is_paused),
+            maintenance: checks.into_iter().flat_map(|check| check.maintenance).collect(),
+            ..Self::UNKNOWN
+        }
+    }
+
+    fn availability(&self, now_ms: u64) -> Availability {
+        let is_running = |it: &MaintenanceWindow| (it.from_ms..it.until_ms).contains(&now_ms);
+        match (self.combined, self.verdict) {
+            (Some((combined, _)), _) => combined,
+            _ if self.maintenance.iter().any(is_running) => Availability::Maintenance,
+            // A failure within its hold time is not an outage yet, but it is not healthy either.
+            _ if self.is_within_hold && self.outages.iter().all(|(_, end)| end.is_some()) => {
+                Availability::Unknown
+            }
+            (_, Verdict::Up) => Availability::Up,
+            (_, Verdict::Down) => Availability::Down,
+            _ => Availability::Unknown,
+        }
+    }
 }
 
 /// One occurrence of maintenance.
@@ -83,6 +123,13 @@ pub struct StatusPage {
     pub(super) url: Option<String>,
     #[serde(skip)]
     pub(super) zone: Zone,
+    #[serde(skip)]
+    pub(super) language: Language,
+    #[serde(skip)]
+    pub(super) feed_id: String,
+    /// The percentage of uptime that each entry should reach in a month.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) target: Option<f64>,
     /// When the page was generated.
     pub(super) made_ms: u64,
     /// Whether the hub has current results. Without them, every state is `unknown`.
@@ -95,6 +142,9 @@ pub struct StatusPage {
     pub(super) entries: Vec<StatusEntry>,
     /// Ongoing and recent incidents, newest first.
     pub(super) incidents: Vec<StatusIncident>,
+    /// The incidents that only the monthly reports still list.
+    #[serde(skip)]
+    pub(super) older_incidents: Vec<StatusIncident>,
     /// Ongoing and planned maintenance, earliest first.
     pub(super) maintenance: Vec<StatusMaintenance>,
     /// The operator's notes that belong to no incident, newest first.
@@ -108,6 +158,10 @@ pub struct StatusPage {
 pub(super) enum StatusState {
     /// Up.
     Up,
+    /// Enough of an entry's checks are up, but not all. For programs, that is up.
+    #[serde(rename = "up")]
+    #[cfg_attr(feature = "schema", schemars(skip))]
+    Degraded,
     /// In maintenance, whether it works or not.
     Maintenance,
     /// There is no current result.
@@ -132,6 +186,11 @@ pub(super) struct StatusEntry {
     /// Whether the entry's check is paused, which makes its state unknown.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) is_paused: bool,
+    /// Whether the entry has several checks, and is up although not all of them are.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    is_degraded: bool,
+    /// The uptime in each calendar month of the page's time zone, newest first.
+    pub(super) months: Vec<MonthUptime>,
     /// The uptime in each period, shortest period first. Empty if there is no history, or the entry
     /// has no result yet.
     pub(super) uptime: Vec<StatusUptime>,
@@ -178,39 +237,53 @@ impl StatusPage {
         now_ms: u64,
     ) -> Self {
         let both = || file.entries.iter().zip(observed);
-        let has_results =
-            observed.iter().any(|one| state_of(one.verdict, flow) != StatusState::Unknown)
-                || (flow == ResultFlow::Arriving
-                    && observed.iter().all(|one| one.is_paused || is_maintained(one, now_ms)));
-        let entry = |(entry, observed): (&Entry, &Observed)| StatusEntry {
-            name: entry.name.clone(),
-            slug: entry.slug.clone(),
-            group: entry.group.clone(),
-            state: if has_results && is_maintained(observed, now_ms) {
-                StatusState::Maintenance
-            } else if observed.is_within_hold
-                && observed.outages.iter().all(|(_, end)| end.is_some())
-            {
-                // The entry is down, but still within its hold time. That is not an outage yet, but
-                // it is not healthy either.
-                StatusState::Unknown
-            } else {
-                state_of(observed.verdict, flow)
-            },
-            is_paused: observed.is_paused && !is_maintained(observed, now_ms),
-            uptime: observed.periods.iter().map(StatusUptime::new).collect(),
-            since_first: observed.since_first.as_ref().map(StatusUptime::new),
-            is_host: matches!(entry.shown, EntrySource::Host(_)),
+        let is_maintained = |one: &Observed| one.availability(now_ms) == Availability::Maintenance;
+        let has_results = flow == ResultFlow::Arriving
+            && (observed.iter().any(|one| one.verdict != Verdict::Unknown)
+                || observed.iter().all(|one| one.is_paused || is_maintained(one)));
+        let entry = |(entry, observed): (&Entry, &Observed)| {
+            let state = match observed.availability(now_ms) {
+                _ if !has_results => StatusState::Unknown,
+                Availability::Up if matches!(observed.combined, Some((_, false))) => {
+                    StatusState::Degraded
+                }
+                Availability::Up => StatusState::Up,
+                Availability::Down => StatusState::Down,
+                Availability::Unknown => StatusState::Unknown,
+                Availability::Maintenance => StatusState::Maintenance,
+            };
+            StatusEntry {
+                name: entry.name.clone(),
+                slug: entry.slug.clone(),
+                group: entry.group.clone(),
+                state,
+                is_paused: observed.is_paused && !is_maintained(observed),
+                is_degraded: state == StatusState::Degraded,
+                months: observed.months.clone(),
+                uptime: observed.periods.iter().map(StatusUptime::new).collect(),
+                since_first: observed.since_first.as_ref().map(StatusUptime::new),
+                is_host: matches!(*entry.shown, [EntrySource::Host(_)]),
+            }
         };
         let entries: Vec<StatusEntry> = both().map(entry).collect();
         let worst = entries.iter().filter(|it| !it.is_paused).map(|it| it.state).max();
         let named = || both().map(|(entry, observed)| (entry.name.as_str(), observed));
-        let (incidents, announcements) = events::incidents(named(), file, published, now_ms);
+        let (incidents, older_incidents, announcements) =
+            events::incidents(named(), file, published, now_ms);
+        let urn = match &*file.name {
+            MAIN_PAGE => format!("urn:resources:status:{}", slug(&file.title)),
+            name => format!("urn:resources:status:p:{name}"),
+        };
         Self {
             title: file.title.clone(),
             description: file.description.clone(),
             logo: file.logo.clone(),
-            url: file.url.clone(),
+            // The links of a private page must keep its secret, so they are always relative.
+            url: file.url.clone().filter(|_| !file.is_private),
+            feed_id: file.url.clone().unwrap_or(urn),
+            language: file.language.clone(),
+            target: file.target,
+            older_incidents,
             zone: file.zone.clone(),
             made_ms: now_ms,
             has_results,
@@ -227,10 +300,24 @@ impl StatusPage {
         self.entries.iter().filter(|entry| !entry.is_paused)
     }
 
+    /// The entries without a group, and then each group in the order of the settings.
+    pub(super) fn groups(&self) -> Vec<(Option<&str>, Vec<&StatusEntry>)> {
+        let mut groups = vec![(None, Vec::new())];
+        for entry in &self.entries {
+            match groups.iter_mut().find(|(name, _)| *name == entry.group.as_deref()) {
+                Some((_, members)) => members.push(entry),
+                None => groups.push((entry.group.as_deref(), vec![entry])),
+            }
+        }
+        groups.retain(|(_, members)| !members.is_empty());
+        groups
+    }
+
     /// Returns the page without states and uptime, to be served once this rendering is too old.
     pub(super) fn outdated(mut self) -> Self {
         for entry in &mut self.entries {
             (entry.state, entry.uptime) = (StatusState::Unknown, Vec::new());
+            (entry.is_degraded, entry.months) = (false, Vec::new());
         }
         Self { has_results: false, state: StatusState::Unknown, ..self }
     }
@@ -260,19 +347,6 @@ impl StatusUptime {
         let length_ms = uptime.step_ms * uptime.bars.len() as u64;
         Self { period: uptime.period, total: uptime.total, length_ms, bars }
     }
-}
-
-/// Turns a verdict into a state on the status page, which is Unknown unless results are arriving.
-const fn state_of(verdict: Verdict, flow: ResultFlow) -> StatusState {
-    match (verdict, flow) {
-        (Verdict::Up, ResultFlow::Arriving) => StatusState::Up,
-        (Verdict::Down, ResultFlow::Arriving) => StatusState::Down,
-        _ => StatusState::Unknown,
-    }
-}
-
-fn is_maintained(observed: &Observed, now_ms: u64) -> bool {
-    observed.maintenance.iter().any(|window| (window.from_ms..window.until_ms).contains(&now_ms))
 }
 
 #[cfg(test)]

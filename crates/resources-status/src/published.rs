@@ -183,7 +183,10 @@ impl Published {
                 None => self.incidents.push(new),
             }
         }
-        self.incidents.retain(|known| known.covered_ms.1 + STATUS_PAST_MS > now_ms);
+        // A withdrawn incident must also stay out of the monthly reports, which reach further back.
+        self.incidents.retain(|known| {
+            known.withdrawn_ms.is_some() || known.covered_ms.1 + STATUS_PAST_MS > now_ms
+        });
         self.incidents.drain(..self.incidents.len().saturating_sub(MAX_REMEMBERED_INCIDENTS));
     }
 

@@ -1,11 +1,12 @@
-//! Renders the model as an HTML page, an Atom feed and SVG badges. Every text of the model passes
-//! through [`Escaped`].
+//! Renders the model as HTML pages, an Atom feed and SVG badges. Every text of the model, and every
+//! phrase, passes through [`Escaped`].
 
 pub(super) mod badge;
 mod bars;
 mod describe;
 pub(super) mod feed;
 pub(super) mod html;
+pub(super) mod report;
 
 use std::fmt::{self, Write as _};
 

@@ -46,6 +46,7 @@ use resources_model::contract::{
     PendingAlert, Removal, is_in_seconds,
 };
 use resources_model::jobs::{PingMessage, TokenDigest};
+use resources_model::uptime::UptimeDigest;
 use resources_rules::Rules;
 use resources_rules::alert_slot::RaisedAlert;
 
@@ -463,14 +464,18 @@ impl Engine {
     }
 
     /// The data for a summary notification.
-    pub(super) fn summary_input(&self) -> SummaryInput {
+    pub(super) fn summary_input(&self, uptime: Vec<UptimeDigest>) -> SummaryInput {
         let watched = self.hosts.values().filter(|it| it.has_tracker() && it.has_offline_rule());
         let disks = self.hosts.iter().flat_map(|(name, host)| {
             host.disks().map(move |(disk, used)| (name.clone(), disk.into(), used))
         });
         let certificates = (self.checks.all())
             .filter_map(|(name, check)| Some((check.title(name).into(), check.days_to_renew()?)));
+        let unwatched =
+            self.hosts.iter().filter(|(_, it)| !(it.has_tracker() && it.has_offline_rule()));
         SummaryInput {
+            uptime,
+            unwatched: unwatched.map(|(name, _)| name.clone()).collect(),
             hosts: watched.count(),
             checks: self.checks.all().filter(|(_, check)| check.rule.enabled).count(),
             disks: disks.collect(),

@@ -352,9 +352,10 @@ impl Evaluator {
         };
         let is_known =
             |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
-        if !notifier.status.as_ref().is_some_and(is_known) {
+        let uptime = std::mem::take(&mut self.persistent.uptime);
+        if !uptime.is_empty() || !notifier.status.as_ref().is_some_and(is_known) {
             notifier.status = Some((status.clone(), now.instant));
-            let summary_input = notifier.has_summaries.then(|| engine.summary_input().into());
+            let summary_input = notifier.has_summaries.then(|| engine.summary_input(uptime).into());
             let absence_ms = std::mem::take(&mut notifier.absence_ms);
             let status = EngineStatus { pending: engine.pending(), ..status };
             notifier.pending = status.pending.len();

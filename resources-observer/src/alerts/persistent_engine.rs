@@ -13,6 +13,7 @@ use resources_model::contract::{
     TraceParent, parse_object,
 };
 use resources_model::jobs::{PingMessage, is_ping_key};
+use resources_model::uptime::UptimeDigest;
 use resources_rules::Rules;
 use resources_store::{Location, OpenError, is_new_stream};
 
@@ -36,6 +37,9 @@ const LOOK_BACK_ERROR: Duration = Duration::from_secs(2);
 pub(super) struct PersistentEngine {
     pub(super) engine: Engine,
     pub(super) checkpoint: Checkpoint,
+    /// The uptime for summaries, on its way from the web server to the notifier. The oldest is
+    /// dropped when there is too much, as the notifier repeats its requests.
+    pub(super) uptime: Vec<UptimeDigest>,
     /// The names of the events that rules wait for, such as `backup.done`.
     event_names: Vec<Box<str>>,
     /// The offset and body of the last message that was evaluated and not yet stored. Only the
@@ -110,6 +114,7 @@ impl PersistentEngine {
             event_names,
             last: None,
             removals: Vec::new(),
+            uptime: Vec::new(),
             alerts: Vec::new(),
             has_urgent_alert: false,
             episodes: HashMap::new(),
@@ -226,7 +231,11 @@ impl PersistentEngine {
     fn evaluate_ping(&mut self, delivery: &Delivery, now_ms: u64) {
         let mut alerts = Vec::new();
         match parse_object(&delivery.body).ok().filter(PingMessage::is_valid) {
-            Some(ping) => self.engine.receive_ping(ping, delivery.redelivered, now_ms, &mut alerts),
+            Some(mut ping) => {
+                self.uptime.splice(..0, ping.uptime.take());
+                self.uptime.truncate(UptimeDigest::MAX_REQUESTS);
+                self.engine.receive_ping(ping, delivery.redelivered, now_ms, &mut alerts);
+            }
             None => self.invalid += 1,
         }
         self.add(alerts, delivery.trace);

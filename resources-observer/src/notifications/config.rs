@@ -276,9 +276,10 @@ impl CommonTable {
             (Some(period), at) => {
                 Ok(Some(Schedule::new(*period.get_ref(), at.as_ref().map(Spanned::get_ref))))
             }
-            (None, Some(at)) => {
-                Err(SpannedError::of(at, "summary_at needs summary = \"daily\" or \"weekly\""))
-            }
+            (None, Some(at)) => Err(SpannedError::of(
+                at,
+                "summary_at needs summary = \"daily\", \"weekly\" or \"monthly\"",
+            )),
             (None, None) => Ok(None),
         }
     }

@@ -57,7 +57,7 @@ pub(super) struct Notification {
     /// The link to these alerts in the dashboard.
     #[serde(rename = "page_url", default, skip_serializing_if = "Option::is_none")]
     pub(super) dashboard_url: Option<Box<str>>,
-    /// A daily or weekly summary has this instead of alerts.
+    /// A summary has this instead of alerts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) summary: Option<Summary>,
     /// Whether somebody is testing the channel.

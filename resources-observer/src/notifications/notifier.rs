@@ -316,7 +316,8 @@ impl Notifier {
         let summaries = &mut self.hub.summaries;
         summaries.update_ledgers(&self.config, absence_ms, now_ms);
         let Some(input) = input else { return };
-        let due = summaries.take_due(&self.config, input, &self.triage, self.started_ms, now_ms);
+        summaries.close_due(&self.config, input, &self.triage, self.started_ms, now_ms);
+        let due = summaries.take_ready(&self.config, input, self.started_ms, now_ms);
         for (channel, notification) in due {
             self.receivers.add_summary(channel, &notification);
         }
@@ -489,7 +490,9 @@ impl Notifier {
 
     /// See [`Receivers::take_heartbeat`].
     pub(super) fn take_heartbeat(&mut self) -> Heartbeat {
-        self.receivers.take_heartbeat()
+        let mut heartbeat = self.receivers.take_heartbeat();
+        heartbeat.uptime_requests = self.hub.summaries.uptime_requests();
+        heartbeat
     }
 
     /// Why the state is in memory instead of its file, if it is.

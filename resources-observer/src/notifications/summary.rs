@@ -1,16 +1,18 @@
-//! Writes the daily or weekly report (`summary`) from the problems of its period and the current
-//! state. It does no I/O and reads no clock.
+//! Writes the daily, weekly or monthly report (`summary`) from the problems of its period and the
+//! current state. It does no I/O and reads no clock.
 
 use std::cmp::Reverse;
 use std::fmt;
 use std::time::Duration;
 
 use resources_model::alert_subject::AlertSubject;
-use resources_model::alert_text::{duration, owner_name, recurring_title, title};
+use resources_model::alert_text::{duration, recurring_title, title};
 use resources_model::calendar::{self, DAY_MS, Days};
-use resources_model::contract::{Alert, AlertKind, AlertMessage, Removal};
+use resources_model::contract::{Alert, AlertMessage, HostName, Removal};
+use resources_model::month::Month;
 use resources_model::quantity::counted;
 use resources_model::text::plain_line;
+use resources_model::uptime::{DigestRow, UptimeDigest};
 use resources_model::usual::HOUR_MS;
 use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
@@ -33,6 +35,8 @@ pub(super) enum Period {
     Daily,
     /// On Mondays.
     Weekly,
+    /// On the first day of each month.
+    Monthly,
 }
 
 /// When a channel gets its summary.
@@ -48,18 +52,23 @@ impl Schedule {
     }
 
     pub(super) fn next_ms(self, zone: Zone, after_ms: u64) -> u64 {
-        let days =
-            Days::OfWeek(std::array::from_fn(|day| day == 0 || self.period == Period::Daily));
+        let days = match self.period {
+            Period::Daily => Days::OfWeek([true; 7]),
+            Period::Weekly => Days::OfWeek(std::array::from_fn(|day| day == 0)),
+            Period::Monthly => Days::OfMonth(1),
+        };
         calendar::times(zone, days, self.time_of_day_ms, after_ms + 1).next().unwrap_or(u64::MAX)
     }
 }
 
 impl fmt::Display for Schedule {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (day, minutes) = (
-            if self.period == Period::Daily { "day" } else { "Monday" },
-            self.time_of_day_ms / 60_000,
-        );
+        let day = match self.period {
+            Period::Daily => "day",
+            Period::Weekly => "Monday",
+            Period::Monthly => "first of the month",
+        };
+        let minutes = self.time_of_day_ms / 60_000;
         write!(f, "a summary each {day} at {:02}:{:02}", minutes / 60, minutes % 60)
     }
 }
@@ -71,6 +80,48 @@ pub(super) struct Summary {
     pub(super) lines: Vec<String>,
     pub(super) from_ms: u64,
     pub(super) to_ms: u64,
+}
+
+/// A summary that still lacks its uptime.
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Draft {
+    /// Has the lines above the uptime.
+    pub(super) summary: Summary,
+    /// The period of the uptime, and its heading.
+    pub(super) period_ms: [u64; 2],
+    heading: String,
+    lines_below: Vec<String>,
+}
+
+impl Draft {
+    pub(super) fn finish(
+        mut self,
+        uptime: Option<&UptimeDigest>,
+        unwatched: &[HostName],
+    ) -> Summary {
+        let is_watched =
+            |row: &&DigestRow| row.host.as_ref().is_none_or(|it| !unwatched.contains(it));
+        let rows = uptime.iter().flat_map(|it| &it.rows).filter(is_watched);
+        let mut entries: Vec<String> = rows.map(uptime_line).collect();
+        let omitted = uptime.map_or(0, |it| it.omitted as usize);
+        if uptime.is_none() {
+            entries.push("unknown, as the web server is unreachable or has no history".to_owned());
+        } else if entries.is_empty() && omitted == 0 {
+            entries.push("no outages".to_owned());
+        }
+        add_section(&mut self.summary.lines, &self.heading, &entries, omitted);
+        self.summary.lines.extend(self.lines_below);
+        self.summary
+    }
+}
+
+fn uptime_line(DigestRow { title, total, .. }: &DigestRow) -> String {
+    let parts = [
+        total.rounded_percent().map(|percent| format!("{percent}%")),
+        (total.down_ms > 0).then(|| format!("down for {}", duration(total.down_ms))),
+        total.is_incomplete().then(|| format!("unknown for {}", duration(total.unknown_ms))),
+    ];
+    format!("{title}: {}", parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
 }
 
 /// The record of what has happened since a channel's last summary.
@@ -106,16 +157,6 @@ impl Problem {
         (&known.host, &known.resource, known.kind.slot())
             == (&alert.host, &alert.resource, alert.kind.slot())
     }
-
-    /// The name of the host or check that was down, if the problem is an outage.
-    fn down_subject(&self) -> Option<String> {
-        let name = owner_name(&self.alert);
-        match AlertSubject::of(&self.alert) {
-            AlertSubject::Check(_) => Some(name.to_owned()),
-            AlertSubject::CutOff => Some(format!("all checks from {name}")),
-            _ => (self.alert.kind.slot() == AlertKind::Silent).then(|| name.to_owned()),
-        }
-    }
 }
 
 impl Ledger {
@@ -132,8 +173,8 @@ impl Ledger {
         self.since_ms > now_ms + DAY_MS
     }
 
-    /// Records the episode whose last message is `end`. Time under a maintenance silence does not
-    /// count.
+    /// Records the episode whose last message is `end`. An episode that lies within maintenance does
+    /// not count.
     pub(super) fn count(&mut self, end: &AlertMessage, silences: &Silences) {
         let ended_ms = end.end_ms().min(end.timestamp_ms);
         // After a pause, a host that is still offline gets a new alert with the same start.
@@ -184,11 +225,12 @@ impl Ledger {
     pub(super) fn close(
         mut self,
         schedule: Schedule,
+        zone: &Zone,
         mut open: Vec<AlertMessage>,
         silences: &Silences,
         input: &SummaryInput,
         now_ms: u64,
-    ) -> Summary {
+    ) -> Draft {
         let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
         let dormant: Vec<_> = open.extract_if(.., |it| it.progress().is_dormant()).collect();
         open.sort_by_key(|alert| Reverse(alert.episode_ms()));
@@ -203,7 +245,11 @@ impl Ledger {
         }
         let open: Vec<String> = open.into_iter().map(|alert| open_line(alert, now_ms)).collect();
         let recurring = self.recurring(&dormant);
-        let period = if schedule.period == Period::Daily { "Daily" } else { "Weekly" };
+        let period = match schedule.period {
+            Period::Daily => "Daily",
+            Period::Weekly => "Weekly",
+            Period::Monthly => "Monthly",
+        };
         let title = match (open.len(), recurring.len()) {
             (0, 0) => "no open problems".to_owned(),
             (open, 0) => counted(open, "open problem"),
@@ -223,22 +269,39 @@ impl Ledger {
             }
         };
         let mut lines = vec![format!("This covers the last {}{monitored}.", duration(period_ms))];
-        for (heading, entries) in [
-            ("Open", open),
-            ("Recurring", recurring),
-            ("Uptime", self.uptime(period_ms)),
-            ("Disks that are filling up", self.filling(input, period_ms)),
-            ("Certificates", certificates(input)),
-        ] {
-            add_section(&mut lines, heading, &entries);
+        if self.unmonitored_ms > 0 {
+            lines.push(format!(
+                "Alerting was down for {}.",
+                duration(self.unmonitored_ms.min(period_ms))
+            ));
         }
-        Summary { title, lines, from_ms: self.since_ms, to_ms: now_ms }
+        lines.extend(
+            self.is_incomplete
+                .then(|| format!("Only the first {MAX_ENTRIES} problems were counted.")),
+        );
+        add_section(&mut lines, "Open", &open, 0);
+        add_section(&mut lines, "Recurring", &recurring, 0);
+        let mut lines_below = Vec::new();
+        add_section(
+            &mut lines_below,
+            "Disks that are filling up",
+            &self.filling(input, period_ms),
+            0,
+        );
+        add_section(&mut lines_below, "Certificates", &certificates(input), 0);
+        let month = Month::at(now_ms, zone).previous();
+        let (heading, time) = match schedule.period {
+            Period::Monthly => (format!("Uptime in {}", month.title()), month.time(zone)),
+            Period::Daily | Period::Weekly => ("Uptime".to_owned(), self.since_ms..now_ms),
+        };
+        let summary = Summary { title, lines, from_ms: self.since_ms, to_ms: now_ms };
+        Draft { summary, period_ms: [time.start, time.end], heading, lines_below }
     }
 
     /// A line for each problem that had several episodes, or whose alert is `dormant`: still open
     /// between two episodes.
     fn recurring(&mut self, dormant: &[AlertMessage]) -> Vec<String> {
-        self.problems.sort_by_key(|problem| Reverse(problem.episodes));
+        self.problems.sort_by_key(|problem| Reverse((problem.episodes, problem.lasted_ms)));
         let is_recurring = |problem: &&Problem| {
             problem.episodes > 1 || dormant.iter().any(|alert| problem.is_of(alert))
         };
@@ -247,33 +310,6 @@ impl Ledger {
             format!("{} ({episodes})", recurring_title(&problem.alert))
         };
         self.problems.iter().filter(is_recurring).map(line).collect()
-    }
-
-    fn uptime(&mut self, period_ms: u64) -> Vec<String> {
-        let mut lines = Vec::new();
-        if self.unmonitored_ms > 0 {
-            lines.push(format!(
-                "unknown for {}, while monitoring was down",
-                duration(self.unmonitored_ms.min(period_ms))
-            ));
-        }
-        lines.extend(
-            self.is_incomplete
-                .then(|| format!("only the first {MAX_ENTRIES} problems were counted")),
-        );
-        self.problems.sort_by_key(|problem| Reverse(problem.lasted_ms));
-        lines.extend(self.problems.iter().filter_map(|problem| {
-            // Rounded down, so that an outage never shows as 100 %.
-            let share = period_ms.saturating_sub(problem.lasted_ms) * 10_000 / period_ms;
-            Some(format!(
-                "{}: {}.{:02}%, down for {}",
-                problem.down_subject()?,
-                share / 100,
-                share % 100,
-                duration(problem.lasted_ms)
-            ))
-        }));
-        if lines.is_empty() { vec!["no outages".to_owned()] } else { lines }
     }
 
     fn filling(&self, input: &SummaryInput, period_ms: u64) -> Vec<String> {
@@ -290,15 +326,17 @@ impl Ledger {
     }
 }
 
-/// Adds `heading` and the first `entries` to `lines`, unless there are no entries.
-fn add_section(lines: &mut Vec<String>, heading: &str, entries: &[String]) {
-    if entries.is_empty() {
+/// Adds `heading` and the first `entries` to `lines`, unless there are no entries. `omitted`
+/// counts further entries that the caller does not have.
+fn add_section(lines: &mut Vec<String>, heading: &str, entries: &[String], omitted: usize) {
+    if entries.is_empty() && omitted == 0 {
         return;
     }
     lines.push(format!("{heading}:"));
     lines.extend(entries.iter().take(MAX_LISTED).map(|entry| format!("• {}", plain_line(entry))));
-    if entries.len() > MAX_LISTED {
-        lines.push(format!("• and {} more", entries.len() - MAX_LISTED));
+    let more = entries.len().saturating_sub(MAX_LISTED).saturating_add(omitted);
+    if more > 0 {
+        lines.push(format!("• and {more} more"));
     }
 }
 

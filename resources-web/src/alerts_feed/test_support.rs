@@ -19,6 +19,8 @@ use crate::protocol::AlertEntry;
 /// A simulated web server. Dropping it simulates a kill.
 #[derive(Debug)]
 pub struct SimulatedWeb {
+    /// The periods whose uptime the observer's last heartbeat has requested.
+    pub uptime_requests: Vec<[u64; 2]>,
     board: Board,
     receiving: Receiving,
     has_changes: bool,
@@ -41,7 +43,15 @@ impl SimulatedWeb {
             board.record_removal(name(host), successor.map(name), until_ms);
         }
         let (receiving, recorder) = (Receiving::default(), recording.into_recorder());
-        Self { board, receiving, has_changes: false, connection, feed, recorder }
+        Self {
+            uptime_requests: Vec::new(),
+            board,
+            receiving,
+            has_changes: false,
+            connection,
+            feed,
+            recorder,
+        }
     }
 
     /// Where it starts reading the stream of alerts, and the stream of analyses.
@@ -58,7 +68,11 @@ impl SimulatedWeb {
     pub fn receive_alerts(&mut self, deliveries: &[Delivery], now_ms: u64) {
         for delivery in deliveries {
             self.board.advance_to(delivery.position());
-            self.board.apply(Event::decode(delivery).expect("a valid message"), now_ms);
+            let event = Event::decode(delivery).expect("a valid message");
+            if let Event::Heartbeat(_, heartbeat) = &event {
+                self.uptime_requests.clone_from(&heartbeat.uptime_requests);
+            }
+            self.board.apply(event, now_ms);
         }
         self.board.finish_catch_up();
         // A new position alone need not be written, just as while the real writer is busy.

@@ -124,7 +124,8 @@ async fn add_details(
     let planned = planned.await.unwrap_or_default();
     let mut uptimes = HashMap::new();
     if let Some(period) = period.filter(|_| state.history.reader().is_some()) {
-        let mut pages = TimelinePages::new(state, subjects.clone(), period, now_ms).await?;
+        let mut pages =
+            TimelinePages::new(state, subjects.clone(), period.start_ms(now_ms), now_ms).await?;
         while let Some(page) = pages.next(move |it: &Timeline| it.uptime(period)).await? {
             uptimes.extend(page);
         }

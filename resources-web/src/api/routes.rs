@@ -187,6 +187,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/metrics", VIEWER, metrics::metrics, metrics::describe;
         GET "/status", ANYBODY, status_page::redirect, status_page::describe_redirect;
         GET "/status/", ANYBODY, status_page::page, status_page::describe_page;
+        GET "/status/report.html", ANYBODY, status_page::report, status_page::describe_report;
         GET "/status/status.json", ANYBODY, status_page::json, status_page::describe_json;
         GET "/status/feed.atom", ANYBODY, status_page::feed, status_page::describe_feed;
         GET "/status/badge.svg", ANYBODY, status_page::badge, status_page::describe_badge;
@@ -214,10 +215,14 @@ pub(crate) fn ping_router(base_path: &BasePath) -> Router<Arc<AppState>> {
 
 /// Serves all routes except the ping URLs, and the dashboard's files at all other paths.
 pub(crate) fn router() -> Router<Arc<AppState>> {
-    let routes = all().into_iter().filter(|route| !is_ping(route.path));
-    routes.fold(Router::new().fallback(dashboard), |router, Route { path, handler, .. }| {
-        router.route(path, handler.layer(DefaultBodyLimit::max(body_limit(path))))
-    })
+    let routes =
+        all().into_iter().filter(|it| !is_ping(it.path) && !it.path.starts_with(status_page::PATH));
+    routes.fold(
+        status_routes(status_page::PATH).fallback(dashboard),
+        |router, Route { path, handler, .. }| {
+            router.route(path, handler.layer(DefaultBodyLimit::max(body_limit(path))))
+        },
+    )
 }
 
 /// The maximum size of the body of a request for `path`, which has no base path.
@@ -236,18 +241,34 @@ pub(crate) fn health_router() -> Router<Arc<AppState>> {
         .route("/readyz", get(readiness::readyz))
 }
 
-/// Serves only the status page: at the root, and under `/status` with and without `base_path`.
-pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
+/// Serves the table's routes of the status page below `root`, and again for each page by its key.
+fn status_routes(root: &str) -> Router<Arc<AppState>> {
     let mut router = Router::new();
     for Route { path, handler, .. } in all() {
         let Some(below) = path.strip_prefix(status_page::PATH) else { continue };
-        let with_base = format!("{base_path}{}", &path[1..]);
-        for path in BTreeSet::from([below, path, &with_base]).iter().filter(|path| !path.is_empty())
-        {
-            router = router.route(path, handler.clone());
+        for path in [format!("{root}{below}"), format!("{root}/p/{{page}}{below}")] {
+            if !path.is_empty() {
+                router = router.route(&path, handler.clone());
+            }
         }
     }
-    router.fallback(status_page::nothing)
+    if root.is_empty() {
+        return router;
+    }
+    router
+        .route(&format!("{root}/{{page}}"), get(BoxedHandler::new(status_page::kuma_page)))
+        .route(&format!("{root}/{{page}}/rss"), get(BoxedHandler::new(status_page::kuma_feed)))
+}
+
+/// Serves only the status pages: at the root, and under `/status` with and without `base_path`.
+pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
+    let with_base = format!("{base_path}{}", &status_page::PATH[1..]);
+    let routers =
+        BTreeSet::from(["", status_page::PATH, &with_base]).into_iter().map(status_routes);
+    routers
+        .fold(Router::new(), Router::merge)
+        .layer(axum::Extension(status_page::ByDomain))
+        .fallback(status_page::nothing)
 }
 
 /// Returns the requirement of each route, for the access middleware.

@@ -125,6 +125,8 @@ pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
     // value instead of the placeholder.
     if part == Part::Checks {
         editing::fill_in_hints(&mut table);
+    } else if part == Part::Status {
+        permissions::remove_secrets(&mut table);
     }
     let headers = [
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
@@ -144,6 +146,9 @@ pub(super) async fn changes(
         edits.retain(|edit| {
             edit.path.first().is_some_and(|key| permissions::may_see(cx.visitor.role, part, key))
         });
+        if part == Part::Status {
+            edits.iter_mut().for_each(permissions::hide_secrets);
+        }
         !edits.is_empty()
     });
     changes.reverse();

@@ -71,6 +71,7 @@ pub(super) async fn begin_for_label(
         repeat,
         maintenance,
         notice,
+        status_page,
     } = body.parse()?;
     let labels = Labels::parse([&*label]).map_err(ApiError::bad_request)?;
     let (name, value) = labels.iter().next().ok_or_else(|| {
@@ -92,6 +93,7 @@ pub(super) async fn begin_for_label(
         repeat,
         maintenance,
         notice,
+        status_page,
     };
     let first = new_silence(&cx, request)?;
     check_match(&cx.state, &first, &hosts)?;

@@ -1,14 +1,16 @@
-//! Serves the public status page, its feed and its badges under `/status`. The handlers read only
-//! the status page's cache, which `status_page_feed` fills. That module decides when the page is
-//! rendered again.
+//! Serves the status pages with their reports, feeds and badges under `/status`. The handlers read
+//! only the cache that `status_page_feed` keeps current.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Path, RawQuery, State};
+use axum::RequestExt as _;
+use axum::extract::{FromRequest, Path, RawQuery, Request};
 use axum::http::header::REFRESH;
 use axum::http::{HeaderMap, HeaderValue};
 use axum::response::Redirect;
+use percent_encoding::percent_decode_str;
 use resources_status::{DEFAULT_PERIOD, Document, Rendered};
 use tokio::time::timeout;
 
@@ -16,83 +18,138 @@ use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::Period;
+use crate::security::authority;
 use crate::state::AppState;
 
-/// The path that all routes of the status page begin with.
+/// The path that all routes of the status pages begin with.
 pub(super) const PATH: &str = "/status";
 
-/// How long a request for the feed waits for the first rendering.
-const FEED_WAIT: Duration = Duration::from_secs(10);
+/// How long a request waits for a page's first model, or for the one with new settings.
+const MODEL_WAIT: Duration = Duration::from_secs(20);
 
-type App = State<Arc<AppState>>;
+/// Marks the requests on `--status-listen`, where the host name chooses the page.
+#[derive(Clone, Copy)]
+pub(super) struct ByDomain;
 
-/// Redirects `/status` to `/status/`, because the page's relative links need the slash. The
-/// redirect is relative too, to work behind a reverse proxy.
-pub(super) async fn redirect(State(state): App, query: RawQuery) -> ApiResult<Redirect> {
-    rendered(&state)?;
-    let query = query.0.map(|query| format!("?{query}")).unwrap_or_default();
-    Ok(Redirect::temporary(&format!("status/{query}")))
+/// A request for a document of some page.
+pub(super) struct Visit {
+    state: Arc<AppState>,
+    host: Option<String>,
+    /// The parameters `page` and `entry` of the path.
+    path: HashMap<String, String>,
+    query: RawQuery,
+    headers: HeaderMap,
 }
 
-/// Serves the status page, which reloads every minute unless the URL has `reload=off`.
-pub(super) async fn page(State(state): App, query: RawQuery, headers: HeaderMap) -> ApiResult {
-    let rendered = rendered(&state)?;
-    let mut response = respond(&rendered, &Document::Page(period(&query)?), &headers)?;
-    if parameter(&query, "reload") != Some("off") {
+impl FromRequest<Arc<AppState>> for Visit {
+    type Rejection = ApiError;
+
+    async fn from_request(mut request: Request, state: &Arc<AppState>) -> ApiResult<Self> {
+        let Path(path) = request.extract_parts().await.map_err(|_| no_page())?;
+        // `X-Forwarded-Host` is ignored, as many proxies pass on the one that a visitor sends.
+        let host = || authority(&request).map(|it| it.host().to_owned()).unwrap_or_default();
+        let host = request.extensions().get::<ByDomain>().map(|_| host());
+        let query = RawQuery(request.uri().query().map(str::to_owned));
+        Ok(Self {
+            state: Arc::clone(state),
+            host,
+            path,
+            query,
+            headers: request.into_parts().0.headers,
+        })
+    }
+}
+
+impl Visit {
+    fn key(&self) -> Option<&str> {
+        self.path.get("page").map(String::as_str)
+    }
+
+    fn entry(&self) -> String {
+        self.path.get("entry").map(|it| it.to_lowercase()).unwrap_or_default()
+    }
+
+    async fn rendered(&self, document: &Document) -> ApiResult<Arc<Rendered>> {
+        let page = self.state.status_page.get(self.host.as_deref(), self.key(), document);
+        let starting = |_| ApiError::unavailable("the status page is starting; try again");
+        timeout(MODEL_WAIT, page).await.map_err(starting)?.ok_or_else(no_page)
+    }
+
+    async fn respond(&self, document: Document) -> ApiResult {
+        self.rendered(&document).await?.respond(&document, &self.headers).await.ok_or_else(|| {
+            ApiError::not_found(
+                "the status page has no such entry or month; status.json lists them",
+            )
+        })
+    }
+
+    /// Redirects if the page exists. `target` is relative, to work behind a reverse proxy.
+    async fn redirect(&self, target: String) -> ApiResult<Redirect> {
+        self.rendered(&Document::Json).await?;
+        let query = self.query.0.as_ref().map(|query| format!("?{query}")).unwrap_or_default();
+        Ok(Redirect::temporary(&(target + &query)))
+    }
+}
+
+/// The one response for a page that is off, unknown or private, or belongs to another domain.
+fn no_page() -> ApiError {
+    ApiError::not_found("there is no status page at this address")
+}
+
+/// Adds the slash that a page's relative links need.
+pub(super) async fn redirect(visit: Visit) -> ApiResult<Redirect> {
+    visit.redirect(format!("{}/", visit.key().unwrap_or("status"))).await
+}
+
+pub(super) async fn kuma_page(visit: Visit) -> ApiResult<Redirect> {
+    visit.redirect(format!("p/{}/", visit.key().unwrap_or_default())).await
+}
+
+pub(super) async fn kuma_feed(visit: Visit) -> ApiResult<Redirect> {
+    visit.redirect(format!("../p/{}/feed.atom", visit.key().unwrap_or_default())).await
+}
+
+/// Serves a page, which reloads every minute unless the URL has `reload=off`.
+pub(super) async fn page(visit: Visit) -> ApiResult {
+    let mut response = visit.respond(Document::Page(period(&visit.query)?)).await?;
+    if parameter(&visit.query, "reload") != Some("off") {
         response.headers_mut().insert(REFRESH, HeaderValue::from_static("60"));
     }
     Ok(response)
 }
 
-pub(super) async fn json(State(state): App, headers: HeaderMap) -> ApiResult {
-    respond(&*rendered(&state)?, &Document::Json, &headers)
+pub(super) async fn report(visit: Visit) -> ApiResult {
+    let month = parameter(&visit.query, "month").map(str::parse).transpose();
+    let document = match parameter(&visit.query, "entry") {
+        Some(slug) => Document::Months(percent_decode_str(slug).decode_utf8_lossy().to_lowercase()),
+        None => Document::Report(month.map_err(ApiError::bad_request)?),
+    };
+    visit.respond(document).await
 }
 
-pub(super) async fn feed(State(state): App, headers: HeaderMap) -> ApiResult {
-    // Wait for the first complete rendering. The provisional one at startup has no incidents yet,
-    // so notes about incidents would appear as separate announcements, which feed readers would
-    // keep.
-    let starting = |_| ApiError::unavailable("the status page is starting; try again");
-    timeout(FEED_WAIT, state.status_page.settled()).await.map_err(starting)?;
-    respond(&*rendered(&state)?, &Document::Feed, &headers)
+pub(super) async fn json(visit: Visit) -> ApiResult {
+    visit.respond(Document::Json).await
 }
 
-pub(super) async fn badge(State(state): App, headers: HeaderMap) -> ApiResult {
-    respond(&*rendered(&state)?, &Document::Badge, &headers)
+pub(super) async fn feed(visit: Visit) -> ApiResult {
+    visit.respond(Document::Feed).await
 }
 
-pub(super) async fn state_badge(
-    State(state): App,
-    Path(entry): Path<String>,
-    headers: HeaderMap,
-) -> ApiResult {
-    respond(&*rendered(&state)?, &Document::StateBadge(entry.to_lowercase()), &headers)
+pub(super) async fn badge(visit: Visit) -> ApiResult {
+    visit.respond(Document::Badge).await
 }
 
-pub(super) async fn uptime_badge(
-    State(state): App,
-    Path(entry): Path<String>,
-    query: RawQuery,
-    headers: HeaderMap,
-) -> ApiResult {
-    let rendered = rendered(&state)?;
-    respond(&rendered, &Document::UptimeBadge(entry.to_lowercase(), period(&query)?), &headers)
+pub(super) async fn state_badge(visit: Visit) -> ApiResult {
+    visit.respond(Document::StateBadge(visit.entry())).await
+}
+
+pub(super) async fn uptime_badge(visit: Visit) -> ApiResult {
+    visit.respond(Document::UptimeBadge(visit.entry(), period(&visit.query)?)).await
 }
 
 /// Responds with 404 to all other paths on `--status-listen`.
 pub(super) async fn nothing() -> ApiError {
-    ApiError::not_found("there is nothing at this address")
-}
-
-/// The newest rendering, or 404 while the status page is off.
-fn rendered(state: &AppState) -> ApiResult<Arc<Rendered>> {
-    state.status_page.get().ok_or_else(|| ApiError::not_found("there is no status page"))
-}
-
-fn respond(rendered: &Rendered, document: &Document, request: &HeaderMap) -> ApiResult {
-    rendered.respond(document, request).ok_or_else(|| {
-        ApiError::not_found("the status page has no such entry; status.json has the `slug` of each")
-    })
+    no_page()
 }
 
 /// Reads one parameter. Unknown ones are ignored, because sites add their own to links that people
@@ -150,12 +207,24 @@ pub(super) fn describe_page() -> Operation {
     );
     let details = "The page shows the checks and hosts that are listed in the `--status-page` \
                    file or in the dashboard's settings. `--status-listen` also serves the routes \
-                   below `/status` at its root, and accepts any `Host` header. These routes \
+                   below `/status` at its root, and chooses the page by the `Host` header. \
+                   Each [further page](status-page.md#addresses) has the same routes below \
+                   `/status/p/NAME`, or `/status/p/SECRET` if it is private. These routes \
                    ignore unknown parameters, and allow requests from any origin.";
     text("The public status page.", "text/html").details(details).query(
         &["period", "reload"],
         [describe_period("The period that the uptime bars cover."), reload],
     )
+}
+
+#[cfg(test)]
+pub(super) fn describe_report() -> Operation {
+    let month = Parameter::text("month", "The default is the last whole month.", "2026-03");
+    let entry =
+        Parameter::text("entry", "Shows all months of the entry with this `slug` instead.", "shop");
+    text("The status page's report for a calendar month.", "text/html")
+        .query(&["month", "entry"], [month, entry])
+        .status(404, "The status page is off, or has no such entry or month.")
 }
 
 #[cfg(test)]

@@ -3,22 +3,28 @@
 
 mod table;
 
+use std::ops::Range;
+
 use axum::Json;
 use resources_core::service::now_ms;
+use resources_model::month::Month;
+use resources_model::uptime::KEPT_MONTHS;
+use resources_model::zone::Zone;
+use resources_service::editing::Part;
 
 use super::query::Query;
 use super::request::{Context, HostPath, NamePath};
 use super::spreadsheet::Format;
-use super::{host_name, run_blocking};
+use super::{host_name, run_blocking, settings};
 use crate::defaults::MAX_UPTIME_ROWS;
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Period, Uptime};
-use crate::uptime::{Subject, Timeline, TimelinePages, all_subjects, report};
-use table::{OutageRow, Row, Table, UptimeRow};
+use crate::uptime::{Subject, Timeline, TimelinePages, all_subjects, report, titles};
+use table::{Named, OutageRow, Row, Table, UptimeRow};
 
-const PARAMETERS: &[&str] = &["period", "check", "host", "format"];
+const PARAMETERS: &[&str] = &["period", "month", "time_zone", "check", "host", "format"];
 
 /// The period of a table when the request names none.
 const DEFAULT_PERIOD: Period = Period::Month;
@@ -32,14 +38,49 @@ pub(super) fn period(query: &Query) -> ApiResult<Option<Period>> {
     })
 }
 
+/// The parameter `time_zone`, or else the hub's zone, which is that of the observer's rules.
+async fn zone(cx: &Context, query: &Query) -> ApiResult<Zone> {
+    if let Some(name) = query.value("time_zone") {
+        return Zone::try_from(name.to_owned()).map_err(ApiError::bad_request);
+    }
+    let rules = settings::published(&cx.state, Part::Rules).await.unwrap_or_default();
+    let of = |file: &serde_json::Value| file["time_zone"].as_str()?.to_owned().try_into().ok();
+    Ok(of(&rules.dashboard).or_else(|| of(&rules.operator)).unwrap_or_default())
+}
+
+/// The name and the time of the requested month or period.
+async fn requested_time(
+    cx: &Context,
+    query: &Query,
+    now_ms: u64,
+) -> ApiResult<(String, Range<u64>)> {
+    let (period, zone) = (period(query)?, zone(cx, query).await?);
+    let month = match (query.value("month"), period) {
+        (Some(_), Some(_)) => return Err(ApiError::bad_request("give either month or period")),
+        (Some("last"), None) => Month::at(now_ms, &zone).previous(),
+        (Some(month), None) => month.parse().map_err(ApiError::bad_request)?,
+        (None, period) => {
+            let period = period.unwrap_or(DEFAULT_PERIOD);
+            return Ok((period.name().to_owned(), period.until(now_ms)));
+        }
+    };
+    if !Month::kept(now_ms, &zone).any(|kept| kept == month) {
+        return Err(ApiError::bad_request(format!(
+            "there is no uptime for {month}; choose this month or one of the {KEPT_MONTHS} before it"
+        )));
+    }
+    let time = month.time(&zone);
+    Ok((month.to_string(), time.start..time.end.min(now_ms)))
+}
+
 pub(super) async fn check_uptime(cx: Context, NamePath(name): NamePath) -> ApiResult<Json<Uptime>> {
-    cx.require_no_query()?;
-    report(&cx.state, &Subject::Check(name), now_ms()).await.map(Json)
+    let zone = zone(&cx, &cx.query(&["time_zone"])?).await?;
+    report(&cx.state, &Subject::Check(name), zone, now_ms()).await.map(Json)
 }
 
 pub(super) async fn host_uptime(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Uptime>> {
-    cx.require_no_query()?;
-    report(&cx.state, &Subject::Host(host), now_ms()).await.map(Json)
+    let zone = zone(&cx, &cx.query(&["time_zone"])?).await?;
+    report(&cx.state, &Subject::Host(host), zone, now_ms()).await.map(Json)
 }
 
 pub(super) async fn uptime(cx: Context) -> ApiResult {
@@ -52,8 +93,10 @@ pub(super) async fn outages(cx: Context) -> ApiResult {
 
 async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     let query = cx.query(PARAMETERS)?;
-    let period = period(&query)?.unwrap_or(DEFAULT_PERIOD);
     let (format, now_ms) = (Format::from_query(&query)?, now_ms());
+    let (period, Range { start: from_ms, end: until_ms }) =
+        requested_time(cx, &query, now_ms).await?;
+    let titles = titles(&cx.state.live, now_ms);
     // The checks and hosts that the request names. Each is removed from this list when its data is
     // found, so any that remain after the loop are unknown.
     let mut named: Vec<_> = query.names("check")?.into_iter().map(Subject::Check).collect();
@@ -62,12 +105,12 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     }
     let subjects =
         if named.is_empty() { all_subjects(&cx.state, now_ms).await? } else { named.clone() };
-    let mut pages = TimelinePages::new(&cx.state, subjects, period, now_ms).await?;
+    let mut pages = TimelinePages::new(&cx.state, subjects, from_ms, now_ms).await?;
     let mut rows = Vec::new();
-    while let Some(page) = pages.next(move |it: &Timeline| R::read(it, period)).await? {
+    while let Some(page) = pages.next(move |it: &Timeline| R::read(it, from_ms..until_ms)).await? {
         for (subject, found) in page {
             named.retain(|one| *one != subject);
-            rows.extend(found.into_iter().map(|one| R::new(&subject, one)));
+            rows.extend(found.into_iter().map(|one| R::new(Named::of(&subject, &titles), one)));
         }
         if rows.len() > MAX_UPTIME_ROWS {
             return Err(ApiError::bad_request(format!(
@@ -79,7 +122,7 @@ async fn respond_with_table<R: Row>(cx: &Context) -> ApiResult {
     if let Some(unknown) = named.first() {
         return Err(unknown.unknown());
     }
-    let table = Table { period, from_ms: period.start_ms(now_ms), until_ms: now_ms, rows };
+    let table = Table { period, from_ms, until_ms, rows };
     run_blocking(move || table.respond(format)).await?
 }
 
@@ -89,13 +132,19 @@ pub(super) fn describe_period(meaning: &str) -> Parameter {
 }
 
 #[cfg(test)]
+fn describe_zone() -> Parameter {
+    let meaning = "The zone in which months are cut. The default is the `time_zone` of the rules.";
+    Parameter::text("time_zone", meaning, "Europe/Berlin")
+}
+
+#[cfg(test)]
 fn describe_report(operation: Operation, unknown: &str) -> Operation {
     operation
-        .query(&[], [])
+        .query(&["time_zone"], [describe_zone()])
         .json::<Uptime>(
             200,
             "The uptime in the last 24 hours, 7, 30 and 365 days, each also divided into \
-             bars for a chart, and the newest outages of the last 365 days.",
+             bars for a chart, the uptime by month, and the newest outages of the last 365 days.",
         )
         .status(404, unknown)
         .reads_history()
@@ -119,6 +168,12 @@ fn describe_table<R: schemars::JsonSchema>(summary: &'static str) -> Operation {
     let parameters = [
         describe_period("The length of the period, which ends at the time of the request.")
             .default(DEFAULT_PERIOD.name()),
+        Parameter::text(
+            "month",
+            "A calendar month instead of `period`: `2026-03`, or `last`.",
+            "last",
+        ),
+        describe_zone(),
         Parameter::names("check", "checks", "shop"),
         Parameter::names("host", "hosts", "web-1"),
         Format::describe(),

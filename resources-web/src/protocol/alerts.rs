@@ -200,6 +200,9 @@ pub struct NewSilence {
     /// What the public status page says about the maintenance, at most 500 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
+    /// The name of the only status page that shows the notice; `default` is the main page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status_page: Option<Box<str>>,
 }
 
 /// `POST /api/v1/label-silences`: a [`NewSilence`] for each host with a label.
@@ -243,6 +246,9 @@ pub struct NewLabelSilence {
     /// What the public status page says about the maintenance, at most 500 characters.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
+    /// The name of the only status page that shows the notice; `default` is the main page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status_page: Option<Box<str>>,
 }
 
 /// `GET /api/v1/silences`.
@@ -292,6 +298,9 @@ pub struct Silence {
     /// What the public status page says about the maintenance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
+    /// The name of the only status page that shows the notice; `default` is the main page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status_page: Option<Box<str>>,
     /// When the running or next occurrence begins. Only for a silence that repeats or has not
     /// begun.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -304,7 +313,7 @@ pub struct Silence {
 impl Silence {
     /// `next` is the occurrence that is running at `now_ms`, or else the next one.
     pub(crate) fn new(message: SilenceMessage, next: Option<Range<u64>>, now_ms: u64) -> Self {
-        let SilenceMessage { silence, repeat, maintenance, notice, .. } = message;
+        let SilenceMessage { silence, repeat, maintenance, notice, status_page, .. } = message;
         let contract::Silence { id, host, resource, kind, from_ms, until_ms, by, reason, .. } =
             silence;
         let running = next.clone().filter(|next| next.contains(&now_ms));
@@ -323,6 +332,7 @@ impl Silence {
             repeat,
             maintenance,
             notice,
+            status_page,
             next_from_ms,
             next_until_ms,
         }

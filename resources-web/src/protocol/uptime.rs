@@ -5,7 +5,7 @@
 
 use resources_model::checks::{CauseCode, Verdict, Vote};
 use resources_model::contract::HostName;
-use resources_model::uptime::PeriodUptime;
+use resources_model::uptime::{MonthUptime, PeriodUptime};
 use serde::{Deserialize, Serialize};
 
 /// All checks.
@@ -168,6 +168,11 @@ pub struct Uptime {
     pub first_ms: Option<u64>,
     /// The uptime in the last 24 hours, 7 days, 30 days and 365 days, in this order.
     pub periods: Vec<PeriodUptime>,
+    /// The uptime in the running month and in up to 13 earlier ones, newest first. Months before
+    /// the first result are left out.
+    pub months: Vec<MonthUptime>,
+    /// The time zone in which the months are cut.
+    pub time_zone: Box<str>,
     /// The outages of the last 365 days, newest first.
     pub outages: Vec<Outage>,
     /// How many older outages of the last 365 days are left out of `outages`.

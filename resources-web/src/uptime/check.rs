@@ -12,7 +12,7 @@ use resources_history::spans::CheckSpan;
 use resources_model::checks::{Verdict, Vote, agree};
 use resources_model::contract::HostName;
 
-use super::timeline::{Downtime, Segment};
+use super::timeline::{Downtime, Segment, overlay};
 use crate::checks::{NO_CAUSE, is_failure};
 
 /// The longest time from the end of maintenance to a check's next result, if it runs at least once
@@ -154,38 +154,27 @@ pub(super) fn segments(
     locations: &[(&HostName, Vec<VoteInterval<'_>>)],
     needed: Option<NonZeroU16>,
 ) -> Vec<Segment> {
-    let mut changes = Vec::new();
-    for (at, (_, votes)) in locations.iter().enumerate() {
-        for interval in votes {
-            changes
-                .extend([(interval.time.start, at, Some(interval)), (interval.time.end, at, None)]);
-        }
-    }
-    // The sort is stable, so at equal times a vote ends before the next one begins.
-    changes.sort_by_key(|(time_ms, ..)| *time_ms);
-    let mut now: Vec<Option<&VoteInterval<'_>>> = vec![None; locations.len()];
+    let tracks = locations.iter().map(|(_, votes)| votes.iter().map(|it| (it.time.clone(), it)));
     let mut segments: Vec<Segment> = Vec::new();
-    for pair in changes.windows(2) {
-        let [(from_ms, at, interval), (until_ms, ..)] = *pair else { continue };
-        now[at] = interval;
+    overlay(tracks, |time, now| {
         let mut known = now.iter().flatten().filter(|interval| interval.vote != Vote::Unknown);
         let is_unconfirmed =
             known.next().is_some_and(|it| it.only_confirms) && known.next().is_none();
-        if from_ms == until_ms || is_unconfirmed {
-            continue;
+        if is_unconfirmed {
+            return;
         }
         let failure = match agree(now.iter().flatten().map(|interval| interval.vote), needed) {
             Verdict::Up => None,
-            Verdict::Down => Some(failure(locations.iter().map(|(host, _)| *host).zip(&now))),
-            _ => continue,
+            Verdict::Down => Some(failure(locations.iter().map(|(host, _)| *host).zip(now))),
+            _ => return,
         };
         match segments.last_mut() {
-            Some(last) if last.time.end == from_ms && last.failure == failure => {
-                last.time.end = until_ms;
+            Some(last) if last.time.end == time.start && last.failure == failure => {
+                last.time.end = time.end;
             }
-            _ => segments.push(Segment { time: from_ms..until_ms, failure }),
+            _ => segments.push(Segment { time, failure }),
         }
-    }
+    });
     segments
 }
 

@@ -18,6 +18,10 @@ pub(crate) enum Subject {
 }
 
 impl Subject {
+    pub(crate) const fn kind(&self) -> &'static str {
+        if matches!(self, Self::Check(_)) { "check" } else { "host" }
+    }
+
     pub(crate) fn name(&self) -> &str {
         match self {
             Self::Check(name) => name,

@@ -121,10 +121,15 @@ impl Stored {
     /// `None` for an unknown subject.
     fn read(&self, input: SubjectInput, period: Period) -> Option<(Times, Vec<Outage>)> {
         let time = period.start_ms(at(self.now_s))..at(self.now_s);
-        let sources =
-            Sources::new(time, MaintenanceWindows::default(), &Locations::default(), |_| true);
+        let sources = Sources::new(
+            time.clone(),
+            MaintenanceWindows::default(),
+            &Locations::default(),
+            |_| true,
+        );
         let mut found = None;
-        let read = |_, it: &Timeline| found = Some((it.total(period), it.outages(period)));
+        let read =
+            |_, it: &Timeline| found = Some((it.times(time.clone()), it.outages(time.clone())));
         sources.each_timeline(&self.connect(), vec![input], read).unwrap();
         found
     }
@@ -172,10 +177,13 @@ fn one_millisecond_down_in_a_year_is_not_100_percent() {
     let mut segments = vec![segment(0..now_s, None), segment(0..now_s, Some("refused"))];
     (segments[0].time.end, segments[1].time.start) = (at(now_s) - 1, at(now_s) - 1);
     let timeline = Timeline::new(segments, Vec::new(), at(now_s));
-    assert_eq!(Period::ALL.map(|period| timeline.total(period).percent), [Some(99.999); 4]);
+    assert_eq!(Period::ALL.map(|period| timeline.uptime(period).total.percent), [Some(99.999); 4]);
     let never_down = Timeline::new(vec![segment(0..1, None)], Vec::new(), at(1));
-    assert_eq!(never_down.total(Period::Day).percent, Some(100.0));
-    assert_eq!(Timeline::new(Vec::new(), Vec::new(), at(1)).total(Period::Day).percent, None);
+    assert_eq!(never_down.uptime(Period::Day).total.percent, Some(100.0));
+    assert_eq!(
+        Timeline::new(Vec::new(), Vec::new(), at(1)).uptime(Period::Day).total.percent,
+        None
+    );
 }
 
 #[test]
@@ -184,7 +192,7 @@ fn maintenance_and_unknown_time_count_as_neither_and_bars_add_up() {
     let planned = [(4_000, 4_500), (2_000, 3_500), (4_200, 5_000), (DAY_S - 10, DAY_S + 99)];
     let planned = planned.map(|(from_s, until_s)| at(from_s)..at(until_s));
     let timeline = Timeline::new(segments, planned.into(), at(DAY_S));
-    let (total, outages) = (timeline.total(Period::Day), timeline.outages(Period::Day));
+    let (total, outages) = (timeline.uptime(Period::Day).total, timeline.outages(0..u64::MAX));
     assert_eq!((total.maintenance_ms, total.percent), (2_510_000, Some(57.142)));
     assert_eq!(total.unknown_ms, (DAY_S - 6_010) * 1_000);
     let expected = "3500-4000 refused; 5000-6000 refused";
@@ -207,7 +215,7 @@ fn only_a_short_unknown_time_does_not_split_an_outage() {
         segment(400..500, Some("refused")),
     ];
     let timeline = Timeline::new(segments, Vec::new(), at(500));
-    let found = summary((timeline.total(Period::Day), timeline.outages(Period::Day)));
+    let found = summary((timeline.uptime(Period::Day).total, timeline.outages(0..u64::MAX)));
     assert_eq!(found, (1, 129, "0-50 refused; 51-60 status 503; 400- refused".into()));
 }
 

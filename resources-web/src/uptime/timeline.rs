@@ -5,6 +5,9 @@
 use std::ops::Range;
 
 use resources_model::contract::HostName;
+use resources_model::month::Month;
+use resources_model::uptime::{Availability, MonthUptime};
+use resources_model::zone::Zone;
 
 use crate::defaults::{MAX_REPORTED_OUTAGES, OUTAGE_BRIDGE_MS};
 use crate::protocol::{Outage, Period, PeriodUptime, Times};
@@ -18,15 +21,38 @@ pub(super) struct Segment {
 }
 
 /// Why a subject was down, and for a check at which locations.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Downtime {
     pub(super) cause: Box<str>,
     pub(super) locations: Vec<HostName>,
 }
 
+/// Lays `tracks` over each other, and calls `each` for every time in which none of them changes,
+/// with the value of each track. The intervals of a track must be in order, and must not overlap.
+pub(super) fn overlay<T: Copy>(
+    tracks: impl ExactSizeIterator<Item = impl IntoIterator<Item = (Range<u64>, T)>>,
+    mut each: impl FnMut(Range<u64>, &[Option<T>]),
+) {
+    let (mut changes, mut values) = (Vec::new(), vec![None; tracks.len()]);
+    for (at, track) in tracks.enumerate() {
+        for (time, value) in track {
+            changes.extend([(time.start, at, Some(value)), (time.end, at, None)]);
+        }
+    }
+    // The sort is stable, so at equal times an interval ends before the next one begins.
+    changes.sort_by_key(|(time_ms, ..)| *time_ms);
+    for pair in changes.windows(2) {
+        let [(from_ms, at, value), (until_ms, ..)] = *pair else { continue };
+        values[at] = value;
+        if from_ms < until_ms {
+            each(from_ms..until_ms, &values);
+        }
+    }
+}
+
 /// The past of one check or host until `now_ms`. The time outside its segments and its maintenance
 /// is unknown.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Timeline {
     /// In order, and outside maintenance.
     segments: Vec<Segment>,
@@ -85,11 +111,37 @@ impl Timeline {
         PeriodUptime { period, from_ms, step_ms, total: self.times(from_ms..self.now_ms), bars }
     }
 
-    pub(crate) fn total(&self, period: Period) -> Times {
-        self.times(period.start_ms(self.now_ms)..self.now_ms)
+    /// The uptime in each kept month since the first result, newest first.
+    pub(crate) fn months(&self, zone: &Zone) -> Vec<MonthUptime> {
+        let uptime = |month: Month| {
+            let Range { start: from_ms, end } = month.time(zone);
+            let until_ms = end.min(self.now_ms).max(from_ms);
+            let total = self.times(from_ms..until_ms);
+            (self.first_ms? < end).then(|| MonthUptime {
+                month: month.to_string(),
+                from_ms,
+                until_ms,
+                total,
+                outages: self.outages(from_ms..until_ms).len(),
+                is_running: self.now_ms < end,
+                is_incomplete: total.is_incomplete(),
+            })
+        };
+        Month::kept(self.now_ms, zone).map_while(uptime).collect()
     }
 
-    fn times(&self, time: Range<u64>) -> Times {
+    /// The times whose state is known, in order.
+    pub(super) fn states(&self) -> Vec<(Range<u64>, Availability)> {
+        let state =
+            |it: &Segment| it.failure.as_ref().map_or(Availability::Up, |_| Availability::Down);
+        let mut states: Vec<_> =
+            self.segments.iter().map(|it| (it.time.clone(), state(it))).collect();
+        states.extend(self.maintenance.iter().map(|it| (it.clone(), Availability::Maintenance)));
+        states.sort_by_key(|(time, _)| time.start);
+        states
+    }
+
+    pub(crate) fn times(&self, time: Range<u64>) -> Times {
         let overlap = |other: &Range<u64>| other.end.min(time.end) - other.start.max(time.start);
         let mut times = Times::default();
         let first = self.segments.partition_point(|segment| segment.time.end <= time.start);
@@ -129,18 +181,18 @@ impl Timeline {
             let until_ms = until_ms.filter(|_| at > 0 || !self.was_last_down());
             (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))
         };
-        let outages = self.outages(Period::Year).into_iter().enumerate();
+        let outages = self.outages(0..self.now_ms).into_iter().enumerate();
         outages.filter_map(incident).take(MAX_REPORTED_OUTAGES).collect()
     }
 
-    /// The outages in `period`, the newest first. An outage that began earlier is clipped to the
-    /// period.
-    pub(crate) fn outages(&self, period: Period) -> Vec<Outage> {
-        let start_ms = period.start_ms(self.now_ms);
+    /// The outages in `period`, the newest first. They are clipped to the period.
+    pub(crate) fn outages(&self, period: Range<u64>) -> Vec<Outage> {
+        let first = self.segments.partition_point(|segment| segment.time.end <= period.start);
+        let within = self.segments[first..].iter().take_while(|it| it.time.start < period.end);
         let mut outages: Vec<Outage> = Vec::new();
         // The end of the previous segment, if that was down.
         let mut down_until_ms = None;
-        for Segment { time, failure } in self.segments.iter().filter(|it| it.time.end > start_ms) {
+        for Segment { time, failure } in within {
             let before_ms =
                 std::mem::replace(&mut down_until_ms, failure.as_ref().map(|_| time.end));
             let Some(Downtime { cause, locations }) = failure else { continue };
@@ -149,14 +201,14 @@ impl Timeline {
                     || (time.start - end_ms <= OUTAGE_BRIDGE_MS
                         && self.times(end_ms..time.start).maintenance_ms == 0)
             });
-            let until_ms = (time.end < self.now_ms).then_some(time.end);
+            let until_ms = Some(time.end.min(period.end)).filter(|end_ms| *end_ms < self.now_ms);
             if let Some(last) = outages.last_mut().filter(|_| goes_on) {
                 last.until_ms = until_ms;
                 last.places.extend_from_slice(locations);
                 last.places.sort_unstable();
                 last.places.dedup();
             } else {
-                let (from_ms, cause) = (time.start.max(start_ms), cause.clone());
+                let (from_ms, cause) = (time.start.max(period.start), cause.clone());
                 outages.push(Outage { from_ms, until_ms, cause, places: locations.clone() });
             }
         }

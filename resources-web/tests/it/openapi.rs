@@ -29,7 +29,8 @@ fn example(path: &str, description: &Value) -> String {
         };
         if parameter["in"] == "path" {
             path = path.replace(&format!("{{{name}}}"), &example);
-        } else {
+        } else if name != "month" {
+            // A month excludes `period`, and has tests of its own.
             path += &format!("{separator}{name}={}", example.replace('"', "%22"));
             separator = '&';
         }

@@ -1,5 +1,6 @@
 //! Tests what the public status page shows, and when.
 
+mod months;
 mod privacy;
 
 use std::net::SocketAddr;

@@ -10,7 +10,7 @@ use crate::dashboard::Dashboard;
 
 const MINUTE_MS: u64 = 60_000;
 
-async fn publish(dashboard: &Dashboard, topic: &str, body: Value) {
+pub(crate) async fn publish(dashboard: &Dashboard, topic: &str, body: Value) {
     let topic = Topic::new(topic).unwrap();
     let message = Message::json(topic, &body, now_ms(), TraceParent::begin()).unwrap();
     dashboard.bus.publisher().publish_until_confirmed(&message).await.unwrap();

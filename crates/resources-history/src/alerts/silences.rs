@@ -9,11 +9,11 @@ use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, params};
 
 use super::{LATEST_MS, from_text, to_text};
 use crate::alerts::{MAX_AHEAD_MS, REMEMBERED_MS};
-use crate::defaults::{MAINTENANCE_RETENTION_MS, MAX_PAST_MAINTENANCE};
+use crate::defaults::{MAX_PAST_MAINTENANCE, UPTIME_KEPT_MS};
 use crate::recorder::current_name;
 
 pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
-                                  timestamp_ms, repeat, maintenance, notice";
+                                  timestamp_ms, repeat, maintenance, notice, status_page";
 
 /// [`SilenceMessage::end_ms`] in SQL. A repeating silence without an end, or with damaged JSON,
 /// counts as ending in the far future.
@@ -37,6 +37,8 @@ pub struct Maintenance {
     pub until_ms: u64,
     /// The public notice, which is the only text of the silence that may be shown in public.
     pub notice: Option<Box<str>>,
+    /// The only status page that shows the notice.
+    pub status_page: Option<Box<str>>,
     /// Whether it is an occurrence of a repeating silence.
     pub repeats: bool,
 }
@@ -55,7 +57,7 @@ pub fn maintenance(
     let mut rows = select.query([range.start.min(LATEST_MS), range.end.min(LATEST_MS)])?;
     let mut found = Vec::new();
     while let Some(row) = rows.next()? {
-        let host: HostName = from_text(row, 12)?;
+        let host: HostName = from_text(row, 13)?;
         if !is_host_wanted(host.as_str()) {
             continue;
         }
@@ -67,6 +69,7 @@ pub fn maintenance(
             from_ms: one.start,
             until_ms: one.end,
             notice: message.notice.clone(),
+            status_page: message.status_page.clone(),
             repeats: message.repeat.is_some(),
         }));
     }
@@ -85,8 +88,8 @@ pub fn maintenance(
 }
 
 impl Maintenance {
-    fn subject(&self) -> (&HostName, Option<&str>, Option<&str>) {
-        (&self.host, self.resource.as_deref(), self.notice.as_deref())
+    fn subject(&self) -> (&HostName, [Option<&str>; 3]) {
+        (&self.host, [&self.resource, &self.notice, &self.status_page].map(Option::as_deref))
     }
 }
 
@@ -127,11 +130,11 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
     transaction
         .prepare_cached(&format!(
             "INSERT INTO silence ({COLUMNS}, maintained_host)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)
              ON CONFLICT (id) DO UPDATE SET
                  from_ms = ?5, until_ms = ?6, timestamp_ms = ?9,
-                 repeat = ?10, maintenance = ?11, notice = ?12,
-                 maintained_host = CASE WHEN maintenance THEN maintained_host ELSE ?13 END"
+                 repeat = ?10, maintenance = ?11, notice = ?12, status_page = ?13,
+                 maintained_host = CASE WHEN maintenance THEN maintained_host ELSE ?14 END"
         ))?
         .execute(params![
             message.id,
@@ -146,6 +149,7 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
             message.repeat.as_ref().map(Json),
             message.maintenance,
             message.notice,
+            message.status_page,
             maintained_host,
         ])?;
     Ok(())
@@ -158,7 +162,7 @@ pub(super) fn delete_old(transaction: &Transaction<'_>, now_ms: u64) -> rusqlite
             "DELETE FROM silence
              WHERE {END_MS} < CASE WHEN maintained_host IS NULL THEN ?1 ELSE ?2 END"
         ),
-        [over_ms, now_ms.saturating_sub(MAINTENANCE_RETENTION_MS)],
+        [over_ms, now_ms.saturating_sub(UPTIME_KEPT_MS)],
     )?;
     transaction.execute(
         &format!(
@@ -186,6 +190,7 @@ pub(super) fn silence(row: &Row<'_>) -> rusqlite::Result<SilenceMessage> {
     message.repeat = row.get::<_, Option<_>>(9)?.map(|Json(repeat)| repeat);
     message.maintenance = row.get(10)?;
     message.notice = row.get(11)?;
+    message.status_page = row.get(12)?;
     Ok(message)
 }
 

@@ -65,7 +65,7 @@ fn spans_outlast_the_tiers_and_are_deleted_after_370_days() {
     assert_eq!(counted(&dir.connect(), "a"), [0; 4]);
     assert_eq!(spans(&dir), [(now, now)]);
     assert_eq!(check_names(&dir.connect()).unwrap(), ["shop".into()]);
-    recorder.sweep_all(now + 371 * DAY_MS);
+    recorder.sweep_all(now + 435 * DAY_MS);
     assert_eq!(number(&dir.connect(), "SELECT count(*) FROM check_span"), 0);
     assert_eq!(host_id(&dir.connect(), "a").unwrap(), None);
 }

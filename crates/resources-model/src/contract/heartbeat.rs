@@ -30,6 +30,10 @@ pub struct Heartbeat {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending: Vec<PendingAlert>,
+    /// The start and end of each period for whose uptime a summary is waiting.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub uptime_requests: Vec<[u64; 2]>,
 }
 
 /// An alert that will be raised if a resource stays beyond its threshold.
@@ -59,6 +63,7 @@ impl Heartbeat {
             check_rules: Vec::new(),
             deliveries: Vec::new(),
             pending: Vec::new(),
+            uptime_requests: Vec::new(),
         }
     }
 

@@ -31,6 +31,10 @@ pub struct SilenceMessage {
     /// The text that a public status page shows about the maintenance.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notice: Option<Box<str>>,
+    /// The name of the only status page that shows the notice.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub status_page: Option<Box<str>>,
     /// When a host is renamed, the web server copies its silences to the new name. In such a copy
     /// this is the former name, which the observer's alerts still have until the observer has
     /// received the rename.
@@ -110,6 +114,7 @@ impl SilenceMessage {
             repeat: Value,
             maintenance: Value,
             notice: Value,
+            status_page: Value,
             former_host: Value,
         }
         #[derive(Deserialize)]
@@ -118,12 +123,13 @@ impl SilenceMessage {
         }
         let mut message = Self::from(Silence::decode(key, body)?);
         // Other publishers may use these names for their own fields, with other types.
-        let OtherFields { repeat, maintenance, notice, former_host } =
+        let OtherFields { repeat, maintenance, notice, status_page, former_host } =
             parse_object(body).unwrap_or_default();
         if repeat.is_object() {
             message.repeat = Some(parse_object::<Repeating>(body)?.repeat);
         }
         message.maintenance = maintenance == true;
+        message.status_page = status_page.as_str().map(Into::into);
         message.notice = notice.as_str().filter(|_| message.maintenance).map(Into::into);
         message.former_host = former_host.as_str().and_then(|name| name.parse().ok());
         message.validate::<Z>()?;
@@ -136,6 +142,9 @@ impl SilenceMessage {
     /// Names the first field that is out of its range, and what is allowed.
     pub fn validate<Z: TimeZone>(&self) -> Result<(), Rejection> {
         self.silence.validate()?;
+        if let Some(page) = &self.status_page {
+            written(page, 64, "at most 64 characters", "status_page")?;
+        }
         if let Some(notice) = &self.notice {
             written(notice, Self::MAX_NOTICE_CHARACTERS, "at most 500 characters", "notice")?;
         }
@@ -216,6 +225,7 @@ impl SilenceMessage {
             // other fields from the original.
             self.repeat = self.repeat.take().or_else(|| other.repeat.clone());
             self.notice = self.notice.take().or_else(|| other.notice.clone());
+            self.status_page = self.status_page.take().or_else(|| other.status_page.clone());
             self.maintenance |= other.maintenance;
         }
         if other.until_ms != self.until_ms {
@@ -230,7 +240,14 @@ impl SilenceMessage {
 
 impl From<Silence> for SilenceMessage {
     fn from(silence: Silence) -> Self {
-        Self { silence, repeat: None, maintenance: false, notice: None, former_host: None }
+        Self {
+            silence,
+            repeat: None,
+            maintenance: false,
+            notice: None,
+            status_page: None,
+            former_host: None,
+        }
     }
 }
 

@@ -16,8 +16,9 @@ use crate::settings_file;
 /// The maximum number of keys in the path of an edit.
 const MAX_DEPTH: usize = 16;
 
-/// The maximum size of the file after an edit.
+/// The maximum size of the file after an edit. That of the status pages also holds their logos.
 const MAX_BYTES: usize = 1 << 20;
+const MAX_STATUS_BYTES: usize = 4 << 20;
 
 /// The maximum number of entries after an edit, such as hosts, groups and checks, and of values at
 /// any depth. A service needs a thousand times the memory of an entry's shortest text, so the size
@@ -37,9 +38,9 @@ pub(super) fn read(file: &Path) -> Result<Value, String> {
 /// The content of the dashboard's file for `part`, with the table `dashboard`.
 pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, EditError> {
     let (name, service, table) = (part.name(), part.service(), text_of(dashboard)?);
-    if table.len() > MAX_BYTES {
-        let reason =
-            format!("the dashboard's {name} are limited to {MAX_BYTES} bytes; remove some");
+    let max = if part == Part::Status { MAX_STATUS_BYTES } else { MAX_BYTES };
+    if table.len() > max {
+        let reason = format!("the dashboard's {name} are limited to {max} bytes; remove some");
         return Err(EditError::of(EditErrorKind::Invalid, reason));
     }
     Ok(format!(

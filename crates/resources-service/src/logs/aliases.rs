@@ -44,7 +44,8 @@ const ALIASES: &[(&str, &str)] = &[
         "resources_observer::notifications::notifier::hub_alerts",
     ),
     ("resources_observer::sign_of_life", "resources_observer::heartbeat"),
-    ("resources_status::file::page", "resources_status::file::format"),
+    ("resources_status::file::format", "resources_status::settings_format"),
+    ("resources_status::file::page", "resources_status::settings_format"),
     ("resources_tracker::spool::folder", "resources_tracker::spool::directory"),
     ("resources_web::alerts_feed::removals", "resources_web::alerts_feed::publisher"),
     ("resources_web::alerts_feed::signs", "resources_web::alerts_feed::heartbeats"),
@@ -53,7 +54,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("resources_web::api::people", "resources_web::api::users"),
     ("resources_web::history::room", "resources_history::eviction"),
     ("resources_web::history::rows", "resources_history::legacy"),
-    ("resources_web::status_page::file::page", "resources_status::file::format"),
+    ("resources_web::status_page::file::page", "resources_status::settings_format"),
     ("resources_web::users::marks", "resources_accounts::login_marker"),
     ("resources_web::seldom_log", "resources_web::throttled_log"),
 ];

@@ -1,4 +1,3 @@
-use std::io::Read as _;
 use std::time::Duration;
 
 use resources_model::checks::Verdict;
@@ -6,7 +5,7 @@ use resources_model::checks::Verdict;
 use super::*;
 use crate::model::tests::{NOW, file, observed};
 
-fn all_up() -> Rendered {
+fn all_up() -> Arc<Rendered> {
     Rendered::new(
         &mut Published::default(),
         &file(""),
@@ -14,12 +13,17 @@ fn all_up() -> Rendered {
         ResultFlow::Arriving,
         NOW,
     )
+    .into()
 }
 
-fn request(rendered: &Rendered, document: &Document, headers: &[(&'static str, &str)]) -> Response {
+async fn request(
+    rendered: &Arc<Rendered>,
+    document: &Document,
+    headers: &[(&'static str, &str)],
+) -> Response {
     let headers =
         headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
-    rendered.respond(document, &headers.collect()).unwrap()
+    Arc::clone(rendered).respond(document, &headers.collect()).await.unwrap()
 }
 
 async fn body(response: Response) -> Bytes {
@@ -39,7 +43,7 @@ async fn an_old_rendering_shows_nothing_as_up() {
             (Document::StateBadge("shop".into()), ">up<", "no news"),
             (Document::UptimeBadge("shop".into(), Period::Day), "99.99%", "no news"),
         ] {
-            let body = body(request(&rendered, &document, &[])).await;
+            let body = body(request(&rendered, &document, &[]).await).await;
             let text = String::from_utf8_lossy(&body);
             assert_eq!(
                 (text.contains(fresh), text.contains(outdated)),
@@ -53,22 +57,24 @@ async fn an_old_rendering_shows_nothing_as_up() {
 #[tokio::test(start_paused = true)]
 async fn a_known_tag_gets_no_body_until_the_content_changes() {
     let rendered = all_up();
-    let tag = request(&rendered, &Document::Json, &[]).headers()[ETAG].to_str().unwrap().to_owned();
-    let again = || request(&rendered, &Document::Json, &[("if-none-match", &tag)]);
-    assert_eq!(again().status(), 304);
-    assert!(body(again()).await.is_empty());
+    let tag =
+        request(&rendered, &Document::Json, &[]).await.headers()[ETAG].to_str().unwrap().to_owned();
+    let again = async || request(&rendered, &Document::Json, &[("if-none-match", &tag)]).await;
+    assert_eq!(again().await.status(), 304);
+    assert!(body(again().await).await.is_empty());
     tokio::time::advance(STATUS_OUTDATED_AFTER + Duration::from_secs(1)).await;
-    assert_eq!(again().status(), 200);
+    assert_eq!(again().await.status(), 200);
 }
 
 #[tokio::test]
 async fn requests_share_the_compressed_bytes() {
     let (rendered, page) = (all_up(), Document::Page(Period::Day));
-    let get =
-        async |codings| body(request(&rendered, &page, &[("accept-encoding", codings)])).await;
+    let get = async |codings| {
+        body(request(&rendered, &page, &[("accept-encoding", codings)]).await).await
+    };
     let (plain, gzip) = (get("gzip;q=0, br").await, get("br, GZip; q=0.5").await);
     assert_eq!(gzip.as_ptr(), get("gzip").await.as_ptr());
     let mut unpacked = Vec::new();
-    flate2::read::GzDecoder::new(&*gzip).read_to_end(&mut unpacked).unwrap();
+    GzDecoder::new(&*gzip).read_to_end(&mut unpacked).unwrap();
     assert_eq!(unpacked, plain);
 }

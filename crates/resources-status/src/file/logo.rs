@@ -9,10 +9,12 @@ use toml::{Table, Value};
 
 use crate::defaults::MAX_LOGO_BYTES;
 
-/// Returns the logo file that the settings in `text` name, relative to the settings file.
-pub fn logo_file(text: &str) -> Option<PathBuf> {
-    resources_service::nesting::check(text).ok()?;
-    file_of(text.parse::<Table>().ok()?.get("logo")?).map(PathBuf::from)
+/// Returns the logo files that the settings in `text` name, relative to the settings file.
+pub fn logo_files(text: &str) -> Vec<PathBuf> {
+    let file = resources_service::nesting::check(text).ok().and_then(|()| text.parse().ok());
+    let file = Value::Table(file.unwrap_or_default());
+    let pages = file.get("page").and_then(Value::as_table).into_iter().flat_map(Table::values);
+    pages.chain([&file]).filter_map(|page| file_of(page.get("logo")?).map(PathBuf::from)).collect()
 }
 
 fn file_of(logo: &Value) -> Option<&str> {

@@ -2,22 +2,20 @@ use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use resources_service::reload::Source;
 
-use super::format::StatusFormat;
 use super::*;
+use crate::Pages;
+use crate::model::tests::first_page as read;
+use crate::settings_format::StatusFormat;
 
 const SHOP: &str = "[[show]]\ncheck = \"shop\"\nname = \"Shop\"\n";
 
 /// 2026-01-31 17:00 UTC.
 const EVENING_MS: u64 = 1_769_878_800_000;
 
-fn read(text: &str) -> StatusFile {
-    StatusFile::parse("s.toml", text).unwrap().unwrap()
-}
-
 #[test]
 fn the_example_is_valid() {
     let file = read(include_str!("../../../../resources-web/status.example.toml"));
-    let shown: Vec<_> = file.shown().cloned().collect();
+    let shown: Vec<_> = file.shown().flat_map(|it| it.0).cloned().collect();
     assert_eq!(
         shown,
         [EntrySource::Check("shop".into()), EntrySource::Host(HostName::new("mail-1").unwrap())]
@@ -29,7 +27,7 @@ fn the_example_is_valid() {
 #[test]
 fn a_file_without_entries_is_off() {
     for text in ["", "# nothing", "title = \"Acme\"", "show = []"] {
-        assert_eq!(StatusFile::parse("s.toml", text), Ok(None), "{text}");
+        assert!(Pages::parse("s.toml", text).unwrap().all().is_empty(), "{text}");
     }
 }
 
@@ -46,8 +44,8 @@ fn line_endings_quotes_and_spaces_do_not_change_the_settings() {
         plain.replace("\"shop\"", "\"shop \""),
     ] {
         std::fs::write(&path, &saved).unwrap();
-        let file = Source::new(&path).read(&StatusFormat).unwrap().unwrap();
-        assert_eq!(*file, read(&plain), "{saved:?}");
+        let file = Source::new(&path).read(&StatusFormat).unwrap();
+        assert_eq!(file.all()[0], read(&plain), "{saved:?}");
     }
 }
 
@@ -99,6 +97,24 @@ fn an_error_has_its_line_and_a_remedy() {
         ("frame_sites = ['https://a;script-src']".to_owned(), 1, "full address"),
         ("frame_sites = true".to_owned(), 1, "a list"),
         ("[[withdrawn]]\nincident = 'note-1'".to_owned(), 2, "status.json"),
+        ("[page.Acme]".to_owned(), 1, "lower-case"),
+        ("[page.default]".to_owned(), 1, "main page"),
+        ("[page.a.page.b]".to_owned(), 1, "cannot have pages"),
+        ((100..201).map(|it| format!("[page.{it}]\n")).collect(), 101, "at most 100"),
+        ("domains = 'https://a.example'".to_owned(), 1, "only the name"),
+        ("domains = 'a.example'\npage.b.domains = 'A.example.'".to_owned(), 2, "only one page"),
+        ("secret = 'hunter2'".to_owned(), 1, "openssl"),
+        (
+            format!("secret = '{0}'\n{SHOP}[page.b]\nsecret = '{0}'", "hunter2".repeat(3)),
+            5,
+            "same link",
+        ),
+        ("language = 'it'".to_owned(), 1, "en, de, fr, es"),
+        ("phrases.upp = 'a'".to_owned(), 1, "no phrase"),
+        ("phrases.is_down = '{name} fails'".to_owned(), 1, "{names} is down"),
+        ("target = 0.999".to_owned(), 1, "such as 99.9"),
+        ("[[show]]\nchecks = ['a', 'a']".to_owned(), 2, "only once"),
+        ("[[show]]\nchecks = ['a', 'b']\nneeded = 3".to_owned(), 3, "from 1 to 2"),
         (note(""), 4, "`at`"),
         (note("at = 2026-01-31"), 6, "date and time"),
         (note("at = 18:00:00"), 6, "date and time"),
@@ -110,7 +126,7 @@ fn an_error_has_its_line_and_a_remedy() {
             "\"Mail\", which is not shown",
         ),
     ] {
-        let error = StatusFile::parse("s.toml", &text).expect_err(&text).to_string();
+        let error = Pages::parse("s.toml", &text).expect_err(&text).to_string();
         assert!(error.starts_with(&format!("s.toml, line {line}: ")), "{text}: {error}");
         assert!(error.contains(wanted) && !error.contains("hunter2"), "{text}: {error}");
     }
@@ -121,6 +137,7 @@ fn any_value() -> impl Strategy<Value = String> {
         "'\\PC{0,12}'",
         "'https://[a-c;,*:\\[\\]. /%-]{1,8}'",
         "(0000|1969|2026|9999)-(01|03|12)-(01|29|31)[T ](00|02|23):59(:60|:00\\.5)?(Z|[+-]23:59)?",
+        "'([{}a]|\\{month\\}){1,4}'",
         "'incident-[0-9+-]{0,22}'",
         "\\PC{0,8}",
     ]
@@ -131,7 +148,7 @@ proptest! {
 
     #[test]
     fn any_value_is_rendered_or_rejected_with_a_line(
-        key in prop::sample::select(&["title", "url", "frame_sites", "time_zone", "name", "at", "until", "incident"][..]),
+        key in prop::sample::select(&["title", "url", "frame_sites", "time_zone", "name", "at", "until", "incident", "domains", "secret", "target", "phrases.report_for"][..]),
         value in any_value(),
     ) {
         let text = match key {
@@ -142,8 +159,8 @@ proptest! {
             _ => format!("{key} = {value}\n{SHOP}"),
         };
         crate::render_any(&text);
-        match StatusFile::parse("s.toml", &text) {
-            Ok(file) => prop_assert!(!file.unwrap().frame_sites.concat().contains([';', ',', '*', ' '])),
+        match Pages::parse("s.toml", &text) {
+            Ok(file) => prop_assert!(!file.all()[0].frame_sites.concat().contains([';', ',', '*', ' '])),
             Err(error) => prop_assert!(error.to_string().starts_with("s.toml, line ")),
         }
     }

@@ -1,5 +1,7 @@
 //! Parses and validates individual values of the status page's settings.
 
+use std::collections::BTreeMap;
+
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use resources_model::text::{plain_line, without_direction_marks};
@@ -8,9 +10,13 @@ use resources_service::origin::OriginRule;
 use resources_service::settings_file::SpannedError;
 use toml::value::Datetime;
 use toml::{Spanned, Value};
-use url::Url;
+use url::{Host, Url};
 
 use super::{MAX_NAME, MAX_TEXT, Text};
+use crate::language::Language;
+
+/// The maximum number of characters in a phrase, which a page may repeat for every bar.
+const MAX_PHRASE: usize = 200;
 
 /// Returns the slug of `name`: its letters and digits in lower case, with hyphens between the
 /// words.
@@ -134,4 +140,52 @@ pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, 
         );
         SpannedError::of(raw, reason)
     })
+}
+
+pub(super) fn needed(raw: &Spanned<i64>, checks: usize) -> Result<usize, SpannedError> {
+    usize::try_from(*raw.get_ref()).ok().filter(|it| (1..=checks).contains(it)).ok_or_else(|| {
+        SpannedError::of(raw, format!("`needed` must be from 1 to {checks}, the number of checks"))
+    })
+}
+
+/// The form in which a browser sends this domain.
+pub(crate) fn domain_name(text: &str) -> Option<String> {
+    let name = Host::parse(text.trim().trim_end_matches('.')).ok()?.to_string();
+    name.chars().all(|it| it.is_ascii_alphanumeric() || "-._".contains(it)).then_some(name)
+}
+
+pub(super) fn domain(raw: &Text) -> Result<String, SpannedError> {
+    let reason = "this is not a domain; write only the name, such as status.example.com";
+    domain_name(raw.get_ref()).ok_or_else(|| SpannedError::of(raw, reason))
+}
+
+pub(super) fn secret<'a>(raw: &'a Spanned<Value>, page: &str) -> Result<&'a str, SpannedError> {
+    let is_allowed = |it: char| it.is_ascii_alphanumeric() || "-_".contains(it);
+    let is_good =
+        |it: &&str| (20..=128).contains(&it.len()) && it.chars().all(is_allowed) && *it != page;
+    let reason = "`secret` must be 20 to 128 random letters, digits, - and _; create one with \
+                  `openssl rand -hex 16`";
+    raw.get_ref().as_str().filter(is_good).ok_or_else(|| SpannedError::of(raw, reason))
+}
+
+/// Parses a percentage such as `99.9` or `"99,9 %"`. Like uptime, it has at most three decimals.
+pub(super) fn target(raw: &Spanned<Value>) -> Result<f64, SpannedError> {
+    let text = raw.get_ref().as_str().map_or_else(|| raw.get_ref().to_string(), str::to_owned);
+    let number = text.trim().trim_end_matches('%').trim().replace(',', ".").parse().ok();
+    let is_good = |it: &f64| *it > 1.0 && *it <= 100.0 && format!("{it:.3}").parse() == Ok(*it);
+    let reason = "`target` must be a percentage with at most three decimals, such as 99.9";
+    number.filter(is_good).ok_or_else(|| SpannedError::of(raw, reason))
+}
+
+pub(super) fn language(
+    code: Option<&Text>,
+    phrases: &BTreeMap<String, Text>,
+) -> Result<Language, SpannedError> {
+    let named = |raw: &Text| Language::named(raw.get_ref()).map_err(|it| SpannedError::of(raw, it));
+    let mut language = code.map(named).transpose()?.unwrap_or_default();
+    for (key, raw) in phrases {
+        let text = bounded(key, raw, &plain_line(raw.get_ref()), MAX_PHRASE)?;
+        language.replace(key, text).map_err(|reason| SpannedError::of(raw, reason))?;
+    }
+    Ok(language)
 }

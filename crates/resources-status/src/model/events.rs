@@ -32,14 +32,14 @@ pub(crate) struct StatusMaintenance {
     pub(crate) about: Vec<String>,
 }
 
-/// Returns the incidents with their notes, and the announcements, which are the notes outside any
-/// incident. A withdrawn incident is left off the status page, along with its notes.
+/// Returns the recent incidents with their notes, the older ones, and the announcements, which are
+/// the notes outside any incident. A withdrawn incident is left out, along with its notes.
 pub(super) fn incidents<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     file: &StatusFile,
     published: &mut Published,
     now_ms: u64,
-) -> (Vec<StatusIncident>, Vec<StatusNote>) {
+) -> (Vec<StatusIncident>, Vec<StatusIncident>, Vec<StatusNote>) {
     let is_withdrawn = |id: &str| file.withdrawn.iter().any(|withdrawn| withdrawn == id);
     published.update_withdrawals(is_withdrawn, now_ms);
     let mut incidents = join_outages(entries, published, now_ms);
@@ -52,25 +52,27 @@ pub(super) fn incidents<'a>(
         }
     }
     let withdrawn: Vec<_> = incidents.extract_if(.., |one| is_withdrawn(&one.id)).collect();
-    keep_recent(&mut incidents, now_ms, |incident| incident.until_ms);
+    let older = keep_recent(&mut incidents, now_ms, |incident| incident.until_ms);
     published.remember(&withdrawn, now_ms);
     published.remember(&incidents, now_ms);
     keep_recent(&mut announcements, now_ms, |note| {
         (!note.is_current(now_ms)).then(|| note.until_ms.unwrap_or(note.at_ms))
     });
-    (incidents, announcements)
+    (incidents, older, announcements)
 }
 
 /// Keeps all ongoing events, and the first `MAX_STATUS_EVENTS` of those that ended recently.
-fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u64>) {
+/// Returns the others.
+fn keep_recent<T>(events: &mut Vec<T>, now_ms: u64, end: impl Fn(&T) -> Option<u64>) -> Vec<T> {
     let mut ended = 0;
-    events.retain(|event| {
-        end(event).is_none_or(|end_ms| {
+    let others = events.extract_if(.., |event| {
+        !end(event).is_none_or(|end_ms| {
             let is_recent = end_ms + STATUS_PAST_MS > now_ms;
             ended += usize::from(is_recent);
             is_recent && ended <= MAX_STATUS_EVENTS
         })
     });
+    others.collect()
 }
 
 /// Groups the outages of all entries into incidents, and returns the newest first.
@@ -121,6 +123,7 @@ fn newest_first(notes: &[Note]) -> Vec<StatusNote> {
         id: ids.next("note", note.at_ms),
         at_ms: note.at_ms,
         until_ms: note.until_ms,
+        is_pinned: note.is_pinned,
         text: note.text.clone(),
         about: note.about.clone(),
     };

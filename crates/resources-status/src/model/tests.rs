@@ -1,4 +1,6 @@
-use super::StatusState::{Down, Maintenance, Unknown, Up};
+use std::sync::Arc;
+
+use super::StatusState::{Degraded, Down, Maintenance, Unknown, Up};
 use super::*;
 
 pub(crate) const MINUTE: u64 = 60_000;
@@ -8,9 +10,13 @@ const DAY: u64 = 24 * 60 * MINUTE;
 pub(crate) const NOW: u64 = 1_769_882_400_000;
 
 /// Settings with the entries Shop and Mail, followed by `notes`.
-pub(crate) fn file(notes: &str) -> StatusFile {
+pub(crate) fn file(notes: &str) -> Arc<StatusFile> {
     let entries = "[[show]]\ncheck = 'a'\nname = 'Shop'\n[[show]]\nhost = 'b'\nname = 'Mail'\n";
-    StatusFile::parse("s.toml", &format!("{entries}{notes}")).unwrap().unwrap()
+    first_page(&format!("{entries}{notes}"))
+}
+
+pub(crate) fn first_page(settings: &str) -> Arc<StatusFile> {
+    Arc::clone(&crate::Pages::parse("s.toml", settings).unwrap().all()[0])
 }
 
 /// An entry with one day of 99.999 % uptime, in one bar.
@@ -135,4 +141,27 @@ fn maintenance_is_shown_once_for_all_entries_and_repeats() {
     let page = page("", &[daily.clone(), daily]);
     let found: Vec<_> = page.maintenance.iter().map(|one| (one.from_ms, one.about.len())).collect();
     assert_eq!((found, page.state), (vec![(NOW + DAY, 2)], Up));
+}
+
+#[test]
+fn an_entry_of_several_checks_is_degraded_while_enough_are_up() {
+    let held = Observed { is_within_hold: true, ..observed(Verdict::Down) };
+    for (other, expected) in [
+        (observed(Verdict::Up), [Up, Up]),
+        (observed(Verdict::Down), [Degraded, Down]),
+        (Observed::UNKNOWN, [Degraded, Unknown]),
+        (held, [Degraded, Unknown]),
+        (maintained(Verdict::Down, &[NOW]), [Degraded, Maintenance]),
+    ] {
+        let needing = |it| Observed::combine(vec![observed(Verdict::Up), other.clone()], it, NOW);
+        let entries = page("", &[1, 2].map(needing)).entries;
+        assert_eq!([entries[0].state, entries[1].state], expected);
+        assert_eq!(serde_json::json!(entries[0])["state"], "up");
+    }
+}
+
+#[test]
+fn a_pinned_note_stays_on_top_and_joins_no_incident() {
+    let note = "[[note]]\nat = 2025-01-01 00:00\npinned = true\ntext = 'a'";
+    assert!(page(note, &[down(&[(900_000, None)]), down(&[])]).announcements[0].is_current(NOW));
 }

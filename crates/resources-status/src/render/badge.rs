@@ -6,8 +6,6 @@ use resources_model::uptime::Period;
 use super::{Escaped, describe};
 use crate::model::{StatusEntry, StatusPage, StatusState};
 
-const NO_RESULTS: &str = "no news";
-
 /// The space on each side of a text, in pixels.
 const PADDING: usize = 7;
 
@@ -15,32 +13,36 @@ const PADDING: usize = 7;
 pub(crate) fn overall(page: &StatusPage) -> String {
     let is_partial = page.monitored().any(|entry| entry.state != page.state);
     match page.state {
-        StatusState::Down if is_partial => draw(&page.title, "partly down", page.state),
-        StatusState::Unknown if is_partial => draw(&page.title, "partly unknown", page.state),
+        StatusState::Down if is_partial => {
+            draw(&page.title, page.language.phrase("partly_down"), page.state)
+        }
+        StatusState::Unknown if is_partial => {
+            draw(&page.title, page.language.phrase("partly_unknown"), page.state)
+        }
         state => draw_state(page, &page.title, state),
     }
 }
 
 pub(crate) fn state(page: &StatusPage, entry: &StatusEntry) -> String {
     if entry.is_paused {
-        return draw(&entry.name, "paused", entry.state);
+        return draw(&entry.name, &page.language.phrase("paused").to_lowercase(), entry.state);
     }
     draw_state(page, &entry.name, entry.state)
 }
 
 fn draw_state(page: &StatusPage, label: &str, state: StatusState) -> String {
-    let text = if page.has_results { describe::state(state) } else { NO_RESULTS };
-    draw(label, &text.to_lowercase(), state)
+    let key = if page.has_results { describe::state(state) } else { "no_news" };
+    draw(label, &page.language.phrase(key).to_lowercase(), state)
 }
 
 /// Renders the status page's uptime badge. Its colour shows the current state, not the percentage.
 pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> String {
-    let label = format!("{}, {}", entry.name, describe::length(period.length_ms()));
-    match entry.uptime_in(period).and_then(|uptime| describe::percent(&uptime.total)) {
-        _ if !page.has_results => draw(&label, NO_RESULTS, StatusState::Unknown),
-        None => draw(&label, "unknown", StatusState::Unknown),
+    let label = format!("{}, {}", entry.name, page.length(period.length_ms()));
+    match entry.uptime_in(period).and_then(|uptime| uptime.total.rounded_percent()) {
+        _ if !page.has_results => draw_state(page, &label, StatusState::Unknown),
+        None => draw_state(page, &label, StatusState::Unknown),
         // The colour shows the current state, so that a good month does not hide an outage.
-        Some(percent) => draw(&label, &percent, entry.state),
+        percent => draw(&label, &page.percent(percent), entry.state),
     }
 }
 
@@ -48,7 +50,7 @@ pub(crate) fn uptime(page: &StatusPage, entry: &StatusEntry, period: Period) -> 
 fn draw(label: &str, text: &str, state: StatusState) -> String {
     let colour = match state {
         StatusState::Up => "#1a7340",
-        StatusState::Maintenance => "#8a5a00",
+        StatusState::Degraded | StatusState::Maintenance => "#8a5a00",
         StatusState::Unknown => "#667178",
         StatusState::Down => "#b3261e",
     };

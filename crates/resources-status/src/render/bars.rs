@@ -1,26 +1,26 @@
 //! Renders the uptime bars of an entry as inline SVG.
 
 use resources_model::uptime::Times;
-use resources_model::zone::Zone;
 
-use super::describe;
-use crate::model::StatusUptime;
+use super::Escaped;
+use crate::model::{StatusPage, StatusUptime};
 
 const HEIGHT: u64 = 32;
 
 /// The distance from one bar to the next, including a gap of 2.
 const PITCH: usize = 10;
 
-pub(super) fn drawing(uptime: &StatusUptime, zone: &Zone) -> String {
+pub(super) fn drawing(page: &StatusPage, uptime: &StatusUptime) -> String {
+    let (length, times) = (page.length_in_sentence(uptime.length_ms), page.parts(&uptime.total));
     let mut svg = format!(
-        r#"<svg class="bars" role="img" aria-label="The last {}: {}" viewBox="1 0 {} {HEIGHT}" preserveAspectRatio="none">"#,
-        describe::length(uptime.length_ms),
-        describe::parts(&uptime.total),
+        r#"<svg class="bars" role="img" aria-label="{}" viewBox="1 0 {} {HEIGHT}" preserveAspectRatio="none">"#,
+        Escaped(&page.language.fill("bars", &[("length", &length), ("times", &times)])),
         (uptime.bars.len() * PITCH).saturating_sub(2),
     );
     for (index, (from_ms, times)) in uptime.bars.iter().enumerate() {
-        let from = describe::formatted(*from_ms, zone, "%-d %b, %H:%M");
-        svg += &format!("<g><title>From {from}: {}</title>", describe::parts(times));
+        let from = page.formatted(*from_ms, "day_of_month", "%H:%M");
+        let title = page.language.fill("bar", &[("time", &from), ("times", &page.parts(times))]);
+        svg += &format!("<g><title>{}</title>", Escaped(&title));
         let (x, mut y) = (index * PITCH + 1, 0);
         for (class, height) in heights(times).into_iter().filter(|(_, height)| *height > 0) {
             svg += &format!(r#"<path class="{class}" d="M{x} {y}h{}v{height}H{x}"/>"#, PITCH - 2);

@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use super::{Escaped, describe};
-use crate::file::slug;
 use crate::model::{StatusIncident, StatusMaintenance, StatusNote, StatusPage};
 use crate::published::{Draft, Published};
 
@@ -20,7 +19,7 @@ struct Item<'a> {
 pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let mut items: Vec<Item<'_>> = page.incidents.iter().map(|one| incident(page, one)).collect();
     items.extend(page.maintenance.iter().map(|one| maintenance(page, one)));
-    items.extend(page.announcements.iter().map(announcement));
+    items.extend(page.announcements.iter().map(|one| announcement(page, one)));
     let drafts = items.iter().map(|Item { id, title, times_ms, paragraphs }| Draft {
         id,
         text: title.clone() + &paragraphs.concat(),
@@ -32,11 +31,9 @@ pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
     let mut items: Vec<_> = items.into_iter().zip(dates).collect();
     items.sort_by_key(|(_, dates)| Reverse(dates.updated_ms));
     let updated = describe::timestamp(updated_ms);
-    let id =
-        page.url.clone().unwrap_or_else(|| format!("urn:resources:status:{}", slug(&page.title)));
     // Without a public URL the links are relative, and a feed reader resolves them against the
     // feed's URL.
-    let (id, url) = (Escaped(&id), Escaped(page.url.as_deref().unwrap_or("./")));
+    let (id, url) = (Escaped(&page.feed_id), Escaped(page.url.as_deref().unwrap_or("./")));
     let title = Escaped(&page.title);
     let mut feed = format!(
         r#"<?xml version="1.0" encoding="utf-8"?>
@@ -74,16 +71,15 @@ pub(crate) fn atom(page: &StatusPage, published: &mut Published) -> String {
 }
 
 fn incident<'a>(page: &StatusPage, incident: &'a StatusIncident) -> Item<'a> {
-    let kind = if incident.until_ms.is_some() { "Past outage" } else { "Outage" };
-    let mut paragraphs = vec![describe::incident_time(incident, &page.zone)];
-    paragraphs.extend(describe::all_names(&incident.about));
-    let dated =
-        |note: &StatusNote| format!("{}: {}", describe::time(note.at_ms, &page.zone), note.text);
+    let kind = if incident.until_ms.is_some() { "past_outage_of" } else { "outage_of" };
+    let mut paragraphs = vec![page.incident_time(incident)];
+    paragraphs.extend(page.all_names(&incident.about));
+    let dated = |note: &StatusNote| format!("{}: {}", page.time(note.at_ms), note.text);
     paragraphs.extend(incident.notes.iter().map(dated));
     let changes = incident.notes.iter().map(|note| note.at_ms).chain(incident.until_ms);
     Item {
         id: &incident.id,
-        title: format!("{kind} of {}", describe::names(&incident.about)),
+        title: page.heading(kind, &incident.about),
         times_ms: (incident.from_ms, changes.fold(incident.from_ms, u64::max)),
         paragraphs,
     }
@@ -91,27 +87,20 @@ fn incident<'a>(page: &StatusPage, incident: &'a StatusIncident) -> Item<'a> {
 
 fn maintenance<'a>(page: &StatusPage, maintenance: &'a StatusMaintenance) -> Item<'a> {
     let StatusMaintenance { id, from_ms, until_ms, notice, about } = maintenance;
-    let time = describe::span(*from_ms, *until_ms, &page.zone);
+    let time = page.span(*from_ms, *until_ms);
     Item {
         id,
-        title: format!("Maintenance of {}", describe::names(about)),
+        title: page.heading("maintenance_of", about),
         times_ms: (*from_ms, *from_ms),
-        paragraphs: [time]
-            .into_iter()
-            .chain(describe::all_names(about))
-            .chain(notice.clone())
-            .collect(),
+        paragraphs: [time].into_iter().chain(page.all_names(about)).chain(notice.clone()).collect(),
     }
 }
 
-fn announcement(note: &StatusNote) -> Item<'_> {
+fn announcement<'a>(page: &StatusPage, note: &'a StatusNote) -> Item<'a> {
     Item {
         id: &note.id,
-        title: describe::announcement_title(&note.about),
+        title: page.announcement_title(&note.about),
         times_ms: (note.at_ms, note.at_ms),
-        paragraphs: describe::all_names(&note.about)
-            .into_iter()
-            .chain([note.text.clone()])
-            .collect(),
+        paragraphs: page.all_names(&note.about).into_iter().chain([note.text.clone()]).collect(),
     }
 }

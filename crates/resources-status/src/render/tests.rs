@@ -1,9 +1,10 @@
 use resources_model::checks::Verdict;
-use resources_model::uptime::{PeriodUptime, Times};
+use resources_model::month::Month;
+use resources_model::uptime::{MonthUptime, PeriodUptime, Times};
+use resources_model::zone::Zone;
 
 use super::*;
-use crate::file::StatusFile;
-use crate::model::tests::{MINUTE, NOW, file, maintained, observed};
+use crate::model::tests::{MINUTE, NOW, down, file, first_page, maintained, observed};
 use crate::model::{MaintenanceWindow, Observed, ResultFlow, StatusPage};
 use crate::published::Published;
 
@@ -18,6 +19,22 @@ fn documents(page: &StatusPage) -> [String; 5] {
     ]
 }
 
+fn page_with(settings: &str, shop: Observed) -> StatusPage {
+    let file = first_page(&format!("{settings}\nshow = [{{ check = 'a', name = 'Shop' }}]"));
+    StatusPage::new(&file, &[shop], ResultFlow::Arriving, NOW)
+}
+
+/// The running month and December 2025, both with this uptime.
+fn months(percent: f64, is_incomplete: bool) -> Vec<MonthUptime> {
+    let total = Times { up_ms: 40_000 * MINUTE, percent: Some(percent), ..Times::default() };
+    let month = |month: Month| {
+        let std::ops::Range { start: from_ms, end: until_ms } = month.time(&Zone::default());
+        let (month, is_running) = (month.to_string(), NOW < until_ms);
+        MonthUptime { month, from_ms, until_ms, total, outages: 1, is_running, is_incomplete }
+    };
+    Month::kept(NOW, &Zone::default()).take(2).map(month).collect()
+}
+
 #[test]
 fn hostile_texts_stay_text() {
     let text = r#""<x y='z'>\"&]]>\u0000\u001b\uffff\u202e""#;
@@ -27,7 +44,7 @@ fn hostile_texts_stay_text() {
          [[note]]\nat = 2026-01-31 18:00\ntext = {text}\n\
          [[note]]\nat = 2026-01-30 18:00\ntext = {text}\nabout = {text}"
     );
-    let file = StatusFile::parse("s.toml", &file).unwrap().unwrap();
+    let file = first_page(&file);
     let notice = Some("<x y='z'>\"&]]>\0\u{202e}".to_owned());
     let observed = Observed {
         maintenance: vec![MaintenanceWindow {
@@ -39,7 +56,13 @@ fn hostile_texts_stay_text() {
         outages: vec![(NOW - MINUTE, None)],
         ..observed(Verdict::Down)
     };
-    for document in documents(&StatusPage::new(&file, &[observed], ResultFlow::Arriving, NOW)) {
+    let mut page = StatusPage::new(&file, &[observed], ResultFlow::Arriving, NOW);
+    (page.target, page.entries[0].months) = (Some(99.9), months(99.0, true));
+    for (key, phrase) in include_str!("../language/en.toml").parse::<toml::Table>().unwrap() {
+        page.language.replace(&key, format!("<x{}<x", phrase.as_str().unwrap())).unwrap();
+    }
+    let reports = [report::of_month(&page, None), report::of_entry(&page, &page.entries[0])];
+    for document in documents(&page).into_iter().chain(reports) {
         assert!(document.contains("&lt;x y=&#39;z&#39;&gt;&quot;&amp;]]&gt;"), "{document}");
         for raw in ["<x", "'z'", "]]>", "'&", "\0", "\u{1b}", "\u{ffff}", "\u{202e}"] {
             assert!(!document.contains(raw), "{raw:?} in {document}");
@@ -141,9 +164,8 @@ fn the_feed_changes_only_when_something_happens() {
 
 #[test]
 fn a_span_names_both_zones_when_the_clocks_change() {
-    let zone = resources_model::zone::Zone::try_from("Europe/Berlin".to_owned()).unwrap();
-    let span =
-        |from_ms| describe::span(from_ms, from_ms + 60 * MINUTE, &zone).replace('\u{a0}', " ");
+    let page = page_with("time_zone = 'Europe/Berlin'", Observed::UNKNOWN);
+    let span = |from_ms| page.span(from_ms, from_ms + 60 * MINUTE).replace('\u{a0}', " ");
     assert_eq!(span(NOW), "31 Jan 2026, 19:00 to 20:00 CET (1 h)");
     assert_eq!(span(1_792_888_200_000), "25 Oct 2026, 02:30 CEST to 25 Oct 2026, 02:30 CET (1 h)");
 }
@@ -158,7 +180,7 @@ fn a_paused_check_does_not_decide_the_headline() {
         (paused.clone(), "Monitoring is paused"),
     ] {
         let page = StatusPage::new(&file(""), &[paused.clone(), other], ResultFlow::Arriving, NOW);
-        assert_eq!(describe::headline(&page), headline);
+        assert_eq!(page.headline(), headline);
         let [html, _, _, badge, _] = documents(&page);
         assert!(html.contains(">Paused<") && badge.contains(">paused<"));
     }
@@ -169,4 +191,49 @@ fn planned_maintenance_stands_above_the_services() {
     let all = [maintained(Verdict::Up, &[NOW + MINUTE]), observed(Verdict::Up)];
     let [html, ..] = documents(&StatusPage::new(&file(""), &all, ResultFlow::Arriving, NOW));
     assert!(html.find("Planned maintenance").unwrap() < html.find("<h2>Services").unwrap());
+}
+
+#[test]
+fn a_language_has_its_own_dates_numbers_and_plurals() {
+    for (code, expected) in [
+        ("de", "31. Jan. 2026, 18:00 UTC|99,9 %|1 Minute|3 Tage|3 Tagen|Januar 2026"),
+        ("fr", "31 janv. 2026, 18:00 UTC|99,9 %|1 minute|3 jours|3 jours|janvier 2026"),
+        ("es", "31 ene 2026, 18:00 UTC|99,9 %|1 minuto|3 días|3 días|enero de 2026"),
+    ] {
+        let (page, days) = (page_with(&format!("language = '{code}'"), down(&[])), 4_320 * MINUTE);
+        let found = [
+            page.time(NOW),
+            page.percent(Some(99.9)),
+            page.length(MINUTE),
+            page.length(days),
+            page.length_in_sentence(days),
+            page.month(NOW),
+        ];
+        assert_eq!(found.join("|").replace('\u{a0}', " "), expected);
+        assert!(html::page(&page, Period::Day).contains(&format!(r#"lang="{code}""#)));
+    }
+}
+
+#[test]
+fn only_a_whole_month_with_complete_data_meets_or_misses_its_target() {
+    for (percent, is_incomplete, rating) in
+        [(99.9, false, ">Met<"), (99.899, false, ">Missed<"), (100.0, true, ">Not rated<")]
+    {
+        let shop = Observed { months: months(percent, is_incomplete), ..down(&[]) };
+        let page = page_with("target = '99,9 %'", shop);
+        let report = report::of_month(&page, None);
+        assert!(report.contains("Uptime in December 2025") && report.contains(rating), "{report}");
+        assert_eq!(report.contains("Incomplete data"), is_incomplete);
+        assert!(report::of_month(&page, "2026-01".parse().ok()).contains(">Not rated<"));
+    }
+}
+
+#[test]
+fn an_old_report_lists_its_incidents_unless_they_are_withdrawn() {
+    let withdrawn = format!("withdrawn = [{{ incident = 'incident-{}' }}]", NOW - 200_000 * MINUTE);
+    for (settings, count) in [("", 1), (&*withdrawn, 0)] {
+        let page = page_with(settings, down(&[(9, Some(8)), (200_000, Some(199_990))]));
+        let report = report::of_month(&page, "2025-09".parse().ok());
+        assert_eq!(report.matches("Outage of Shop").count(), count);
+    }
 }

@@ -11,6 +11,7 @@ use resources_core::service::Failure;
 use resources_core::service::settings_file::SettingsFileError;
 use resources_import::{Converted, Kind, Targets};
 use resources_observer::alerts::Rules;
+use resources_web::StatusPages;
 
 use crate::output::{print, printable};
 
@@ -47,6 +48,11 @@ pub(super) struct ImportArgs {
     /// rules file.
     #[arg(long, value_name = "FILE")]
     jobs: Option<PathBuf>,
+
+    /// Write the status pages of Uptime Kuma to a new file. They become public when you use it as
+    /// the hub's status page file.
+    #[arg(long, value_name = "FILE")]
+    status_pages: Option<PathBuf>,
 }
 
 pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
@@ -55,22 +61,27 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
         file: args.targets.clone(),
         named: args.target.clone(),
     };
-    let Converted { tool, toml, jobs_toml, entries, notes, left_out, .. } =
+    let Converted { tool, toml, jobs_toml, entries, pages, pages_toml, notes, left_out, .. } =
         resources_import::convert(&args.file, &targets, &parse)?;
     let jobs = entries.iter().filter(|entry| entry.kind == Kind::Job).count();
     let checks = entries.len() - jobs;
     let jobs_file = args.jobs.as_ref().filter(|_| jobs > 0);
-    if let Some(path) = jobs_file {
-        write_new(path, &jobs_toml)?;
-    }
-    let written = match &args.output {
-        _ if checks == 0 => Ok(()),
-        Some(path) => write_new(path, &toml),
-        None => print(&toml),
+    let pages_file = args.status_pages.as_ref().filter(|_| !pages.is_empty());
+    let mut written = Vec::new();
+    let mut write = || {
+        for (path, text) in [(jobs_file, &jobs_toml), (pages_file, &pages_toml)] {
+            path.map_or(Ok(()), |path| write_new(path, text))?;
+            written.extend(path);
+        }
+        match &args.output {
+            _ if checks == 0 => Ok(()),
+            Some(path) => write_new(path, &toml),
+            None => print(&toml),
+        }
     };
-    // If the checks could not be written, delete the jobs file too. Existing files are never
-    // replaced, so it would make the next attempt fail.
-    written.inspect_err(|_| drop(jobs_file.map(std::fs::remove_file)))?;
+    // If one file cannot be written, delete the others too. Existing files are never replaced, so
+    // they would make the next attempt fail.
+    write().inspect_err(|_| written.iter().for_each(|path| drop(std::fs::remove_file(path))))?;
     let mut lines: String = notes.iter().map(|note| printable(note) + "\n").collect();
     let disabled = entries.iter().filter(|entry| entry.is_disabled).count();
     lines += &format!(
@@ -82,9 +93,21 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
             "Jobs not written: {jobs}. They belong in the rules file; add --jobs jobs.toml to get them.\n"
         );
     }
+    match pages_file.map(|path| StatusPages::parse(&path.to_string_lossy(), &pages_toml)) {
+        Some(Err(error)) => {
+            lines += &format!("Correct this first: {}\n", printable(&error.to_string()));
+        }
+        None if !pages.is_empty() => {
+            lines += &format!(
+                "Status pages not written: {}. Add --status-pages status.toml to get them.\n",
+                pages.len()
+            );
+        }
+        _ => {}
+    }
     // A failure here loses nothing, as the files contain the same notes.
     io::stderr().write_all(lines.as_bytes()).ok();
-    if checks == 0 && jobs_file.is_none() {
+    if checks == 0 && written.is_empty() {
         return Err(failure!(
             "{} has no check that can be converted, so nothing was written",
             args.file.display()

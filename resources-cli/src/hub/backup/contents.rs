@@ -89,7 +89,7 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
         let rules = unit.path("RESOURCES_RULES").or_else(|| unit.path("RESOURCES_DEFAULT_RULES"));
         let rules = rules.and_then(|rules| read_text(&rules).ok()).unwrap_or_default();
         let mut secrets = resources_observer::named_files(&rules);
-        files.extend(unit.path("RESOURCES_STATUS_PAGE").and_then(|status| logo_path(&status)));
+        files.extend(unit.path("RESOURCES_STATUS_PAGE").iter().flat_map(|it| logo_paths(it)));
         if service == CHECKER_SERVICE {
             let checks = unit.path("RESOURCES_CHECKS");
             let checks = checks.unwrap_or_else(|| DEFAULT_FILE.into());
@@ -108,9 +108,9 @@ pub(crate) fn files_named_by_units() -> Result<Vec<PathBuf>, Failure> {
     Ok(files)
 }
 
-fn logo_path(status_file: &Path) -> Option<PathBuf> {
-    let logo = resources_web::logo_file(&read_text(status_file).ok()?)?;
-    Some(status_file.parent()?.join(logo))
+fn logo_paths(status_file: &Path) -> Vec<PathBuf> {
+    let logos = resources_web::logo_files(&read_text(status_file).unwrap_or_default());
+    logos.iter().filter_map(|logo| Some(status_file.parent()?.join(logo))).collect()
 }
 
 /// The settings files and certificates in the directory of `docker-compose.yml`. A configured file
@@ -132,10 +132,10 @@ pub(crate) fn files_of_project(
         in_project(project.join(environment(variable)?), &format!("the file in {variable}"))
     };
     let status = named("RESOURCES_STATUS_FILE");
-    let logo = status.as_deref().and_then(logo_path);
-    let logo = logo.and_then(|logo| in_project(logo, "the status page's logo"));
+    let logos = status.as_deref().map(logo_paths).unwrap_or_default();
+    let logos = logos.into_iter().filter_map(|logo| in_project(logo, "a status page's logo"));
     let settings = ["RESOURCES_RULES_FILE", "RESOURCES_CHECKS_FILE", "RESOURCES_HOSTS_FILE"];
-    let settings = settings.into_iter().filter_map(named).chain(status).chain(logo);
+    let settings = settings.into_iter().filter_map(named).chain(status).chain(logos);
     let files = [".env", "docker-compose.override.yml"].map(|name| project.join(name));
     Ok(files.into_iter().chain(settings).chain(list(&project.join("tls"))?).collect())
 }

@@ -292,16 +292,17 @@ fn a_file_of_the_dashboard_that_becomes_a_link_is_not_followed() {
 }
 
 #[test]
-fn a_compose_backup_has_the_logo_that_the_status_file_names() {
+fn a_compose_backup_has_the_logos_that_the_status_file_names() {
     let directory = TempDir::new().unwrap();
     let project = directory.path().canonicalize().unwrap();
-    let [status, logo] = ["status.toml", "logo.png"].map(|name| project.join(name));
+    let [status, logo, other] = ["status.toml", "logo.png", "a.png"].map(|name| project.join(name));
     fs::create_dir(project.join("tls")).unwrap();
-    fs::write(&status, "logo = { file = 'logo.png' }").unwrap();
+    fs::write(&status, "logo = { file = 'logo.png' }\npage.a.logo.file = 'a.png'").unwrap();
     fs::write(&logo, "").unwrap();
+    fs::write(&other, "").unwrap();
     let environment = |name: &str| (name == "RESOURCES_STATUS_FILE").then(|| "status.toml".into());
     let files = contents::files_of_project(&project, environment).unwrap();
-    assert!(files.contains(&status) && files.contains(&logo), "{files:?}");
+    assert!([status, logo, other].iter().all(|it| files.contains(it)), "{files:?}");
 }
 
 #[test]

@@ -82,7 +82,7 @@ impl Jobs {
         is_redelivered: bool,
         step: &mut Step<'_>,
     ) {
-        let PingMessage { at_ms, receiving_since_ms, mut ping, maintenance } = message;
+        let PingMessage { at_ms, receiving_since_ms, mut ping, maintenance, .. } = message;
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
         let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
         fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);

@@ -1,26 +1,35 @@
-//! Keeps a [`Ledger`] for each channel that gets a daily or weekly summary. A ledger records the
-//! problems since the last summary, and is turned into the next summary when that is due.
+//! Keeps a [`Ledger`] for each channel that gets a summary. A ledger records the
+//! problems since the last summary, and is turned into the next summary when that is due. That
+//! summary then waits for its uptime, which only the web server can compute.
 
-use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::contract::Removal;
+use resources_model::uptime::UptimeDigest;
 use serde::{Deserialize, Serialize};
 
 use crate::engine_event::SummaryInput;
 use crate::notifications::config::Config;
 use crate::notifications::notification::Notification;
-use crate::notifications::summary::Ledger;
+use crate::notifications::summary::{Draft, Ledger};
 use crate::notifications::triage::Triage;
 
 /// No summary is sent for this long after a start. A summary lists expiring certificates, which are
 /// not known until the checks have sent their results again.
 const START_DELAY_MS: u64 = 30_000;
 
+/// A summary is sent without uptime if the web server has not sent that within this time.
+const UPTIME_WAIT_MS: u64 = 120_000;
+
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct Summaries {
     /// The ledger of each channel, by the channel's name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     ledgers: BTreeMap<Box<str>, Ledger>,
+    /// The summaries that wait for their uptime, by the channel's name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    drafts: BTreeMap<Box<str>, Draft>,
     #[serde(skip)]
     pub(super) has_changes: bool,
 }
@@ -52,24 +61,25 @@ impl Summaries {
             self.has_changes |= absence_ms > 0 || !is_needed;
             is_needed && !ledger.is_from_the_future(now_ms)
         });
+        self.drafts.retain(|name, _| self.ledgers.contains_key(name));
     }
 
-    /// Returns the summaries that are due, each with the index of its channel. Starts a new ledger
-    /// for those channels, and for the channels that have none yet.
-    pub(super) fn take_due(
+    /// Drafts the summaries that are due. Starts a new ledger for their channels, and for the
+    /// channels that have none yet.
+    pub(super) fn close_due(
         &mut self,
         config: &Config,
         input: &SummaryInput,
         triage: &Triage,
         started_ms: u64,
         now_ms: u64,
-    ) -> Vec<(usize, Notification)> {
-        let mut due = Vec::new();
-        for (index, channel) in config.channels.iter().enumerate() {
+    ) {
+        let zone = config.zone.clone().unwrap_or_default();
+        for channel in &config.channels {
             let Some(schedule) = channel.summary else { continue };
             let is_due = |ledger: &Ledger| {
-                let zone = config.zone.clone().unwrap_or_default();
-                schedule.next_ms(zone, ledger.since_ms) <= now_ms
+                !self.drafts.contains_key(&channel.name)
+                    && schedule.next_ms(zone.clone(), ledger.since_ms) <= now_ms
                     && now_ms.abs_diff(started_ms) >= START_DELAY_MS
             };
             if !self.ledgers.get(&channel.name).is_none_or(is_due) {
@@ -79,11 +89,38 @@ impl Summaries {
             let ended = self.ledgers.insert(channel.name.clone(), Ledger::new(input, now_ms));
             if let Some(ledger) = ended {
                 let open = triage.episodes.all_current();
-                let summary = ledger.close(schedule, open, &triage.silences, input, now_ms);
-                let dashboard_url = config.dashboard_url.as_ref();
-                due.push((index, Notification::of_summary(&channel.name, summary, dashboard_url)));
+                let draft = ledger.close(schedule, &zone, open, &triage.silences, input, now_ms);
+                self.drafts.insert(channel.name.clone(), draft);
             }
         }
-        due
+    }
+
+    pub(super) fn uptime_requests(&self) -> Vec<[u64; 2]> {
+        let periods: BTreeSet<_> = self.drafts.values().map(|draft| draft.period_ms).collect();
+        periods.into_iter().take(UptimeDigest::MAX_REQUESTS).collect()
+    }
+
+    /// Returns the summaries that need not wait any longer, each with the index of its channel.
+    pub(super) fn take_ready(
+        &mut self,
+        config: &Config,
+        input: &SummaryInput,
+        started_ms: u64,
+        now_ms: u64,
+    ) -> Vec<(usize, Notification)> {
+        let mut ready = Vec::new();
+        for (index, channel) in config.channels.iter().enumerate() {
+            let Entry::Occupied(draft) = self.drafts.entry(channel.name.clone()) else { continue };
+            let uptime = input.uptime.iter().find(|it| it.period_ms == draft.get().period_ms);
+            let waited_ms = now_ms.abs_diff(started_ms.max(draft.get().summary.to_ms));
+            if uptime.is_some() || waited_ms >= UPTIME_WAIT_MS {
+                let summary = draft.remove().finish(uptime, &input.unwatched);
+                let dashboard_url = config.dashboard_url.as_ref();
+                ready
+                    .push((index, Notification::of_summary(&channel.name, summary, dashboard_url)));
+                self.has_changes = true;
+            }
+        }
+        ready
     }
 }

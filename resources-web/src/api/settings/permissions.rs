@@ -3,8 +3,8 @@
 
 use axum::http::StatusCode;
 use resources_accounts::Role;
-use resources_service::editing::Part;
-use serde_json::{Map, Value};
+use resources_service::editing::{Changed, Part};
+use serde_json::{Map, Value, json};
 
 use crate::error::{ApiError, ApiResult};
 
@@ -29,7 +29,32 @@ pub(super) fn may_see(role: Role, part: Part, key: &str) -> bool {
 pub(super) fn visible(role: Role, part: Part, table: Value) -> Value {
     let mut table = if let Value::Object(table) = table { table } else { Map::new() };
     table.retain(|key, _| may_see(role, part, key));
-    table.into()
+    let mut table = table.into();
+    if part == Part::Status && role < Role::Operator {
+        remove_secrets(&mut table);
+    }
+    table
+}
+
+/// Removes the secrets of private status pages, at any depth. The pages stay private, also if the
+/// result is used as settings. Unlike other secrets, operators may read these, to pass a link on.
+pub(super) fn remove_secrets(settings: &mut Value) {
+    let Value::Object(table) = settings else { return };
+    if table.get("secret").is_some_and(Value::is_string) {
+        table.remove("secret");
+        table.insert("private".to_owned(), true.into());
+    }
+    table.values_mut().for_each(remove_secrets);
+}
+
+/// Hides those secrets in an edit of the change log.
+pub(super) fn hide_secrets(Changed { path, before, after }: &mut Changed) {
+    for value in [before, after] {
+        if value.is_string() && path.last().is_some_and(|key| key == "secret") {
+            *value = json!({"hidden": true});
+        }
+        remove_secrets(value);
+    }
 }
 
 /// Fails with 403 unless `role` may change the value at each of `paths`.
@@ -38,7 +63,11 @@ pub(super) fn check<'a>(
     part: Part,
     paths: impl IntoIterator<Item = &'a Vec<String>>,
 ) -> ApiResult<()> {
-    let mut keys = paths.into_iter().map(|path| path.first().map_or("", String::as_str));
+    let mut keys = paths.into_iter().map(|path| match &**path {
+        // A further status page has the same keys as the top level.
+        [first, _, key, ..] if part == Part::Status && first == "page" => key,
+        path => path.first().map_or("", String::as_str),
+    });
     keys.find(|key| role < role_to_change(part, key)).map_or(Ok(()), |key| {
         let message = format!("only an admin may change {key:?} in the {}", part.name());
         Err(ApiError::new(StatusCode::FORBIDDEN, message))

@@ -22,6 +22,9 @@ impl Moved<'_> {
         let mut after = settings.clone();
         self.in_named_table(&mut after);
         self.in_status_page(&mut after);
+        if let Some(Value::Object(pages)) = after.get_mut("page") {
+            pages.values_mut().for_each(|page| self.in_status_page(page));
+        }
         if self.kind == "host" {
             self.in_groups_and_routes(&mut after);
         }
@@ -44,11 +47,24 @@ impl Moved<'_> {
     /// entries are also removed from the notes that refer to them.
     fn in_status_page(self, settings: &mut Value) {
         let Some(Value::Array(shown)) = settings.get_mut("show") else { return };
-        let gone = shown.extract_if(.., |entry| !self.rename_or_drop(entry.get_mut(self.kind)));
+        let gone = shown.extract_if(.., |entry| !self.in_entry(entry));
         let gone: Vec<Value> = gone.map(|entry| entry["name"].clone()).collect();
         if let Some(Value::Array(notes)) = settings.get_mut("note") {
             notes.retain_mut(|note| prune_note(note, &gone));
         }
+    }
+
+    /// Updates an entry of a status page. Returns `false` if it shows nothing any more.
+    fn in_entry(self, entry: &mut Value) -> bool {
+        let Some(checks) = entry.get_mut("checks").filter(|_| self.kind == "check") else {
+            return self.rename_or_drop(entry.get_mut(self.kind));
+        };
+        let stays = retain(checks, |check| self.rename_or_drop(Some(check)));
+        let left = checks.as_array().map_or(1, Vec::len) as u64;
+        if entry["needed"].as_u64().is_some_and(|needed| needed > left) {
+            entry["needed"] = left.into();
+        }
+        stays
     }
 
     /// Updates host groups and the filters of routes. The routes of a removed host stay, because
@@ -209,6 +225,17 @@ mod tests {
         let notes = json!({"path": ["note"], "value": [{"about": ["Site"]}, {"text": "all"}]});
         let expected = json!([notes, {"path": ["show"], "value": [check]}]);
         assert_eq!(edited(&settings, "web", None), expected);
+    }
+
+    #[test]
+    fn further_pages_follow_a_host_and_lose_a_removed_check() {
+        let pair = json!({"checks": ["a", "b"], "needed": 2});
+        let settings = json!({"page": {"acme": {"show": [{"host": "a"}, pair]}}});
+        let edits = |show| json!([{"path": ["page", "acme", "show"], "value": show}]);
+        assert_eq!(edited(&settings, "a", Some("z")), edits(json!([{"host": "z"}, pair])));
+        assert_eq!(edited(&settings, "a", None), edits(json!([pair])));
+        let removal = Moved { kind: "check", from: "a", to: None }.edits(&settings);
+        assert_eq!(json!(removal), edits(json!([{"host": "a"}, {"checks": ["b"], "needed": 1}])));
     }
 
     #[test]

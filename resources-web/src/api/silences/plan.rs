@@ -34,6 +34,7 @@ pub(super) fn message(
     let mut message = SilenceMessage::from(silence);
     message.repeat = request.repeat;
     message.maintenance = request.maintenance;
+    message.status_page = request.status_page;
     message.notice = request.notice.filter(|notice| !notice.trim().is_empty());
     message.validate::<Zone>().map_err(|rejection| rejection.to_string())?;
     message.move_to_first_day::<Zone>();

@@ -1,5 +1,6 @@
 //! Defines the rows of the uptime and outage tables, in JSON and in CSV.
 
+use std::collections::HashMap;
 use std::ops::Range;
 
 use resources_model::contract::HostName;
@@ -7,18 +8,18 @@ use serde::Serialize;
 
 use crate::api::spreadsheet::{Format, Sheet, text, utc};
 use crate::error::ApiResult;
-use crate::protocol::{Outage, Period, Times};
+use crate::protocol::{Outage, Times};
 use crate::uptime::{Subject, Timeline};
 
 /// A table of uptime or outages for one period.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "{R}s"))]
 pub(super) struct Table<R> {
-    /// The requested period.
-    pub(super) period: Period,
+    /// The requested period or month, such as `30d` or `2026-03`.
+    pub(super) period: String,
     /// The start of the period.
     pub(super) from_ms: u64,
-    /// The end of the period, which is the time of the request.
+    /// The end of the period, which is at most the time of the request.
     pub(super) until_ms: u64,
     /// The rows.
     pub(super) rows: Vec<R>,
@@ -33,8 +34,8 @@ pub(super) trait Row: Serialize + Send + 'static {
     /// The names of the CSV columns after `kind` and `name`.
     const COLUMNS: &str;
 
-    fn read(timeline: &Timeline, period: Period) -> Vec<Self::Found>;
-    fn new(subject: &Subject, found: Self::Found) -> Self;
+    fn read(timeline: &Timeline, period: Range<u64>) -> Vec<Self::Found>;
+    fn new(subject: Named, found: Self::Found) -> Self;
     /// Returns the row's CSV cells. `time` is the period of the table.
     fn cells(&self, time: &Range<u64>) -> Vec<String>;
 }
@@ -42,17 +43,19 @@ pub(super) trait Row: Serialize + Send + 'static {
 /// The check or host of a row.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-struct Named {
+pub(super) struct Named {
     /// `check` or `host`.
     kind: &'static str,
     /// The name of the check or host.
     name: Box<str>,
+    /// Its display name, or else its name.
+    display_name: Box<str>,
 }
 
 impl Named {
-    fn of(subject: &Subject) -> Self {
-        let kind = if matches!(subject, Subject::Check(_)) { "check" } else { "host" };
-        Self { kind, name: subject.name().into() }
+    pub(super) fn of(subject: &Subject, titles: &HashMap<Subject, Box<str>>) -> Self {
+        let display_name = titles.get(subject).map_or(subject.name(), |title| title).into();
+        Self { kind: subject.kind(), name: subject.name().into(), display_name }
     }
 
     fn cells(&self, more: impl IntoIterator<Item = String>) -> Vec<String> {
@@ -68,27 +71,36 @@ pub(super) struct UptimeRow {
     subject: Named,
     #[serde(flatten)]
     times: Times,
+    /// The number of outages.
+    outages: usize,
+    /// Whether more than 1 % of the time is unknown.
+    is_incomplete: bool,
 }
 
 impl Row for UptimeRow {
-    type Found = Times;
+    type Found = (Times, usize);
     const NAME: &str = "uptime";
-    const COLUMNS: &str = "percent,up_ms,down_ms,unknown_ms,maintenance_ms,from_utc,until_utc";
+    const COLUMNS: &str = "percent,up_ms,down_ms,unknown_ms,maintenance_ms,from_utc,until_utc,\
+                           display_name,up,down,unknown,maintenance,outages,incomplete";
 
-    fn read(timeline: &Timeline, period: Period) -> Vec<Times> {
-        vec![timeline.total(period)]
+    fn read(timeline: &Timeline, period: Range<u64>) -> Vec<Self::Found> {
+        vec![(timeline.times(period.clone()), timeline.outages(period).len())]
     }
 
-    fn new(subject: &Subject, times: Times) -> Self {
-        Self { subject: Named::of(subject), times }
+    fn new(subject: Named, (times, outages): Self::Found) -> Self {
+        Self { subject, times, outages, is_incomplete: times.is_incomplete() }
     }
 
     fn cells(&self, time: &Range<u64>) -> Vec<String> {
         let Times { up_ms, down_ms, unknown_ms, maintenance_ms, percent } = self.times;
         let percent = percent.map(|percent| percent.to_string()).unwrap_or_default();
-        let times = [up_ms, down_ms, unknown_ms, maintenance_ms].map(|ms| ms.to_string());
-        self.subject
-            .cells([percent].into_iter().chain(times).chain([time.start, time.end].map(utc)))
+        let times = [up_ms, down_ms, unknown_ms, maintenance_ms];
+        let mut cells = self.subject.cells([percent]);
+        cells.extend(times.map(|ms| ms.to_string()));
+        cells.extend([utc(time.start), utc(time.end), text(&self.subject.display_name)]);
+        cells.extend(times.map(duration));
+        cells.extend([self.outages.to_string(), self.is_incomplete.to_string()]);
+        cells
     }
 }
 
@@ -105,33 +117,43 @@ pub(super) struct OutageRow {
 impl Row for OutageRow {
     type Found = Outage;
     const NAME: &str = "outages";
-    const COLUMNS: &str = "from_ms,until_ms,duration_ms,cause,places,from_utc,until_utc";
+    const COLUMNS: &str =
+        "from_ms,until_ms,duration_ms,cause,places,from_utc,until_utc,display_name,duration";
 
-    fn read(timeline: &Timeline, period: Period) -> Vec<Outage> {
+    fn read(timeline: &Timeline, period: Range<u64>) -> Vec<Outage> {
         timeline.outages(period)
     }
 
-    fn new(subject: &Subject, outage: Outage) -> Self {
-        Self { subject: Named::of(subject), outage }
+    fn new(subject: Named, outage: Outage) -> Self {
+        Self { subject, outage }
     }
 
     fn cells(&self, time: &Range<u64>) -> Vec<String> {
         let Outage { from_ms, until_ms, ref cause, ref places } = self.outage;
+        let duration_ms = until_ms.unwrap_or(time.end) - from_ms;
         self.subject.cells([
             from_ms.to_string(),
             until_ms.map(|ms| ms.to_string()).unwrap_or_default(),
-            (until_ms.unwrap_or(time.end) - from_ms).to_string(),
+            duration_ms.to_string(),
             text(cause),
             text(places.iter().map(HostName::as_str).collect::<Vec<_>>().join(" ")),
             utc(from_ms),
             until_ms.map(utc).unwrap_or_default(),
+            text(&self.subject.display_name),
+            duration(duration_ms),
         ])
     }
 }
 
+/// Formats a duration as `26:03:09`, which people can read and spreadsheets can add up.
+fn duration(ms: u64) -> String {
+    let seconds = ms.div_ceil(1_000);
+    format!("{}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
+}
+
 impl<R: Row> Table<R> {
     pub(super) fn respond(&self, format: Format) -> ApiResult {
-        format.respond(&format!("{}-{}", R::NAME, self.period.name()), self, Self::sheet)
+        format.respond(&format!("{}-{}", R::NAME, self.period), self, Self::sheet)
     }
 
     fn sheet(&self) -> Sheet {

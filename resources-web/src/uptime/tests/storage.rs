@@ -34,7 +34,10 @@ fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
     stored.write([listing("p", 30, &[("old", "answered", 0)])]);
     stored
         .connect()
-        .execute_batch("DROP TABLE established_check; PRAGMA user_version = 11")
+        .execute_batch(
+            "ALTER TABLE silence DROP status_page;
+        DROP TABLE established_check; PRAGMA user_version = 11",
+        )
         .unwrap();
     let mut stored = stored.restart();
     stored.write([listing("p", 60, &[("old", "answered", 0), ("new", "answered", 40)])]);

@@ -50,4 +50,8 @@ maintenance?: boolean,
 /**
  * What the public status page says about the maintenance, at most 500 characters.
  */
-notice?: string, };
+notice?: string, 
+/**
+ * The name of the only status page that shows the notice; `default` is the main page.
+ */
+status_page?: string, };

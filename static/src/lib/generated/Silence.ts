@@ -54,6 +54,10 @@ maintenance?: boolean,
  */
 notice?: string, 
 /**
+ * The name of the only status page that shows the notice; `default` is the main page.
+ */
+status_page?: string, 
+/**
  * When the running or next occurrence begins. Only for a silence that repeats or has not
  * begun.
  */

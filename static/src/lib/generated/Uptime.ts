@@ -1,4 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
+import type { MonthUptime } from "./MonthUptime";
 import type { Outage } from "./Outage";
 import type { PeriodUptime } from "./PeriodUptime";
 
@@ -14,6 +15,15 @@ first_ms?: number,
  * The uptime in the last 24 hours, 7 days, 30 days and 365 days, in this order.
  */
 periods: Array<PeriodUptime>, 
+/**
+ * The uptime in the running month and in up to 13 earlier ones, newest first. Months before
+ * the first result are left out.
+ */
+months: Array<MonthUptime>, 
+/**
+ * The time zone in which the months are cut.
+ */
+time_zone: string, 
 /**
  * The outages of the last 365 days, newest first.
  */

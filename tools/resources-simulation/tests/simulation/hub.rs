@@ -14,6 +14,7 @@ use resources_model::contract::{
     TraceParent,
 };
 use resources_model::jobs::{PING_KEY, Ping, Signal};
+use resources_model::uptime::{DigestRow, Times, UptimeDigest};
 use resources_observer::test_support::{ChannelFault, SimulatedObserver, Time};
 use resources_store::test_support::{DiskFault, set_disk_fault};
 use resources_store::{Chunk, Disk, copy_database};
@@ -421,7 +422,17 @@ impl<'a> Hub<'a> {
     fn send_ping(&mut self, ping: Option<Ping>, is_published: bool) {
         let (broker_is_up, now_ms) = (self.state.runs(Component::Broker), self.time().wall_ms);
         let body = self.web.as_mut().and_then(|web| web.server.ping(ping, broker_is_up, now_ms));
-        if let Some(body) = body.filter(|_| is_published) {
+        // This web server stores no samples, so its uptime only names the requested period.
+        let period = self.web.as_mut().and_then(|web| web.server.uptime_requests.pop());
+        if let Some(mut body) = body.filter(|_| is_published || period.is_some()) {
+            body.uptime = period.map(|period_ms| {
+                let row = DigestRow {
+                    title: format!("{period_ms:?}").into(),
+                    host: None,
+                    total: Times::default(),
+                };
+                UptimeDigest { period_ms, rows: vec![row], omitted: 0 }
+            });
             self.bus.pings.push((&message(PING_KEY, &body, now_ms)).into());
             self.next_heartbeat = self.now + MAX_HEARTBEAT_INTERVAL;
         }

@@ -31,7 +31,7 @@ fn an_ended_series_keeps_its_past_for_more_than_a_year() {
     let mut ended = whole.clone();
     ended.end_at(end_ms);
     for message in [&ended, &whole, &muted] {
-        store(&mut connection, message, end_ms + 366 * DAY_MS);
+        store(&mut connection, message, end_ms + 428 * DAY_MS);
     }
     let found = maintenance(&connection, ms("2026-01-02T10:30Z")..u64::MAX, |_| true).unwrap();
     let times: Vec<_> = found.iter().map(|one| (one.from_ms, one.until_ms)).collect();
@@ -39,9 +39,9 @@ fn an_ended_series_keeps_its_past_for_more_than_a_year() {
     assert_eq!(times, [second, (ms("2026-01-03T10:00Z"), end_ms)]);
     assert_eq!(found[0].notice.as_deref(), Some("Upgrade"));
 
-    store(&mut connection, &muted, end_ms + 401 * DAY_MS);
+    store(&mut connection, &muted, end_ms + 435 * DAY_MS);
     assert_eq!(maintenance(&connection, 0..u64::MAX, |_| true).unwrap(), []);
-    let kept = read_recent(&connection, end_ms + 401 * DAY_MS).unwrap();
+    let kept = read_recent(&connection, end_ms + 435 * DAY_MS).unwrap();
     assert_eq!(kept, [muted], "a series without an end is never deleted");
 }
 

@@ -358,7 +358,7 @@ fn a_summary_lists_a_certificate_whose_renewal_is_overdue() {
         let mut world = World::new("", &["a:shop"]);
         world.at("a").certificate = Some(percent_left);
         world.run(20);
-        assert_eq!(world.stage.engine.summary_input().certificates.len(), count);
+        assert_eq!(world.stage.engine.summary_input(Vec::new()).certificates.len(), count);
     }
 }
 

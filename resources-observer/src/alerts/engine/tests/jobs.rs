@@ -49,7 +49,8 @@ impl Hub {
         let Some(since_s) = self.receiving_since_s else { return };
         let maintenance = self.maintenance.iter().filter(|it| it.contains(&self.now_s));
         let maintenance = maintenance.map(|it| ("check:job:a".into(), ms(it.end))).collect();
-        let message = PingMessage { at_ms, receiving_since_ms: ms(since_s), ping, maintenance };
+        let message =
+            PingMessage { at_ms, receiving_since_ms: ms(since_s), ping, maintenance, uptime: None };
         self.engine.receive_ping(message, may_repeat, ms(self.now_s), &mut self.alerts);
     }
 

@@ -398,7 +398,7 @@ fn the_fuller_disk_of_two_twins_is_the_one_that_fills() {
             stage.observe(&fields::sample_with(second, &fields), second * MINUTE_MS + used_bytes);
         }
     }
-    assert_eq!(stage.engine.summary_input().disks[0].2, 75.0);
+    assert_eq!(stage.engine.summary_input(Vec::new()).disks[0].2, 75.0);
 }
 
 #[test]

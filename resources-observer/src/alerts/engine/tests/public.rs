@@ -116,7 +116,7 @@ fn a_summary_counts_the_hosts_that_can_be_offline_and_has_their_disks() {
         Stage::new("host.laptop.expected_offline = true\nhost.cron.events.done.every = '1h'");
     stage.observe(&sample("laptop", 0, 0, 1.0), 0);
     trends::fill(&mut stage, 0..1, |_| 25.0);
-    let input = stage.engine.summary_input();
+    let input = stage.engine.summary_input(Vec::new());
     assert_eq!(
         (input.hosts, input.disks),
         (1, vec![("web".parse().unwrap(), "/var".into(), 25.0)])

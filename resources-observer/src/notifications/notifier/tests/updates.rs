@@ -1,6 +1,7 @@
 //! Tests alerts that get worse, escalation, log lines, and summaries.
 
 use resources_model::calendar::DAY_MS;
+use resources_model::uptime::UptimeDigest;
 use serde_json::{Value, from_value, json};
 
 use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
@@ -125,6 +126,8 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
             .into(),
         rules: resources_rules::Rules::parse("r.toml", "host.db.display_name = '東京 DB'").unwrap(),
         certificates: vec![("shop".into(), 12.5)],
+        unwatched: vec!["laptop".parse().unwrap()],
+        uptime: vec![digest([0, DAY_MS], &[("laptop", 0), ("db", 0), ("nas", 20)])],
     };
     let mut stage = Stage::new(rules);
     stage.notifier.summarize(Some(&summary_input(70.0)), 0, 0);
@@ -148,13 +151,14 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     assert_eq!(notification.title(), "Daily summary: 1 open problem, 1 recurring");
     let expected = [
         "This covers the last 24 h for 2 hosts and 1 check.",
+        "Alerting was down for 1 min.",
         "Open:",
         "• Memory on 東京 DB is at 93% (22 h 54 min)",
         "Recurring:",
         "• 東京 DB keeps going offline (2 episodes)",
         "Uptime:",
-        "• unknown for 1 min, while monitoring was down",
-        "• 東京 DB: 99.16%, down for 12 min",
+        "• db: 99.16%, down for 12 min",
+        "• nas: 99.16%, down for 12 min, unknown for 20 min",
         "Disks that are filling up:",
         "• /var on 東京 DB: 75%, full within 5 days",
         "Certificates:",
@@ -163,11 +167,56 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     assert_eq!(notification.lines(true), expected);
 }
 
-/// The uptime in the daily summary after `db` was offline from minute 60 to 90, and `then` has
-/// happened.
-fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage)) -> String {
-    let mut stage =
-        Stage::new("reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }");
+/// The uptime of hosts that were down for 12 minutes, and unknown for the given minutes.
+fn digest(period_ms: [u64; 2], hosts: &[(&str, u64)]) -> UptimeDigest {
+    let row = |(host, minutes): &(&str, u64)| {
+        json!({"title": host, "host": host, "total": {
+            "up_ms": DAY_MS, "down_ms": 12 * MINUTE_MS, "unknown_ms": minutes * MINUTE_MS,
+            "maintenance_ms": 0, "percent": 99.166,
+        }})
+    };
+    UptimeDigest {
+        period_ms,
+        rows: from_value(hosts.iter().map(row).collect()).unwrap(),
+        omitted: 0,
+    }
+}
+
+/// The title and lines of the summary that is sent when the uptime of `period_ms` arrives.
+fn summary_at(stage: &mut Stage, period_ms: [u64; 2], now_ms: u64) -> Option<String> {
+    let input = SummaryInput { uptime: vec![digest(period_ms, &[])], ..SummaryInput::default() };
+    stage.notifier.summarize(Some(&input), 0, now_ms);
+    let summary = stage.notifier.take_notifications().pop()?.1.notification;
+    Some(format!("{}\n{}", summary.title(), summary.lines(true).join("\n")))
+}
+
+#[test]
+fn a_monthly_summary_waits_for_the_uptime_of_its_calendar_month_across_a_restart() {
+    let rules = "time_zone = '-01:00'\nreaction.mail = { type = 'log', summary = 'monthly' }";
+    let february = [31, 59].map(|day| day * DAY_MS + 60 * MINUTE_MS);
+    let due_ms = february[1] + 8 * 60 * MINUTE_MS;
+    for (arrived, waited_ms, line) in [(february, 1, "no outages"), ([0, 1], 120_000, "unknown")] {
+        let mut stage = Stage::new(rules);
+        for now_ms in [40 * DAY_MS, due_ms - 1, due_ms] {
+            assert!(stage.notifier.take_heartbeat().uptime_requests.is_empty());
+            assert_eq!(summary_at(&mut stage, [0, 1], now_ms), None);
+        }
+        stage.restart(rules);
+        assert_eq!(stage.notifier.take_heartbeat().uptime_requests, [february]);
+        let summary = summary_at(&mut stage, arrived, due_ms + waited_ms).unwrap();
+        assert!(summary.contains(&format!("Uptime in February 1970:\n• {line}")), "{summary}");
+        assert_eq!(summary_at(&mut stage, february, due_ms + DAY_MS), None);
+    }
+}
+
+/// The recurring problem in the daily summary, after `db` had offline alerts that began and ended
+/// in these minutes, and `then` has happened.
+fn recurring_after(
+    outages: &[[u64; 2]],
+    maintenance: &[[u64; 2]],
+    then: impl FnOnce(&mut Stage),
+) -> Option<String> {
+    let mut stage = Stage::new("reaction.mail = { type = 'log', summary = 'daily' }");
     stage.notifier.summarize(Some(&SummaryInput::default()), 0, 0);
     for (id, minutes) in maintenance.iter().enumerate() {
         let [from_ms, until_ms] = minutes.map(|minute| minute * MINUTE_MS);
@@ -177,41 +226,31 @@ fn uptime_after_an_outage(maintenance: &[[u64; 2]], then: impl FnOnce(&mut Stage
         });
         stage.notifier.triage.silences.receive(from_value::<SilenceMessage>(silence).unwrap(), 0);
     }
-    stage.calls_after(90 * MINUTE_MS);
-    for state in ["raised", "cleared"] {
-        let since_ms = 60 * MINUTE_MS;
-        stage.receive(
-            "a",
-            json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
-        );
+    for [since_ms, until_ms] in outages.iter().map(|it| it.map(|minute| minute * MINUTE_MS)) {
+        stage.calls_after(until_ms - stage.now_ms);
+        for state in ["raised", "cleared"] {
+            stage.receive(
+                &until_ms.to_string(),
+                json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
+            );
+        }
     }
     then(&mut stage);
-    stage.notifier.summarize(Some(&SummaryInput::default()), 0, DAY_MS);
-    let summary = stage.notifier.take_notifications().remove(0).1.notification;
-    assert_eq!(summary.title(), "Daily summary: no open problems");
-    summary.lines(true).pop().unwrap()
+    let summary = summary_at(&mut stage, [0, DAY_MS], DAY_MS).unwrap();
+    summary.lines().find_map(|line| line.strip_suffix(" (2 episodes)")).map(str::to_owned)
 }
 
+const TWO_OUTAGES: [[u64; 2]; 2] = [[10, 20], [60, 90]];
+
 #[test]
-fn a_summary_leaves_out_maintenance_that_has_ended_or_overlaps() {
-    let uptime = |maintenance| uptime_after_an_outage(maintenance, |_| {});
-    assert_eq!(uptime(&[[50, 70], [65, 80]]), "• db: 99.30%, down for 10 min");
-    assert_eq!(uptime(&[[50, 120]]), "• no outages");
+fn a_summary_leaves_out_an_episode_within_maintenance() {
+    assert!(recurring_after(&TWO_OUTAGES, &[[50, 80], [65, 85]], |_| {}).is_some());
+    assert_eq!(recurring_after(&TWO_OUTAGES, &[[50, 70], [65, 120]], |_| {}), None);
 }
 
 #[test]
 fn a_summary_counts_an_outage_once_although_it_had_two_alerts() {
-    let uptime = uptime_after_an_outage(&[], |stage| {
-        stage.calls_after(10 * MINUTE_MS);
-        for state in ["raised", "cleared"] {
-            let since_ms = 60 * MINUTE_MS;
-            stage.receive(
-                "b",
-                json!({"kind": "silent", "resource": null, "state": state, "since_ms": since_ms}),
-            );
-        }
-    });
-    assert_eq!(uptime, "• db: 97.22%, down for 40 min");
+    assert_eq!(recurring_after(&[[60, 90], [60, 100]], &[], |_| {}), None);
 }
 
 #[test]
@@ -224,21 +263,20 @@ fn a_summary_counts_an_episode_that_began_just_before_the_previous_one_ended() {
             stage.receive(id, json!({"kind": "missing", "resource": "event:done", "state": state, "since_ms": since_ms}));
         }
     }
-    stage.notifier.summarize(Some(&SummaryInput::default()), 0, DAY_MS);
-    let summary = stage.notifier.take_notifications().remove(0).1.notification;
-    assert_eq!(summary.title(), "Daily summary: 1 recurring problem");
+    let summary = summary_at(&mut stage, [0, DAY_MS], DAY_MS).unwrap();
+    assert!(summary.starts_with("Daily summary: 1 recurring problem"), "{summary}");
 }
 
 #[test]
 fn a_summary_follows_the_rename_and_the_removal_of_a_host() {
-    let uptime = |successor: Option<&str>| {
+    let recurring = |successor: Option<&str>| {
         let removal = json!({"host": "db", "successor": successor, "timestamp_ms": 0});
-        uptime_after_an_outage(&[], |stage| {
+        recurring_after(&TWO_OUTAGES, &[], |stage| {
             stage.notifier.apply_removal(&from_value(removal).unwrap());
         })
     };
-    assert_eq!(uptime(Some("db-2")), "• db-2: 97.91%, down for 30 min");
-    assert_eq!(uptime(None), "• no outages");
+    assert_eq!(recurring(Some("db-2")).unwrap(), "• db-2 keeps going offline");
+    assert_eq!(recurring(None), None);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Watches the status page's settings, and merges the operator's file with the settings from the
 //! dashboard.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -9,15 +10,21 @@ use resources_service::editing::{
     self, EditError, Editable, ParseError, Part, SettingsDir, overlay,
 };
 use resources_service::reload::{Format, Source};
+use tokio::sync::watch;
 use toml::{Table, Value};
 
-use super::{StatusFile, StatusSettingsReceiver, logo_file, slug};
+use crate::defaults::MAIN_PAGE;
+use crate::file::{domain_name, logo_files, slug};
+use crate::pages::Pages;
+
+/// Receives the active settings.
+pub type StatusSettingsReceiver = watch::Receiver<Arc<Pages>>;
 
 /// Tells `resources-service` how to parse, reload and edit the status page's settings.
 pub(super) struct StatusFormat;
 
 impl Format for StatusFormat {
-    type Settings = Option<Arc<StatusFile>>;
+    type Settings = Arc<Pages>;
     const ID: &'static str = Part::Status.id_in_errors();
     const NAME: &'static str = "status page settings";
     const FILE: &'static str = "--status-page";
@@ -28,14 +35,13 @@ impl Format for StatusFormat {
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
-        logo_file(text).into_iter().collect()
+        logo_files(text)
     }
 
-    /// Falls back to the settings without the logo, so that a broken logo does not turn the page
-    /// off.
+    /// Falls back to the settings without logos, so that a broken logo turns no page off.
     fn parse_part(&self, path: &str, text: &str) -> Option<(Self::Settings, &'static str)> {
         let mut file: Table = text.parse().ok()?;
-        file.remove("logo")?;
+        each_page(&mut file, |_, page| drop(page.remove("logo")));
         Some((self.parse(path, &file.to_string()).ok()?, "The status page has no logo"))
     }
 }
@@ -44,37 +50,83 @@ impl Editable for StatusFormat {
     const PART: Part = Part::Status;
 
     fn parse_located(&self, path: &str, text: &str) -> Result<Self::Settings, ParseError> {
-        Ok(StatusFile::parse(path, text)?.map(Arc::new))
+        Ok(Arc::new(Pages::parse(path, text)?))
+    }
+
+    fn warnings(pages: &Self::Settings) -> Vec<String> {
+        let unreachable = pages.all().iter().filter(|page| page.key.is_none());
+        unreachable
+            .map(|page| {
+                format!(
+                    "the private status page {:?} has no link; create one, or set its `secret`",
+                    page.title
+                )
+            })
+            .collect()
     }
 
     fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
         // Drop the dashboard's empty lists, which would otherwise replace the operator's entries or
         // notes.
-        dashboard.retain(|key, value| {
-            !(matches!(key, "show" | "note" | "withdrawn")
-                && value.as_array().is_some_and(Vec::is_empty))
+        each_page(&mut dashboard, |_, page| {
+            page.retain(|key, value| {
+                !(matches!(key, "show" | "note" | "withdrawn")
+                    && value.as_array().is_some_and(Vec::is_empty))
+            });
         });
         overlay(&mut operator, dashboard);
         Ok(operator)
     }
 
     /// Resolves conflicts in favour of the operator's file. From the dashboard's settings, it drops
-    /// the entries whose names that file uses too, and the notes about entries that no longer
+    /// the entries and domains that this file has too, and the notes about entries that no longer
     /// exist.
     fn remove_conflicts(operator: &Table, dashboard: &mut Table) {
-        let mut shown = slugs(operator);
-        if let Some(Value::Array(entries)) = dashboard.get_mut("show") {
-            entries.retain(|entry| slug_of(entry).is_none_or(|slug| !shown.contains(&slug)));
-        }
-        shown.extend(slugs(dashboard));
-        let is_shown = |name: &Value| name.as_str().is_some_and(|name| shown.contains(&slug(name)));
-        if let Some(Value::Array(notes)) = dashboard.get_mut("note") {
-            notes.retain(|note| match note.get("about") {
-                Some(Value::Array(names)) => names.iter().all(is_shown),
-                name => name.is_none_or(is_shown),
-            });
+        let mut pages = BTreeMap::new();
+        each_page(&mut operator.clone(), |name, page| {
+            let domains =
+                page.get("domains").into_iter().flat_map(one_or_more).filter_map(domain_of);
+            pages.insert(name.to_owned(), (slugs(page), domains.collect::<Vec<_>>()));
+        });
+        each_page(dashboard, |name, dashboard| {
+            if let Some(Value::Array(domains)) = dashboard.get_mut("domains") {
+                let is_taken = |domain| {
+                    pages.iter().any(|(other, (_, all))| other != name && all.contains(&domain))
+                };
+                domains.retain(|domain| !domain_of(domain).is_some_and(is_taken));
+            }
+            let mut shown = pages.get(name).map(|(slugs, _)| slugs.clone()).unwrap_or_default();
+            if let Some(Value::Array(entries)) = dashboard.get_mut("show") {
+                entries.retain(|entry| slug_of(entry).is_none_or(|slug| !shown.contains(&slug)));
+            }
+            shown.extend(slugs(dashboard));
+            let is_shown =
+                |name: &Value| name.as_str().is_some_and(|name| shown.contains(&slug(name)));
+            if let Some(Value::Array(notes)) = dashboard.get_mut("note") {
+                notes.retain(|note| {
+                    note.get("about").into_iter().flat_map(one_or_more).all(is_shown)
+                });
+            }
+        });
+    }
+}
+
+/// Calls `each` with the name and the table of every page in `file`.
+fn each_page(file: &mut Table, mut each: impl FnMut(&str, &mut Table)) {
+    each(MAIN_PAGE, file);
+    for (name, page) in file.get_mut("page").and_then(Value::as_table_mut).into_iter().flatten() {
+        if let Value::Table(page) = page {
+            each(name, page);
         }
     }
+}
+
+fn one_or_more(value: &Value) -> &[Value] {
+    value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice)
+}
+
+fn domain_of(value: &Value) -> Option<String> {
+    domain_name(value.as_str()?)
 }
 
 fn slug_of(entry: &Value) -> Option<String> {
@@ -117,9 +169,9 @@ mod tests {
     const OPERATOR_FILE: &str = "title = 'Acme'\nshow = [{ check = 'shop', name = 'Shop' }]\n\
                        note = [{ at = 2026-01-31 18:05:00, text = 'of the file' }]";
 
-    fn joined(dashboard: Table) -> Arc<StatusFile> {
+    fn joined(dashboard: Table) -> Arc<crate::StatusFile> {
         let both = StatusFormat.join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
-        StatusFormat.parse("s.toml", &both.to_string()).unwrap().unwrap()
+        Arc::clone(&StatusFormat.parse("s.toml", &both.to_string()).unwrap().all()[0])
     }
 
     #[test]

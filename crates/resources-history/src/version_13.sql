@@ -1,0 +1,2 @@
+-- The only status page that shows the notice of a maintenance.
+ALTER TABLE silence ADD COLUMN status_page TEXT;

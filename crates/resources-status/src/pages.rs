@@ -1,0 +1,119 @@
+//! Holds the settings of all status pages, and decides which page an address leads to.
+
+use std::collections::{BTreeMap, HashMap};
+use std::path::Path;
+use std::sync::Arc;
+
+use resources_service::settings_file::{self, SettingsFileError, SpannedError};
+
+use crate::defaults::{MAIN_PAGE, MAX_PAGES};
+use crate::file::{Key, RawFile, StatusFile};
+
+/// The pages that have an entry.
+#[derive(Debug, Default)]
+pub struct Pages {
+    all: Vec<Arc<StatusFile>>,
+    by_key: HashMap<Key, Arc<StatusFile>>,
+    /// The name of each domain's page. A page without entries keeps its domains, so that they do
+    /// not show the main page.
+    domains: BTreeMap<String, String>,
+}
+
+impl Pages {
+    /// Parses the `text` of the file at `path`.
+    pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
+        let directory = Path::new(path).parent().unwrap_or(Path::new(""));
+        settings_file::parse(path, text, |text| {
+            let (mut main, mut pages) = (toml::from_str::<RawFile>(text)?, Self::default());
+            let others = std::mem::take(&mut main.page);
+            if let Some(extra) = others.keys().nth(MAX_PAGES) {
+                let reason = format!("there can be at most {MAX_PAGES} further pages; remove some");
+                return Err(SpannedError::of(extra, reason));
+            }
+            let main = main.check(MAIN_PAGE, directory, &mut pages.domains)?;
+            pages.add(main);
+            for (name, raw) in others {
+                check_name(name.get_ref()).map_err(|reason| SpannedError::of(&name, reason))?;
+                let page = raw.check(name.get_ref(), directory, &mut pages.domains)?;
+                if page.key.is_some_and(|key| pages.by_key.contains_key(&key)) {
+                    return Err(SpannedError::of(
+                        &name,
+                        "another page has the same link; give each page its own `secret`",
+                    ));
+                }
+                pages.add(page);
+            }
+            Ok(pages)
+        })
+    }
+
+    fn add(&mut self, page: StatusFile) {
+        if !page.entries.is_empty() {
+            let page = Arc::new(page);
+            self.by_key.extend(page.key.map(|key| (key, Arc::clone(&page))));
+            self.all.push(page);
+        }
+    }
+
+    /// The main page comes first, if it is on.
+    pub fn all(&self) -> &[Arc<StatusFile>] {
+        &self.all
+    }
+
+    /// The page for a request. `host` is the requested host name, if that chooses the page. `key`
+    /// is the part of the path that has a public page's name, or a private page's secret.
+    pub fn find(&self, host: Option<&str>, key: Option<&str>) -> Option<&Arc<StatusFile>> {
+        let owner = host.and_then(|it| self.domains.get(&it.trim_end_matches('.').to_lowercase()));
+        let page =
+            self.by_key.get(&Key::of(key.or(owner.map(String::as_str)).unwrap_or(MAIN_PAGE)))?;
+        let is_served = match owner {
+            Some(owner) => page.name == *owner,
+            None => host.is_none() || key.is_some() || !page.has_domains,
+        };
+        is_served.then_some(page)
+    }
+}
+
+fn check_name(name: &str) -> Result<(), &'static str> {
+    let is_allowed = |it: char| matches!(it, 'a'..='z' | '0'..='9' | '-' | '_');
+    if name == MAIN_PAGE {
+        Err(
+            "this is the name of the main page, whose keys are at the top of the file; choose another",
+        )
+    } else if (1..=64).contains(&name.len()) && name.chars().all(is_allowed) {
+        Ok(())
+    } else {
+        Err("a page's name is part of its URL; use up to 64 lower-case letters, digits, - and _")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_domain_serves_only_its_page_and_a_private_page_needs_its_secret() {
+        let (show, secret) = ("show = [{ check = 'a', name = 'A' }]", "0123456789abcdefghij");
+        let text = format!(
+            "{show}\npage.a = {{ {show}, domains = ['A.example', 'bäcker.example'] }}\n\
+             page.b = {{ {show}, domains = 'b.example', secret = '{secret}' }}\n\
+             page.c = {{ {show}, private = true }}\npage.off.domains = 'off.example'"
+        );
+        let pages = Pages::parse("s.toml", &text).unwrap();
+        let keys = [None, Some("default"), Some("a"), Some("b"), Some(secret), Some("c")];
+        for (host, expected) in [
+            (None, "default default a - b -"),
+            (Some("other.example"), "default default a - b -"),
+            (Some("a.EXAMPLE."), "a - a - - -"),
+            (Some("xn--bcker-gra.example"), "a - a - - -"),
+            (Some("b.example"), "- - - - b -"),
+            (Some("off.example"), "- - - - - -"),
+        ] {
+            let found = keys.map(|key| pages.find(host, key).map_or("-", |page| page.name()));
+            assert_eq!(found.join(" "), expected, "{host:?}");
+        }
+        let pages = Pages::parse("s.toml", &format!("domains = 'main.example'\n{text}")).unwrap();
+        let hosts = [None, Some("main.example"), Some("other.example")];
+        assert_eq!(hosts.map(|host| pages.find(host, None).is_some()), [true, true, false]);
+    }
+}
