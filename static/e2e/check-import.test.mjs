@@ -88,7 +88,10 @@ describe('the import of checks and jobs', () => {
     const script = `CREATE TABLE heartbeat (msg); INSERT INTO heartbeat VALUES (zeroblob(5000000));
       CREATE TABLE monitor (id, name, type, interval, url, push_token);
       INSERT INTO monitor VALUES (1, 'Büro', 'http', 60, 'http://${target}/office', NULL),
-        (2, 'Backup', 'push', 3600, NULL, 'hunter6789');`;
+        (2, 'Backup', 'push', 3600, NULL, 'hunter6789');
+      CREATE TABLE status_page AS SELECT 1 id, 'acme' slug, 'Acme' title UNION SELECT 2, 'other', 'Other';
+      CREATE TABLE "group" AS SELECT id, id status_page_id, 'Sites' name FROM status_page;
+      CREATE TABLE monitor_group AS SELECT id group_id, 1 monitor_id FROM status_page;`;
     const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
     execFileSync('python3', ['-c', program, file, script]);
     // Once a check exists, the import button moves into a menu.
@@ -102,8 +105,12 @@ describe('the import of checks and jobs', () => {
     await row('backup', 'Job');
     assert.ok((await overflow(stage.page)) <= 0);
     await stage.picture('check-import-phone');
-    await button('Import 2').click();
+    await stage.page.getByText('Sites: Büro').first().waitFor();
+    await stage.page.getByLabel('Publish Acme').check();
+    await button('Import 3').click();
     await stage.page.getByRole('dialog').waitFor({ state: 'detached' });
+    assert.match(await (await fetch(`${hub.url}status/acme`)).text(), /Büro/);
+    assert.equal((await fetch(`${hub.url}status/other`)).status, 404);
     assert.equal((await stored('checks')).check.buro.display_name, 'Büro');
     const ping = await fetch(`${hub.url}api/push/hunter6789?status=up`);
     assert.deepEqual(await ping.json(), { ok: true });

@@ -8,6 +8,7 @@ import { PASSWORD } from './demo/settings.mjs';
 
 const LONG_NAME = 'production-eu-central-kubernetes-worker-pool-highmem-0001';
 const LONG_HOST = `${LONG_NAME}.internal.example.com`;
+const SECRET = '0123456789abcdef'.repeat(2);
 const LONG_WORD = 'Kundendatenbankreplikationsserverraumtemperaturaufzeichnung';
 const LONG_TITLE = 'The second replica of the order database in the old office';
 
@@ -43,7 +44,21 @@ async function setUpLongNames(hub) {
     { host: LONG_HOST, name: LONG_TITLE },
     { check: 'paused', name: LONG_NAME },
   ];
-  await set(hub, 'status', [['title'], LONG_WORD], [['show'], entries]);
+  const german = {
+    title: LONG_TITLE,
+    language: 'de',
+    target: 99.9,
+    secret: SECRET,
+    domains: ['status.a-customer-with-a-very-long-name.example'],
+    show: [...entries, { checks: [LONG_NAME, 'paused'], needed: 1, name: 'Bestellverwaltung' }],
+  };
+  await set(
+    hub,
+    'status',
+    [['title'], LONG_WORD],
+    [['show'], entries],
+    [['page', 'kunde'], german],
+  );
   await hub.api('POST', 'people/users', { name: LONG_NAME, role: 'viewer', password: PASSWORD });
   await hub.api('POST', 'silences', { host: 'nas', for_ms: 3_600_000, reason: LONG_WORD });
 }
@@ -87,6 +102,7 @@ export const HUBS = {
       silenced: 'nas',
       item: `container:${LONG_WORD}`,
       isEditable: true,
+      secret: SECRET,
     },
   },
 };

@@ -17,7 +17,7 @@ const FONTS = ['Liberation Sans', 'DejaVu Sans'];
 const HOST_TABS = ['cpu', 'disks', 'network', 'other', 'lists', 'uptime', 'system', 'rules', 'all'];
 
 /** Each view of a hub, followed by its dialogs. A dialog is the names of the buttons that open it. */
-function screensOf({ host, check, job, silenced, item, isEditable }, alert) {
+function screensOf({ host, check, job, silenced, item, isEditable, secret }, alert) {
   const menu = (...entries) => entries.map((entry) => [/^Actions for/, entry]);
   const settings = (tab, ...dialogs) => [`#/settings?tab=${tab}`, ...dialogs];
   return [
@@ -31,7 +31,14 @@ function screensOf({ host, check, job, silenced, item, isEditable }, alert) {
     settings('notifications', [/^Add channel/]),
     settings('notifications&show=heartbeat'),
     settings('limits', [/^Add threshold/], [/^Add level/], [/^Add exception/]),
-    settings('status', ...(check ? [[/^Post a note/]] : [])),
+    settings('status', [/^Add page/], ...(check && !secret ? [[/^Post a note/]] : [])),
+    secret &&
+      settings(
+        'status&item=kunde',
+        ...[/^Post a note/, /^Combine/, /^Change order/, /^Replace link/, /^Remove page/].map(
+          (name) => [name],
+        ),
+      ),
     settings(
       'people',
       [/^Add user/],
@@ -68,6 +75,9 @@ function screensOf({ host, check, job, silenced, item, isEditable }, alert) {
     ],
     alert && [`#/alerts/${alert}`, [/^Acknowledge/], [/^Silence/], [/^Dismiss/]],
     check && ['status/'],
+    ...['', 'report.html', 'report.html?entry=bestellverwaltung'].map(
+      (path) => secret && [`status/p/${secret}/${path}`],
+    ),
   ].filter(Boolean);
 }
 

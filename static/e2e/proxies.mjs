@@ -1,6 +1,6 @@
 /**
  * Starts nginx or Caddy as a reverse proxy for a test's web server, with the configurations in
- * `deploy/`.
+ * `deploy/` and in the manual.
  */
 
 import { accessSync, constants, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -32,17 +32,29 @@ export const READ_TIMEOUT_MS = 15_000;
 const deployed = (name) =>
   readFileSync(fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url)), 'utf8');
 
+/** The block of code in the status page's guide that begins with `start`. */
+const inGuide = (start) =>
+  deployed('../docs/status-page.md')
+    .split(/```\w*\n/)
+    .find((block) => block.startsWith(start));
+
 const PROXIES = {
   nginx: {
     args: ['-e', 'stderr', '-c'],
-    configuration(port, dir, to) {
+    statusSite(port, _, to) {
+      const site = inGuide('server {').replace(/^ *ssl_certificate.*\n/gm, '');
+      return replaced(replaced(site, '443 ssl', `127.0.0.1:${port}`), '127.0.0.1:8889', to);
+    },
+    dashboardSite(port, dir, to) {
       const users = join(dir, 'users');
       writeFileSync(users, `${ANNA.username}:{PLAIN}${ANNA.password}\n`);
       let site = deployed('nginx.conf').replace(/^ *ssl_certificate.*\n/gm, '');
       site = replaced(site, 'listen 443 ssl;', `listen 127.0.0.1:${port};`);
       site = replaced(site, '/etc/nginx/resources-users', users);
       site = replaced(site, '127.0.0.1:8888', to);
-      site = replaced(site, 'proxy_read_timeout 1m;', `proxy_read_timeout ${READ_TIMEOUT_MS}ms;`);
+      return replaced(site, 'proxy_read_timeout 1m;', `proxy_read_timeout ${READ_TIMEOUT_MS}ms;`);
+    },
+    configuration(site, dir) {
       // Without its master process nginx runs as the user who starts it.
       const dirs = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
         .map((name) => `${name}_temp_path ${dir}/${name};\n`)
@@ -55,7 +67,11 @@ const PROXIES = {
   },
   caddy: {
     args: ['run', '--adapter', 'caddyfile', '--config'],
-    configuration(port, dir, to) {
+    statusSite(port, _, to) {
+      const site = inGuide('status.').replace(/status\.[a-z.]+/g, `http://$&:${port}`);
+      return replaced(site, '127.0.0.1:8889', `${to}\n\tbind 127.0.0.1`);
+    },
+    dashboardSite(port, dir, to) {
       const users = join(dir, 'users');
       writeFileSync(users, `${ANNA.username} ${ANNAS_HASH}\n`);
       let site = replaced(
@@ -64,9 +80,9 @@ const PROXIES = {
         `http://${NAME}:${port} {\n\tbind 127.0.0.1`,
       );
       site = replaced(site, '/etc/caddy/resources-users', users);
-      site = replaced(site, '127.0.0.1:8888', to);
-      return `{\n\tadmin off\n}\n${site}`;
+      return replaced(site, '127.0.0.1:8888', to);
     },
+    configuration: (site) => `{\n\tadmin off\n}\n${site}`,
   },
 };
 
@@ -88,16 +104,17 @@ export function installed(name) {
 }
 
 /** Starts a proxy in front of the server at `listen`, `host:port`. */
-export async function startProxy(name, listen) {
+export async function startProxy(name, listen, site = 'dashboardSite') {
   const { args, configuration } = PROXIES[name];
   let log = '';
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
     const dir = mkdtempSync(join(tmpdir(), `resources-${name}-`));
     const port = await freePort();
     const file = join(dir, 'configuration');
-    writeFileSync(file, configuration(port, dir, listen));
+    writeFileSync(file, configuration(PROXIES[name][site](port, dir, listen), dir));
     const program = new Program(installed(name), [...args, file], { HOME: dir });
     const proxy = {
+      port,
       url: `http://${NAME}:${port}/monitor/`,
       async stop() {
         await program.stop();

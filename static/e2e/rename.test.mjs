@@ -125,7 +125,8 @@ describe('a rename or a removal', () => {
     });
     await set('levels', { host: { [host]: { cpu: { medium: 1, high: 2 } } } });
     await set('hosts', { host: { [host]: { note: 'Rack 2' } } });
-    await set('status', { show: [{ host, name: 'Shop' }] });
+    const show = [{ host, name: 'Shop' }];
+    await set('status', { show, page: { acme: { show } } });
     await until(() => storesWith(host).includes('history.sqlite alert'));
     const expected = JSON.parse(JSON.stringify(await settings()).replaceAll(host, renamed));
 
@@ -142,7 +143,7 @@ describe('a rename or a removal', () => {
     await hub.open('admin', '#/settings?tab=changes');
     const entry = stage.page.getByRole('listitem').filter({ hasText: renamed });
     await entry.getByText('followed the rename').click();
-    await entry.getByText('status page entry').waitFor();
+    await entry.getByText('status page entry').first().waitFor();
     assert.equal(await entry.count(), 1);
     await stage.picture('rename-changes');
 

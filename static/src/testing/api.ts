@@ -89,7 +89,13 @@ export class Api {
     this.on('GET settings/*', () => settingsOf());
     this.on('GET settings/*/thresholds', () => ({ thresholds: [] }));
     this.on<HostRules>('GET hosts/*/rules', () => ({ rules: [], notifications: [] }));
-    this.on<Uptime>('GET */*/uptime', () => ({ periods: [], outages: [], omitted_outages: 0 }));
+    this.on<Uptime>('GET */*/uptime', () => ({
+      periods: [],
+      outages: [],
+      omitted_outages: 0,
+      months: [],
+      time_zone: 'UTC',
+    }));
     this.on('GET hosts/*/usual', () => ({ hours: [] }));
     this.on('GET hosts/*/processes', () => ({ samples: [] }));
     this.on<HostChanges>('GET hosts/*/changes', () => ({

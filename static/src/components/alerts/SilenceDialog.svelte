@@ -30,7 +30,8 @@
   import TargetField from './TargetField.svelte';
 
   const { action, closed }: { action: AlertAction; closed: (isDone: boolean) => void } = $props();
-  const { subject, alerts, label = '', isMaintenance = false } = untrack(() => action);
+  const { subject, statusPage, alerts, label = '', isMaintenance = false } = untrack(() => action);
+  const named = subject ? [subject] : statusPage?.subjects;
 
   type Subject = (AlertSelector & { readonly host: string }) | { readonly label: string };
 
@@ -59,7 +60,7 @@
   );
   const untilMs = $derived(fromMs === null || typeof length === 'string' ? null : fromMs + length);
   const given: readonly (AlertSelector & { readonly host: string })[] = $derived(
-    subject ? [subject] : isWholeHost ? hosts.map((host) => ({ host })) : alerts,
+    named ?? (isWholeHost ? hosts.map((host) => ({ host })) : alerts),
   );
   const hasUptime = $derived(
     given.every(({ resource }) => resource?.startsWith(`${CHECK}:`) ?? true),
@@ -85,7 +86,8 @@
   }
 
   function send(one: Subject, by: string, reason: string | undefined): Promise<void> {
-    const common = { by, ...(reason && { reason }), ...when };
+    const page = statusPage && when.maintenance && { status_page: statusPage.name };
+    const common = { by, ...page, ...(reason && { reason }), ...when };
     if ('label' in one) return silenceLabel({ label: one.label, ...common });
     const { host, resource, kind } = one;
     // Leave out `kind` for maintenance. Maintenance covers every kind of alert, and the server
@@ -96,7 +98,11 @@
 
 <BatchDialog
   {messages}
-  about={subject ? silenced(subject) : alerts.length > 0 ? alertsName(alerts) : ''}
+  about={named
+    ? named.map((one) => silenced(one)).join(', ')
+    : alerts.length > 0
+      ? alertsName(alerts)
+      : ''}
   {subjects}
   {send}
   {closed}
@@ -112,7 +118,7 @@
           </label>
         {/each}
       </fieldset>
-    {:else if subject === undefined}
+    {:else if named === undefined}
       <TargetField {label} bind:this={field} />
     {/if}
     <fieldset>

@@ -3,13 +3,21 @@
   and then chooses from a preview what to import.
 -->
 <script lang="ts">
-  import { preview, save, sourceOf, withValues, type ImportRow } from '../../lib/checks/importing';
+  import {
+    checkNames,
+    preview,
+    save,
+    sourceOf,
+    withValues,
+    type ImportRow,
+  } from '../../lib/checks/importing';
   import { manualLink } from '../../lib/manual/link';
   import { IMPORT as MESSAGES } from '../../lib/messages/check-import';
   import { Form, validationError } from '../../lib/settings/form.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
+  import ImportedPages from '../status-page/ImportedPages.svelte';
 
   const { closed }: { closed: (isDone: boolean) => void } = $props();
 
@@ -23,7 +31,9 @@
   let used = '';
 
   const rows = $derived(shown?.rows ?? []);
-  const chosen = $derived(rows.filter((row) => row.isChosen).length);
+  const chosen = $derived(
+    [...rows, ...(shown?.pageRows ?? [])].filter((row) => row.isChosen).length,
+  );
   const count = (kind: ImportRow['kind']) => rows.filter((row) => row.kind === kind).length;
 
   async function convert(source: File | string) {
@@ -45,10 +55,8 @@
   async function submit() {
     if (shown === undefined || used !== JSON.stringify(values))
       return convert(text).then(() => false);
-    const tried = rows.filter((row) => row.isChosen);
-    if (tried.length === 0) throw validationError([], MESSAGES.nothing);
-    await save(tried);
-    if (tried.some((row) => !row.isSaved)) throw validationError([], MESSAGES.someRejected);
+    if (chosen === 0) throw validationError([], MESSAGES.nothing);
+    await save(rows, shown.pageRows);
     return true;
   }
 
@@ -101,6 +109,10 @@
           >{MESSAGES.useValues}</button
         >
       </div>
+    {/if}
+    {#if shown.pageRows.length > 0}
+      <ImportedPages names={checkNames(rows)} bind:pages={shown.pageRows} />
+      <h3>{MESSAGES.checks}</h3>
     {/if}
     <ul class="card entries">
       {#each rows as row (row.name)}

@@ -1,22 +1,21 @@
 <!--
   This form chooses the checks and hosts on the status page and their public names. It also sets the
-  page's title and logo.
+  page's title, logo and options.
 -->
 <script lang="ts">
   import { untrack, type Snippet } from 'svelte';
   import { jobOf } from '../../lib/alerts/kinds';
-  import { localZone } from '../../lib/alerts/plan';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { wordsTest } from '../../lib/filter/search-words';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
-  import { ENTRIES as MESSAGES, PAGE_TEXTS } from '../../lib/messages/status-page';
-  import { zoneOf } from '../../lib/notifications/zone';
+  import { COMBINED, ENTRIES as MESSAGES, NOTES, ORDER } from '../../lib/messages/status-page';
   import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
-  import { settingsOf, type Part } from '../../lib/settings/part.svelte';
-  import { rebased, valueAt } from '../../lib/settings/values';
+  import { settingsOf } from '../../lib/settings/part.svelte';
+  import { rebased } from '../../lib/settings/values';
   import {
+    checksOf,
     editsFor,
     entriesOf,
     keyOf,
@@ -27,16 +26,19 @@
     updatedNotes,
     type EntryRow,
   } from '../../lib/status-page/entries';
+  import { KEYS, newZone, textIn, valueOf } from '../../lib/status-page/options';
+  import { pagesOf, type Page } from '../../lib/status-page/pages';
   import Field from '../../ui/Field.svelte';
   import FormFooter from '../../ui/FormFooter.svelte';
-  import LogoField from './LogoField.svelte';
+  import CombineDialog from './CombineDialog.svelte';
+  import OrderDialog from './OrderDialog.svelte';
+  import PageOptions from './PageOptions.svelte';
 
   /** `children` is rendered above the list of selectable entries. */
-  const { part, children }: { part: Part; children: Snippet } = $props();
+  const { page, children }: { page: Page; children: Snippet } = $props();
 
   /** The user finds further checks and hosts with the search field. */
   const MAX_LISTED = 10;
-  const KEYS = [...Object.keys(PAGE_TEXTS), 'logo'];
 
   const form = provideForm(new Form());
   const checks = new LiveLoader<Checks>(() => 'checks', checksVersion);
@@ -45,13 +47,13 @@
   let rows: EntryRow[] = $state([]);
   let texts: Record<string, string> = $state({});
   let search = $state('');
+  let isOrdering = $state(false);
+  /** Set while checks are being combined, with the name of the entry if it exists. */
+  let combining: { name?: string | undefined } | undefined = $state();
 
-  const dashboardFile = $derived(part.state?.page);
-  const operatorEntries = $derived(entriesOf(part.state?.own).map(rowOf));
-  const textIn = (file: unknown, key: string) => {
-    const text = valueAt(file, [key]);
-    return typeof text === 'string' ? text : '';
-  };
+  const dashboardFile = $derived(page.dashboardTable);
+  const hasSeveral = $derived(pagesOf(page.part).length > 1);
+  const operatorEntries = $derived(entriesOf(page.operatorTable).map(rowOf));
 
   /** The stored values on which `rows` and `texts` are based. */
   let opened = { rows: [] as EntryRow[], texts: {} };
@@ -103,18 +105,16 @@
   }
 
   /** The server's errors number the entries across both files, starting with the operator's. */
-  const pathOf = (row: EntryRow, key: string) => [
-    'show',
-    String(operatorEntries.length + shown.indexOf(row)),
-    key,
-  ];
+  const pathOf = (row: EntryRow, key: string) =>
+    page.path('show', String(operatorEntries.length + shown.indexOf(row)), key);
 
   const rules = settingsOf('rules');
   /** The time zone that a new page gets with its first save. The times of any other must not move. */
   const firstZone = $derived.by(() => {
-    const isSet = (key: string) => part.value([key]) !== undefined;
-    if (part.state?.revision || ['show', 'note', 'time_zone'].some(isSet)) return '';
-    const zone = rules.state ? zoneOf(rules.state) || localZone() : 'UTC';
+    const isSet = (key: string) => page.part.value(page.path(key)) !== undefined;
+    if ((page.part.state?.revision && !hasSeveral) || ['show', 'note', 'time_zone'].some(isSet))
+      return '';
+    const zone = newZone(rules);
     return zone === 'UTC' ? '' : zone;
   });
 
@@ -123,7 +123,7 @@
     const changed = typed.filter(({ key, text }) => text !== textIn(dashboardFile, key).trim());
     return [
       ...editsFor(dashboardFile, rows),
-      ...changed.map(({ key, text }) => ({ path: [key], value: text || null })),
+      ...changed.map(({ key, text }) => ({ path: [key], value: valueOf(key, text) })),
     ];
   });
 
@@ -132,41 +132,29 @@
     await form.run(() => {
       if (edits.length === 0) throw validationError([], MESSAGES.unchanged);
       if (firstZone && !texts.time_zone?.trim()) texts.time_zone = firstZone;
-      return part.change(edits);
+      return page.change(edits);
     });
   }
 </script>
 
-{#snippet text(key: keyof typeof PAGE_TEXTS)}
-  <Field
-    label={PAGE_TEXTS[key].label}
-    path={[key]}
-    placeholder={textIn(part.state?.own, key) ||
-      (key === 'time_zone' && firstZone) ||
-      PAGE_TEXTS[key].example}
-    bind:value={() => texts[key] ?? '', (text: string) => (texts[key] = text)}
-  />
+{#snippet tools()}
+  <div class="cluster">
+    <button type="button" onclick={() => (combining = {})}>{COMBINED.heading}…</button>
+    {#if published.length > 1}<button type="button" onclick={() => (isOrdering = true)}
+        >{ORDER.heading}…</button
+      >{/if}
+  </div>
 {/snippet}
 
 <form class="form" onsubmit={submit}>
-  <div class="card stack">
-    <div class="form-row">
-      {@render text('title')}
-      <LogoField
-        {form}
-        hasOperatorLogo={valueAt(part.state?.own, ['logo']) !== undefined}
-        bind:value={() => texts.logo ?? '', (logo: string) => (texts.logo = logo)}
-      />
-    </div>
-    <details>
-      <summary>{MESSAGES.options}</summary>
-      {@render text('description')}
-      {@render text('time_zone')}
-      {@render text('url')}
-    </details>
-  </div>
+  <PageOptions {page} {form} {firstZone} bind:texts>
+    {#if !hasSeveral}{@render tools()}{/if}
+  </PageOptions>
   {@render children()}
-  <p class="soft">{MESSAGES.warning}</p>
+  <p class="soft">
+    {page.isPrivate && texts.private !== 'false' ? MESSAGES.privateWarning : MESSAGES.warning}
+  </p>
+  {#if hasSeveral}{@render tools()}{/if}
   {#if others.length > MAX_LISTED}
     <Field
       label={MESSAGES.search}
@@ -180,7 +168,12 @@
   {/if}
   <ul class="card entries">
     {#each [...published, ...listedRows] as row (`${keyOf(row)} ${row.published ?? ''}`)}
-      {@const title = (row.kind === 'check' ? checkTitle : hostTitle)(row.subject)}
+      {@const title =
+        row.kind === 'host'
+          ? hostTitle(row.subject)
+          : checksOf(row.source)
+              .map((name) => checkTitle(name))
+              .join(', ')}
       <li>
         <label class="form-choice">
           <input
@@ -191,8 +184,13 @@
             }}
           />
           <bdi>{title}</bdi>
-          <small>{MESSAGES.kinds[jobOf(row.subject) ? 'job' : row.kind]}</small>
+          <small>{MESSAGES.kinds[jobOf(row.source.check ?? '') ? 'job' : row.kind]}</small>
         </label>
+        {#if row.kind === 'checks'}
+          <button type="button" class="small" onclick={() => (combining = { name: row.published })}
+            >{NOTES.edit}</button
+          >
+        {/if}
         {#if row.isShown}
           <div class="form-row" role="group" aria-label={title}>
             <Field label={MESSAGES.name} path={pathOf(row, 'name')} bind:value={row.name} />
@@ -219,14 +217,19 @@
     >
   </FormFooter>
 </form>
+{#if isOrdering}<OrderDialog {page} closed={() => (isOrdering = false)} />{/if}
+{#if combining}
+  <CombineDialog
+    {page}
+    checks={checks.response?.checks ?? []}
+    entry={entriesOf(dashboardFile).find(({ name }) => name === combining?.name)}
+    closed={() => (combining = undefined)}
+  />
+{/if}
 
 <style>
   form {
     background: var(--ground);
-  }
-
-  .stack .form-row {
-    grid-template-columns: repeat(auto-fit, minmax(14rem, 1fr));
   }
 
   li {

@@ -4,20 +4,20 @@
   import { Loader } from '../../lib/loader.svelte';
   import { INCIDENTS as MESSAGES, NOTES } from '../../lib/messages/status-page';
   import { Form } from '../../lib/settings/form.svelte';
-  import type { Part } from '../../lib/settings/part.svelte';
+  import type { Page } from '../../lib/status-page/pages';
   import { withdrawalsOf } from '../../lib/status-page/entries';
   import { allIncidents, withWithdrawn, type Incident } from '../../lib/status-page/incidents';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
 
-  const { part }: { part: Part } = $props();
+  const { page }: { page: Page } = $props();
 
   const RELOAD_MS = 10_000;
 
   const form = new Form();
   const published = new Loader<Incident[]>(() => 'incidents', {
-    read: allIncidents,
+    read: () => allIncidents(page.url),
     version: () => Math.floor(clock.serverNowMs / RELOAD_MS),
     // Retry every error, even 404. After the first entry is saved, it takes a moment until the
     // status page exists.
@@ -29,15 +29,15 @@
    */
   let changed: readonly Incident[] = $state.raw([]);
 
-  const operatorWithdrawals = $derived(withdrawalsOf(part.state?.own));
-  const all = $derived([...operatorWithdrawals, ...withdrawalsOf(part.state?.page)]);
+  const operatorWithdrawals = $derived(withdrawalsOf(page.operatorTable));
+  const all = $derived([...operatorWithdrawals, ...withdrawalsOf(page.dashboardTable)]);
   const rows = $derived(withWithdrawn([...changed, ...(published.response ?? [])], all));
 
   async function toggle(incident: Incident) {
     const stored = all.find((one) => one.incident === incident.id);
     const value = stored ? null : { incident: incident.id };
     changed = [...changed, incident];
-    await form.run(() => part.change([{ path: ['withdrawn'], entry: stored ?? {}, value }]));
+    await form.run(() => page.change([{ path: ['withdrawn'], entry: stored ?? {}, value }]));
   }
 </script>
 
@@ -60,8 +60,8 @@
         {#if isWithdrawn}<Badge>{MESSAGES.withdrawn}</Badge>{/if}
       </span>
       {#if operatorWithdrawals.some((one) => one.incident === incident.id)}
-        <Origin {part} source="file" />
-      {:else if !part.isLocked}
+        <Origin part={page.part} source="file" />
+      {:else if !page.part.isLocked}
         <button
           type="button"
           class="small"

@@ -5,18 +5,18 @@
   import { failure, FORM } from '../../lib/messages/settings';
   import { NOTES as MESSAGES } from '../../lib/messages/status-page';
   import { RequestError } from '../../lib/request';
-  import type { Part } from '../../lib/settings/part.svelte';
+  import type { Page } from '../../lib/status-page/pages';
   import type { Note } from '../../lib/status-page/entries';
   import { loadIncidents, newNote, type Incident } from '../../lib/status-page/incidents';
   import Dialog from '../../ui/Dialog.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
 
   interface Props {
-    part: Part;
+    page: Page;
     note?: Note | undefined;
     closed: () => void;
   }
-  const { part, note, closed }: Props = $props();
+  const { page, note, closed }: Props = $props();
 
   const id = $props.id();
   const edited = untrack(() => note);
@@ -35,7 +35,7 @@
 
   async function load() {
     try {
-      incidents = await loadIncidents();
+      incidents = await loadIncidents(page.url);
       chosen = ongoingIncident?.id ?? '';
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
@@ -49,7 +49,7 @@
   async function submit() {
     await loading;
     const value = edited ? { ...edited, text } : newNote(text, incident, clock.serverNowMs);
-    await part.change([{ path: ['note'], entry: edited ?? {}, value }]);
+    await page.change([{ path: ['note'], entry: edited ?? {}, value }]);
   }
 </script>
 
@@ -68,7 +68,7 @@
 >
   <TextAreaField
     label={MESSAGES.text}
-    path={['note', '*', 'text']}
+    path={page.path('note', '*', 'text')}
     hint={MESSAGES.hint}
     rows={4}
     required

@@ -5,27 +5,27 @@
 <script lang="ts">
   import { NOTES as MESSAGES } from '../../lib/messages/status-page';
   import { Form } from '../../lib/settings/form.svelte';
-  import type { Part } from '../../lib/settings/part.svelte';
+  import type { Page } from '../../lib/status-page/pages';
   import { aboutOf, notesOf, type Note } from '../../lib/status-page/entries';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
   import NoteDialog from './NoteDialog.svelte';
 
   interface Props {
-    part: Part;
+    page: Page;
     /** Called after a note was removed. It must move the focus, since the button is gone. */
     removed: () => void;
   }
-  const { part, removed }: Props = $props();
+  const { page, removed }: Props = $props();
 
   const form = new Form();
   let edited: Note | undefined = $state.raw();
 
-  const posted = $derived(notesOf(part.state?.page));
-  const all = $derived([...notesOf(part.state?.own), ...posted].reverse());
+  const posted = $derived(notesOf(page.dashboardTable));
+  const all = $derived([...notesOf(page.operatorTable), ...posted].reverse());
 
   async function remove(note: Note) {
-    if (await form.run(() => part.change([{ path: ['note'], entry: note, value: null }])))
+    if (await form.run(() => page.change([{ path: ['note'], entry: note, value: null }])))
       removed();
   }
 </script>
@@ -40,11 +40,11 @@
       <div>
         <p class="soft">
           {[time, ...aboutOf(note)].join(' · ')}
-          {#if !isPosted}<Origin {part} source="file" />{/if}
+          {#if !isPosted}<Origin part={page.part} source="file" />{/if}
         </p>
         <p class="text" dir="auto">{note.text}</p>
       </div>
-      {#if isPosted && !part.isLocked}
+      {#if isPosted && !page.part.isLocked}
         <div class="cluster">
           <button
             type="button"
@@ -63,7 +63,7 @@
     </li>
   {/each}
 </ul>
-{#if edited}<NoteDialog {part} note={edited} closed={() => (edited = undefined)} />{/if}
+{#if edited}<NoteDialog {page} note={edited} closed={() => (edited = undefined)} />{/if}
 
 <style>
   .text {

@@ -13,7 +13,10 @@
 </script>
 
 {#each ['uptime', 'outages'] as const as report (report)}
-  <a href={apiUrl(csvPath(report, period, subject))} download="{report}-{period}.csv">
+  <a href={apiUrl(csvPath(report, { period }, subject))} download="{report}-{period}.csv">
     <Icon name="download" />{CSV[report](period)}
   </a>
 {/each}
+<a href={apiUrl(csvPath('uptime', { month: 'last' }, subject))} download
+  ><Icon name="download" />{CSV.lastMonth}</a
+>

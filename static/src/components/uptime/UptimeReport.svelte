@@ -1,6 +1,6 @@
 <!--
   This report shows the uptime of one check or host: the percentage for each period, the bars of the
-  selected period, and the outages.
+  selected period, the months, and the outages.
 -->
 <script lang="ts">
   import { LiveLoader } from '../../lib/checks/live-loader.svelte';
@@ -20,6 +20,7 @@
   import Menu from '../../ui/Menu.svelte';
   import HistoryNotice from '../HistoryNotice.svelte';
   import BarShapes from './BarShapes.svelte';
+  import Months from './Months.svelte';
   import Outages from './Outages.svelte';
   import Reports from './Reports.svelte';
   import UptimeBars from './UptimeBars.svelte';
@@ -95,6 +96,7 @@
         </span>
       {/each}
     </p>
+    {#if report.response?.months.length}<Months uptime={report.response} {subject} />{/if}
   {:else if !hasHistory}
     <p class="soft">{messages.NO_HISTORY}</p>
   {:else if !report.problem || report.isMissing}

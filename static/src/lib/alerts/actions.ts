@@ -9,6 +9,11 @@ export interface AlertAction {
   readonly alerts: readonly AlertEntry[];
   /** The subject of the silence, such as a check, if it is already known. */
   readonly subject?: { readonly host: string; readonly resource?: string };
+  /** In place of `subject`: some checks and hosts, and the status page that gets the notice. */
+  readonly statusPage?: {
+    readonly name: string;
+    readonly subjects: readonly NonNullable<AlertAction['subject']>[];
+  };
   /** Whether the form opens to plan maintenance. */
   readonly isMaintenance?: boolean;
   /** The label with which the "Host or label" field is prefilled. */

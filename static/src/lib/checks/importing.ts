@@ -3,14 +3,15 @@
  * the user chooses are saved.
  */
 
-import type { CheckImport, Checks, ImportedEntry } from '../generated';
+import type { CheckImport, Checks, Edit, ImportedEntry } from '../generated';
 import { IMPORT } from '../messages/check-import';
 import { failure } from '../messages/settings';
 import { apiUrl, request, RequestError, send } from '../request';
 import { validationError } from '../settings/form.svelte';
-import { PARTS } from '../settings/part.svelte';
+import { PARTS, type Part } from '../settings/part.svelte';
 import { announce } from '../settings/saved';
 import { tableAt } from '../settings/values';
+import { editsOf, pageRows, type CheckNames, type PageRow } from '../status-page/importing';
 
 /** The server's limits for an upload and for a name. */
 const MAX_BYTES = 256 << 20;
@@ -83,7 +84,9 @@ export function rowsOf(
 }
 
 /** Has the server convert an upload, without saving anything. Throws `RequestError`. */
-export async function preview(body: File | string): Promise<CheckImport & { rows: ImportRow[] }> {
+export async function preview(
+  body: File | string,
+): Promise<CheckImport & { rows: ImportRow[]; pageRows: PageRow[] }> {
   const options = { method: 'POST', body, headers: { 'content-type': 'application/octet-stream' } };
   const address = apiUrl('check-import');
   const converted = (await request(address, options, fetch, UPLOAD_TIMEOUT_MS)) as CheckImport;
@@ -91,6 +94,7 @@ export async function preview(body: File | string): Promise<CheckImport & { rows
     send<Checks>('GET', 'checks'),
     PARTS.checks.load(),
     PARTS.rules.load(),
+    PARTS.status.load(),
   ]);
   // `page` is the dashboard's settings file, and `own` is the operator's.
   const stored = (['page', 'own'] as const).flatMap((file) => [
@@ -98,21 +102,46 @@ export async function preview(body: File | string): Promise<CheckImport & { rows
     ...Object.keys(tableAt(PARTS.rules.state?.[file], ['job'])).map((name) => idOf('job', name)),
   ]);
   const existing = [...stored, ...checks.map(({ name }) => name)];
-  return { ...converted, rows: rowsOf(converted.entries, existing) };
+  return {
+    ...converted,
+    rows: rowsOf(converted.entries, existing),
+    pageRows: pageRows(converted.pages),
+  };
 }
 
-/** Saves the chosen rows. If the server rejects one of them, the rest are saved without it. */
-export async function save(rows: readonly ImportRow[]): Promise<void> {
+/** A row that is skipped because its name is in use stands for the hub's check of that name. */
+export const checkNames = (rows: readonly ImportRow[]): CheckNames =>
+  new Map(
+    rows.flatMap(({ kind, name, freeName, isChosen, isSaved }) => {
+      const isImported = isChosen || isSaved;
+      return isImported || name !== freeName
+        ? [[idOf(kind, name), idOf(kind, isImported ? freeName : name)]]
+        : [];
+    }),
+  );
+
+/**
+ * Saves the chosen rows and pages. If the server rejects a row, the other rows are saved, but no
+ * page, as the pages would differ from their preview.
+ */
+export async function save(rows: readonly ImportRow[], pages: readonly PageRow[]): Promise<void> {
+  const tried = rows.filter((row) => row.isChosen);
   const undos: (() => Promise<unknown>)[] = [];
+  const change = async (part: Part, edits: Edit[]) => {
+    const { id, warnings } = await part.change(edits);
+    // Pages are undone first, because removing a check changes them.
+    undos.unshift(() => part.undo(id));
+    announce(async () => {
+      for (const undo of undos) await undo();
+    }, warnings);
+  };
   for (const kind of ['check', 'job']) {
     const part = kind === 'check' ? PARTS.checks : PARTS.rules;
     const waiting = () => rows.filter((row) => row.kind === kind && row.isChosen);
     for (let chosen = waiting(); chosen.length > 0; chosen = waiting()) {
       try {
         const edits = chosen.map((row) => ({ path: [kind, row.freeName], value: row.table }));
-        const { id, warnings } = await part.change(edits);
-        undos.push(() => part.undo(id));
-        announce(() => Promise.all(undos.map((undo) => undo())), warnings);
+        await change(part, edits);
         for (const row of chosen) Object.assign(row, { isChosen: false, isSaved: true });
       } catch (error) {
         if (!(error instanceof RequestError)) throw error;
@@ -122,4 +151,9 @@ export async function save(rows: readonly ImportRow[]): Promise<void> {
       }
     }
   }
+  if (tried.some((row) => !row.isSaved)) throw validationError([], IMPORT.someRejected);
+  const edits = pages
+    .filter((page) => page.isChosen)
+    .flatMap((page) => editsOf(page, checkNames(rows)));
+  if (edits.length > 0) await change(PARTS.status, edits);
 }

@@ -49,7 +49,7 @@ it('uptime begins with the first result, and keeps later gaps', () => {
     ].slice((from_ms - 1_000) / 100),
   });
   const periods = [period('24h', 900), period('7d', 500), period('30d', 0)];
-  const uptime = { periods, outages: [], omitted_outages: 0 };
+  const uptime = { periods, outages: [], omitted_outages: 0, months: [], time_zone: 'UTC' };
   expect(recorded(uptime)).toEqual([]);
   const [day, week, ...longer] = recorded({ ...uptime, first_ms: 850 });
   expect([day, longer]).toEqual([periods[0], []]);
@@ -59,6 +59,8 @@ it('uptime begins with the first result, and keeps later gaps', () => {
 
 it('a name stays one part of an address', () => {
   expect(uptimePath({ check: 'a/b' })).toBe('checks/a%2Fb/uptime');
-  expect(csvPath('outages', '7d', { host: 'a&b' })).toBe('outages?period=7d&host=a%26b&format=csv');
-  expect(csvPath('uptime', '24h')).toBe('uptime?period=24h&format=csv');
+  expect(csvPath('outages', { period: '7d' }, { host: 'a&b' })).toBe(
+    'outages?period=7d&host=a%26b&format=csv',
+  );
+  expect(csvPath('uptime', { month: 'last' })).toBe('uptime?month=last&format=csv');
 });

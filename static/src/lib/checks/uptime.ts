@@ -19,10 +19,10 @@ export function uptimePath(subject: UptimeSubject): string {
 /** The API path of a CSV report. Without a subject, the report covers all checks and hosts. */
 export function csvPath(
   report: 'uptime' | 'outages',
-  period: Period,
+  time: { period: Period } | { month: string },
   subject?: UptimeSubject,
 ): string {
-  return `${report}?${new URLSearchParams({ period, ...subject, format: 'csv' }).toString()}`;
+  return `${report}?${new URLSearchParams({ ...time, ...subject, format: 'csv' }).toString()}`;
 }
 
 /** The parts of a bar, from its bottom. */

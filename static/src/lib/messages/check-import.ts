@@ -22,6 +22,12 @@ export const IMPORT = {
     'The file uses environment variables. Enter their values to import the entries that use them.',
   useValues: 'Use these values',
   kinds: { check: 'Check', job: 'Job' },
+  checks: 'Checks and jobs',
+  pages: 'Status pages',
+  consent:
+    'A page is imported only if you select it. Everything that is listed with it then becomes public, along with the state and uptime of its entries.',
+  publish: (title: string) => `Publish ${title}`,
+  lacking: (count: number) => `Entries left out, as their checks are not imported: ${count}.`,
   paused: 'paused',
   saved: 'Imported.',
   conflict: (name: string, free: string) =>

@@ -30,6 +30,7 @@ const NOUNS = new Map([
     medium: 'Medium usage level',
     page_url: 'dashboard URL for notifications',
     post_only: 'POST-only mode',
+    private: 'private mode',
     raise: 'threshold',
     raise_below: 'lower threshold',
     'silent at_least': 'offline alert delay',
@@ -208,6 +209,14 @@ function subjectAt(part: SettingsPart, [first = '', name]: Path): string {
 
 function describeEdit(part: SettingsPart, path: Path, before: unknown, after: unknown): string[] {
   const [first = '', name, ...keys] = path;
+  if (part === 'status' && first === 'secret')
+    return [`${after ? 'Set a new' : 'Removed the'} secret link of the status page.`];
+  if (part === 'status' && first === 'page') {
+    if (name === undefined || (keys.length === 0 && before && after))
+      return eachKey(path, before, after, (...change) => describeEdit(part, ...change));
+    if (keys.length === 0) return [`${after ? 'Added' : 'Removed'} the status page ${name}.`];
+    return describeEdit(part, keys, before, after).map((line) => `${name}: ${line}`);
+  }
   if (name === undefined && ['group', 'route', 'show', 'note', 'withdrawn'].includes(first))
     return describeListChange(first, [before ?? []].flat(), [after ?? []].flat());
   const hasRules = part === 'rules' || part === 'levels';

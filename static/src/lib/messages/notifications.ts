@@ -117,12 +117,17 @@ export const EXTRAS = {
   withLogLines: 'Includes log lines',
   summary: 'Summary report',
   summaryHint: 'Open and recurring problems, uptime, filling disks and expiring certificates.',
-  periods: { '': 'None', daily: 'Daily', weekly: 'Weekly, on Mondays' },
+  periods: {
+    '': 'None',
+    daily: 'Daily',
+    weekly: 'Weekly, on Mondays',
+    monthly: 'Monthly, on the 1st',
+  },
   at: 'Send the summary at',
   atHint: (zone: string) => `In the time zone ${zone || 'UTC'}.`,
   defaultAt: '08:00',
   scheduled: (period: string, at: string) =>
-    `Summary every ${period === 'weekly' ? 'Monday' : 'day'} at ${at}`,
+    `Summary every ${{ weekly: 'Monday', monthly: '1st of the month' }[period] ?? 'day'} at ${at}`,
 } as const;
 
 export const SENDING = 'Sending a test…';

@@ -8,14 +8,69 @@ export const STATUS_PAGE = {
   help: 'A public page with the state and uptime of the checks, jobs and hosts that you select.',
   on: 'It is public at',
   off: 'The status page is off. It turns on when you publish its first entry.',
+  private: 'It is private. Anyone with this link can open it:',
+  noLink: 'It is private, and has no link yet.',
+  open: 'Open',
+  replaceLink: 'Replace link',
+  createLink: 'Create link',
+  replaceHelp: 'The current link stops working immediately, also for its feed and badges.',
+  allEntries: 'All entries of this page',
   needsAdmin: 'An admin chooses what it shows.',
+} as const;
+
+export const PAGES = {
+  help: 'Each page has its own entries, notes and address.',
+  add: 'Add page',
+  submit: 'Add',
+  all: 'All pages',
+  main: 'Main page',
+  private: 'Private',
+  off: 'Off',
+  report: 'Monthly report',
+  remove: 'Remove page',
+  removeHelp: (title: string) =>
+    `This removes “${title}” with its notes. Its checks and hosts stay.`,
+  of: (action: string, title: string) => `${action}: ${title}`,
+  otherNames: (title: string | undefined) =>
+    `On the status port, each domain shows only its own page. Any other host name gets ${title === undefined ? '“not found”' : `the main page, “${title}”`}, unless the URL has a page’s own path.`,
+} as const;
+
+export const OPTIONS = {
+  language: 'Language',
+  languages: { en: 'English', de: 'German', fr: 'French', es: 'Spanish' } as Readonly<
+    Record<string, string>
+  >,
+  unreviewed: 'No native speaker has reviewed this translation.',
+  private: 'Private: only people with a secret link can open it',
+  domainsHint:
+    'Separate them with commas. Your reverse proxy must pass them to the status port (RESOURCES_STATUS_LISTEN).',
+  phrases: 'Replaced phrases',
+  phrasesHint: 'One on each line, such as: all_up = Everything works',
+  phraseKeys: 'List of phrases',
+} as const;
+
+export const COMBINED = {
+  heading: 'Combine checks',
+  help: 'One entry stands for several checks. It reads Degraded while enough of them are up, but not all.',
+  search: 'Find a check',
+  needed: 'How many must be up',
+  count: (needed: string) => (needed === '' ? 'All' : `At least ${needed}`),
+  tooFew: 'Select at least two checks.',
+} as const;
+
+export const ORDER = {
+  heading: 'Change order',
+  help: 'Entries without a group come first. An entry moves within its group.',
+  move: (name: string, direction: string) => `Move ${name} ${direction}`,
 } as const;
 
 export const ENTRIES = {
   heading: 'Entries',
   warning:
     'Selected entries become public: anyone who can reach this server sees their name, state and uptime without signing in.',
-  kinds: { check: 'Check', job: 'Job', host: 'Host' },
+  privateWarning:
+    'Anyone with the page’s link sees the name, state and uptime of the selected entries.',
+  kinds: { check: 'Check', checks: 'Checks', job: 'Job', host: 'Host' },
   name: 'Public name',
   group: 'Group',
   optional: 'Optional',
@@ -35,6 +90,8 @@ export const PAGE_TEXTS = {
   title: { label: 'Title', example: 'Status' },
   description: { label: 'Description', example: '' },
   time_zone: { label: 'Time zone', example: 'UTC' },
+  domains: { label: 'Domains', example: '' },
+  target: { label: 'Monthly uptime target, in %', example: '' },
   url: { label: 'Public URL, for the links in its feed', example: '' },
 } as const;
 

@@ -87,6 +87,7 @@ export const MEANING = 'Unknown time and maintenance count as neither up nor dow
 
 export const CSV = {
   menu: 'Options for Uptime',
+  lastMonth: 'Download last month’s uptime as CSV',
   uptime: (period: Period) => `Download uptime (${PERIOD_NAMES[period].long}) as CSV`,
   outages: (period: Period) => `Download outages (${PERIOD_NAMES[period].long}) as CSV`,
 } as const;
@@ -97,6 +98,18 @@ export const LOADING = 'Loading…';
 
 export const failed = (message: string | undefined) =>
   `The uptime could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`;
+
+export const MONTHS = {
+  heading: 'By month',
+  month: 'Month',
+  download: 'CSV',
+  running: 'so far',
+  incomplete: 'incomplete data',
+  name: (month: string) =>
+    new Date(month).toLocaleDateString('en', { month: 'long', year: 'numeric', timeZone: 'UTC' }),
+  downloadOf: (month: string) => `Download the outages of ${month} as CSV`,
+  zone: (zone: string) => `Months begin at midnight, ${zone}.`,
+} as const;
 
 export const OUTAGES = {
   heading: 'Outages',

@@ -51,7 +51,9 @@ function entriesOf(
       !part_of?.is_rename &&
       (isAdmin ||
         part !== 'status' ||
-        edits.every(({ path }) => ['note', 'withdrawn'].includes(path[0] ?? ''))),
+        edits.every(({ path }) =>
+          ['note', 'withdrawn'].includes(path[path[0] === 'page' ? 2 : 0] ?? ''),
+        )),
   }));
 }
 

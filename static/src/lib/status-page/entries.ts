@@ -7,6 +7,9 @@ import { isTable, rebased, valueAt } from '../settings/values';
 
 export interface StatusEntry {
   readonly check?: string;
+  /** Several checks, of which `needed` must be up; by default all. */
+  readonly checks?: string | readonly string[];
+  readonly needed?: number;
   readonly host?: string;
   /** The public name, which visitors see. */
   readonly name: string;
@@ -27,7 +30,9 @@ export interface Withdrawal {
 
 /** An entry in the form. */
 export interface EntryRow {
-  readonly kind: 'check' | 'host';
+  readonly kind: 'check' | 'checks' | 'host';
+  /** The keys that say what the entry shows. */
+  readonly source: Omit<StatusEntry, 'name' | 'group'>;
   readonly subject: string;
   /** The name under which the entry is currently published. */
   readonly published?: string;
@@ -62,15 +67,26 @@ export const newRow = (
   group = '',
 ): EntryRow => ({
   kind,
+  source: { [kind]: subject },
   subject,
   isShown: false,
   name,
   group,
 });
 
-export function rowOf({ check, host, name, group }: StatusEntry): EntryRow {
-  const row = newRow(check === undefined ? 'host' : 'check', check ?? host ?? '', name, group);
-  return { ...row, published: name, isShown: true };
+export const checksOf = ({ check, checks }: EntryRow['source']): string[] =>
+  [check ?? checks ?? []].flat();
+
+export function rowOf({ name, group, ...source }: StatusEntry): EntryRow {
+  const kind = source.checks ? 'checks' : source.check ? 'check' : 'host';
+  const row = newRow(kind, source.host ?? checksOf(source).join(', '), name, group);
+  return { ...row, source, published: name, isShown: true };
+}
+
+/** The entries as the page lists them: those without a group, and then each group. */
+export function grouped(entries: readonly StatusEntry[]): StatusEntry[][] {
+  const names = [...new Set([undefined, ...entries.map(({ group }) => group)])];
+  return names.map((name) => entries.filter(({ group }) => group === name));
 }
 
 export const keyOf = ({ kind, subject }: EntryRow): string => `${kind} ${subject}`;
@@ -125,8 +141,8 @@ export function updatedNotes(notes: readonly Note[], rows: readonly EntryRow[]):
 
 /** The edits that make `dashboardFile` show `rows`. An unchanged list gets no edit. */
 export function editsFor(dashboardFile: unknown, rows: readonly EntryRow[]): Edit[] {
-  const entry = ({ kind, subject, name, group }: EntryRow) => ({
-    [kind]: subject,
+  const entry = ({ source, name, group }: EntryRow) => ({
+    ...source,
     name: name.trim(),
     ...(group.trim() !== '' && { group: group.trim() }),
   });

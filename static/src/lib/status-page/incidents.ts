@@ -14,11 +14,10 @@ export interface Incident {
 /** The maximum number of incidents that a form lists. */
 const MAX_INCIDENTS = 5;
 
-export const statusPageUrl = (): string => new URL('status/', document.baseURI).href;
-
-/** Loads all incidents from the public status page. Throws `RequestError`. */
-export async function allIncidents(): Promise<Incident[]> {
-  const page = await request(`${statusPageUrl()}status.json`, { cache: 'no-store' }, fetch);
+/** Loads all incidents from the status page at `url`. Throws `RequestError`. */
+export async function allIncidents(url: string | undefined): Promise<Incident[]> {
+  if (url === undefined) return [];
+  const page = await request(`${url}status.json`, { cache: 'no-store' }, fetch);
   return (page as { incidents: Incident[] }).incidents;
 }
 
@@ -40,8 +39,8 @@ export function withWithdrawn(
 }
 
 /** The incidents for a form: ongoing ones first, then the newest. Throws `RequestError`. */
-export async function loadIncidents(): Promise<Incident[]> {
-  const incidents = await allIncidents();
+export async function loadIncidents(url: string | undefined): Promise<Incident[]> {
+  const incidents = await allIncidents(url);
   const hasEnded = ({ until_ms }: Incident) => Number(until_ms !== undefined);
   return incidents.toSorted((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MAX_INCIDENTS);
 }
