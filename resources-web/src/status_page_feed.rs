@@ -55,9 +55,9 @@ struct PageState {
     shown: Option<CurrentStates>,
     /// Whether the last two models had the same states.
     is_settled: bool,
-    /// The outages that were last read, by the entry's checks or host. They are used while history
-    /// cannot be read, so that no incident leaves the page and then returns as new.
-    outages: BTreeMap<(Vec<EntrySource>, usize), Outages>,
+    /// The outages and whole months that were last read, by the entry's checks or host. They are
+    /// used while history cannot be read, so that no incident leaves the page and returns as new.
+    last_read: BTreeMap<(Vec<EntrySource>, usize), Observed>,
     /// The incidents and feed entries that the page has shown. They are kept across restarts, so
     /// that their ids stay the same.
     published: Published,
@@ -66,9 +66,6 @@ struct PageState {
     /// The revision of `published` in that file.
     stored: Option<u64>,
 }
-
-/// The start and the end of each outage, which has no end while it lasts.
-type Outages = Vec<(u64, Option<u64>)>;
 
 /// Updates the pages until `stop`.
 pub(crate) async fn run(
@@ -114,7 +111,8 @@ impl Feed {
             let mut outdated = pages.all().to_vec();
             outdated.retain(|file| {
                 let known = self.pages.get(file.name()).filter(|page| page.is_settled && !is_due);
-                known.is_none_or(|page| page.shown != Some(view.states(file, &self.planned)))
+                known
+                    .is_none_or(|page| page.shown != Some(view.states(file, &pages, &self.planned)))
             });
             let mut pause = MIN_RENDER_INTERVAL;
             if is_due {
@@ -170,13 +168,14 @@ impl Feed {
         // Reading history can take seconds. States from before could contradict the incidents, for
         // example by showing a check as up during its outage.
         let mut view = LiveView::new(&self.state);
-        let shown: Vec<_> = files.iter().map(|file| view.states(file, &self.planned)).collect();
+        let shown: Vec<_> =
+            files.iter().map(|file| view.states(file, all, &self.planned)).collect();
         view.hold_back_new_checks(files).await;
         let mut pasts = pasts.into_iter();
         for (file, shown) in files.iter().zip(shown) {
             let Some(page) = self.pages.get_mut(file.name()) else { continue };
             page.is_settled = page.shown.replace(shown) == page.shown;
-            match page.build(view.states(file, &self.planned), pasts.next()).await {
+            match page.build(view.states(file, all, &self.planned), pasts.next()).await {
                 Ok(rendered) => {
                     if let Err(error) = page.store().await {
                         self.failures.warn(
@@ -250,17 +249,18 @@ impl PageState {
         past: Option<Vec<Observed>>,
     ) -> Result<Rendered, JoinError> {
         let CurrentStates { file, flow, mut observed } = current;
-        let (known, mut past) = (std::mem::take(&mut self.outages), past.into_iter().flatten());
+        let (known, mut past) = (std::mem::take(&mut self.last_read), past.into_iter().flatten());
         for ((sources, needed), entry) in file.shown().zip(&mut observed) {
             let key = (sources.to_vec(), needed);
-            match past.next() {
-                Some(past) => {
-                    (entry.periods, entry.since_first) = (past.periods, past.since_first);
-                    (entry.months, entry.outages) = (past.months, past.outages);
-                }
-                None => entry.outages = known.get(&key).cloned().unwrap_or_default(),
-            }
-            self.outages.insert(key, entry.outages.clone());
+            let past =
+                past.next().or_else(|| known.get(&key).cloned()).unwrap_or(Observed::UNKNOWN);
+            let months = past.months.iter().filter(|it| !it.is_running).cloned().collect();
+            self.last_read.insert(
+                key,
+                Observed { months, outages: past.outages.clone(), ..Observed::UNKNOWN },
+            );
+            (entry.periods, entry.since_first) = (past.periods, past.since_first);
+            (entry.months, entry.outages) = (past.months, past.outages);
         }
         let mut published = self.published.clone();
         let build =

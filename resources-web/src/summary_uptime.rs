@@ -43,16 +43,22 @@ async fn digest(state: &AppState, period_ms: [u64; 2]) -> ApiResult<UptimeDigest
     let paused = state.live.locations(now_ms).checks().into_iter().filter(|it| it.is_paused);
     let paused: Vec<_> = paused.map(|check| Subject::Check(check.name)).collect();
     let mut pages = TimelinePages::new(state, subjects, from_ms, now_ms).await?;
+    let mut all = Vec::new();
+    while let Some(page) = pages.next(move |it| (it.times(from_ms..until_ms), it.first_ms)).await? {
+        all.extend(page);
+    }
+    // Leave out what was added after the period. If that is everything, history may have been lost.
+    if all.iter().any(|(_, (total, _))| total.percent.is_some()) {
+        all.retain(|(_, (_, first_ms))| first_ms.is_none_or(|first_ms| first_ms < until_ms));
+    }
     let mut rows = Vec::new();
-    while let Some(page) = pages.next(move |it| it.times(from_ms..until_ms)).await? {
-        for (subject, total) in page {
-            // Nobody expects results from a check that was removed or paused.
-            let is_expected = titles.contains_key(&subject) && !paused.contains(&subject);
-            if total.down_ms > 0 || (total.is_incomplete() && is_expected) {
-                let title = titles.get(&subject).map_or(subject.name(), |title| title).into();
-                let host = if let Subject::Host(host) = subject { Some(host) } else { None };
-                rows.push(DigestRow { title, host, total });
-            }
+    for (subject, (total, _)) in all {
+        // Nobody expects results from a check that was removed or paused.
+        let is_expected = titles.contains_key(&subject) && !paused.contains(&subject);
+        if total.down_ms > 0 || (total.is_incomplete() && is_expected) {
+            let title = titles.get(&subject).map_or(subject.name(), |title| title).into();
+            let host = if let Subject::Host(host) = subject { Some(host) } else { None };
+            rows.push(DigestRow { title, host, total });
         }
     }
     rows.sort_by_key(|row| Reverse((row.total.down_ms, row.total.unknown_ms)));

@@ -76,6 +76,10 @@ export class Program {
     running.add(this);
   }
 
+  get pid() {
+    return this.#child.pid;
+  }
+
   /** Resolves with the first match of `pattern` in a line of `stream`. */
   prints(pattern, stream = 'stdout') {
     return new Promise((resolve, reject) => {

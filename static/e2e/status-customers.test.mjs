@@ -142,6 +142,12 @@ describe('status pages for customers', () => {
     await dialog().locator('[type=submit]').click();
     const all = { host: 'resources.checks', for_ms: 3_600_000, maintenance: true };
     await hub.api('operator', 'POST', 'silences', { ...all, notice: 'zzdefault moves' });
+    await hub.api('operator', 'POST', 'silences', {
+      ...all,
+      resource: 'check:web',
+      notice: 'zzdefault shares',
+    });
+    await until(async () => (await visit(port, 'other', '/')).body.includes('zzdefault shares'));
     for (const name of ['acme', 'default'])
       await until(async () => (await visit(port, name, '/')).body.includes(`zz${name} moves`));
     await assertIsolated(port, ['other', ...NAMES.slice(1)]);

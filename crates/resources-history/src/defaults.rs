@@ -75,7 +75,7 @@ pub(crate) const MAX_CHECKS_WITH_SPANS: usize = 5_000;
 
 /// The maximum number of spans of one host, and of one check at one location. The oldest are
 /// deleted.
-pub(crate) const MAX_SPANS: usize = 5_000;
+pub const MAX_SPANS: usize = 5_000;
 
 /// The interval of a host whose samples state none. The observer assumes the same.
 pub const ASSUMED_INTERVAL_MS: u64 = 60_000;

@@ -21,6 +21,9 @@ pub(crate) const MAX_STATUS_NOTES: usize = 1_000;
 /// announcements, and to maintenance.
 pub(crate) const MAX_STATUS_EVENTS: usize = 50;
 
+/// The maximum number of incidents that only the monthly reports list. The longest are kept.
+pub(crate) const MAX_OLDER_INCIDENTS: usize = 500;
+
 /// The maximum number of incidents that the settings can withdraw (hide from the page). It is also
 /// the number of incidents whose ids are remembered, beyond which the oldest ids are forgotten.
 pub(crate) const MAX_REMEMBERED_INCIDENTS: usize = 1_000;

@@ -215,6 +215,14 @@ impl RawFile {
             }
         }
         let secret = self.secret.as_ref().map(|raw| values::secret(raw, name)).transpose()?;
+        if let Some((url, secret)) = self.url.as_ref().zip(secret)
+            && url.get_ref().contains(secret)
+        {
+            return Err(SpannedError::of(
+                url,
+                "viewers can read `url`, and a private page needs none; remove it",
+            ));
+        }
         Ok(StatusFile {
             name: name.to_owned(),
             key: secret.or((!self.private).then_some(name)).map(Key::of),

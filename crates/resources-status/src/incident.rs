@@ -59,6 +59,11 @@ impl StatusNote {
 }
 
 impl StatusIncident {
+    /// An ongoing incident counts as longer than any other.
+    pub(crate) fn length_ms(&self) -> u64 {
+        self.until_ms.unwrap_or(u64::MAX).saturating_sub(self.from_ms)
+    }
+
     /// Whether `note` belongs to this incident, by its time and its entries. Times are compared in
     /// whole minutes, because the page shows minutes and people copy their times from it.
     pub(crate) fn covers_note(&self, note: &StatusNote) -> bool {

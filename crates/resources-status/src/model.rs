@@ -142,8 +142,7 @@ pub struct StatusPage {
     pub(super) entries: Vec<StatusEntry>,
     /// Ongoing and recent incidents, newest first.
     pub(super) incidents: Vec<StatusIncident>,
-    /// The incidents that only the monthly reports still list.
-    #[serde(skip)]
+    /// The incidents that only the monthly reports still list, longest first.
     pub(super) older_incidents: Vec<StatusIncident>,
     /// Ongoing and planned maintenance, earliest first.
     pub(super) maintenance: Vec<StatusMaintenance>,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use resources_service::settings_file::{self, SettingsFileError, SpannedError};
 
 use crate::defaults::{MAIN_PAGE, MAX_PAGES};
-use crate::file::{Key, RawFile, StatusFile};
+use crate::file::{EntrySource, Key, RawFile, StatusFile};
 
 /// The pages that have an entry.
 #[derive(Debug, Default)]
@@ -17,6 +17,8 @@ pub struct Pages {
     /// The name of each domain's page. A page without entries keeps its domains, so that they do
     /// not show the main page.
     domains: BTreeMap<String, String>,
+    /// See [`notice_page`](Self::notice_page).
+    notice_pages: BTreeMap<EntrySource, String>,
 }
 
 impl Pages {
@@ -48,6 +50,12 @@ impl Pages {
     }
 
     fn add(&mut self, page: StatusFile) {
+        for source in page.entries.iter().flat_map(|entry| &entry.shown) {
+            let name = self.notice_pages.entry(source.clone()).or_insert_with(|| page.name.clone());
+            if *name != page.name {
+                MAIN_PAGE.clone_into(name);
+            }
+        }
         if !page.entries.is_empty() {
             let page = Arc::new(page);
             self.by_key.extend(page.key.map(|key| (key, Arc::clone(&page))));
@@ -58,6 +66,12 @@ impl Pages {
     /// The main page comes first, if it is on.
     pub fn all(&self) -> &[Arc<StatusFile>] {
         &self.all
+    }
+
+    /// The page for a maintenance notice about `source` that names no page: the only page that shows
+    /// `source`, or else the main page.
+    pub fn notice_page(&self, source: &EntrySource) -> &str {
+        self.notice_pages.get(source).map_or(MAIN_PAGE, String::as_str)
     }
 
     /// The page for a request. `host` is the requested host name, if that chooses the page. `key`

@@ -298,6 +298,11 @@ impl<T: Transport> Dispatcher<T> {
     }
 
     #[cfg(feature = "test-support")]
+    pub(super) fn awaits_uptime(&self) -> bool {
+        self.notifier.awaits_uptime()
+    }
+
+    #[cfg(feature = "test-support")]
     pub(super) fn has_routine_changes(&self) -> bool {
         self.notifier.has_routine_changes()
     }

@@ -506,6 +506,11 @@ impl Notifier {
     }
 
     #[cfg(feature = "test-support")]
+    pub(super) fn awaits_uptime(&self) -> bool {
+        !self.hub.summaries.uptime_requests().is_empty()
+    }
+
+    #[cfg(feature = "test-support")]
     pub(super) fn has_in_flight(&self) -> bool {
         self.receivers.iter().any(|receiver| !receiver.outbox.in_flight().is_empty())
     }

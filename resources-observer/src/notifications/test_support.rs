@@ -139,6 +139,7 @@ impl SimulatedNotifier {
         self.publishing.is_none()
             && !self.dispatcher.has_in_flight()
             && !self.dispatcher.has_routine_changes()
+            && !self.dispatcher.awaits_uptime()
             && self.dispatcher.next_tick(now) >= now.instant + MAX_SLEEP
     }
 

@@ -255,9 +255,11 @@ fn status_routes(root: &str) -> Router<Arc<AppState>> {
     if root.is_empty() {
         return router;
     }
+    for (end, up, document) in [("", "", ""), ("/", "../", ""), ("/rss", "../", "feed.atom")] {
+        let handler = BoxedHandler::new(move |visit| status_page::from_kuma(visit, up, document));
+        router = router.route(&format!("{root}/{{page}}{end}"), get(handler));
+    }
     router
-        .route(&format!("{root}/{{page}}"), get(BoxedHandler::new(status_page::kuma_page)))
-        .route(&format!("{root}/{{page}}/rss"), get(BoxedHandler::new(status_page::kuma_feed)))
 }
 
 /// Serves only the status pages: at the root, and under `/status` with and without `base_path`.

@@ -101,12 +101,11 @@ pub(super) async fn redirect(visit: Visit) -> ApiResult<Redirect> {
     visit.redirect(format!("{}/", visit.key().unwrap_or("status"))).await
 }
 
-pub(super) async fn kuma_page(visit: Visit) -> ApiResult<Redirect> {
-    visit.redirect(format!("p/{}/", visit.key().unwrap_or_default())).await
-}
-
-pub(super) async fn kuma_feed(visit: Visit) -> ApiResult<Redirect> {
-    visit.redirect(format!("../p/{}/feed.atom", visit.key().unwrap_or_default())).await
+/// Redirects one of Uptime Kuma's addresses to a `document` of that page. `root` leads from that
+/// address to `/status/`.
+pub(super) async fn from_kuma(mut visit: Visit, root: &str, document: &str) -> ApiResult<Redirect> {
+    visit.path.values_mut().for_each(|slug| slug.make_ascii_lowercase());
+    visit.redirect(format!("{root}p/{}/{document}", visit.key().unwrap_or_default())).await
 }
 
 /// Serves a page, which reloads every minute unless the URL has `reload=off`.

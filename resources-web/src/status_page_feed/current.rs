@@ -7,7 +7,7 @@ use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
 use resources_model::checks::Verdict;
 use resources_status::defaults::MAIN_PAGE;
-use resources_status::{EntrySource, MaintenanceWindow, Observed, ResultFlow, StatusFile};
+use resources_status::{EntrySource, MaintenanceWindow, Observed, Pages, ResultFlow, StatusFile};
 
 use crate::checks::Locations;
 use crate::protocol::Check;
@@ -74,6 +74,7 @@ impl LiveView {
     pub(super) fn states(
         &self,
         file: &Arc<StatusFile>,
+        all: &Pages,
         planned: &MaintenanceWindows,
     ) -> CurrentStates {
         let now_ms = self.locations.now_ms;
@@ -81,7 +82,7 @@ impl LiveView {
             let (subject, mut observed) = (subject(source), Observed::UNKNOWN);
             observed
                 .maintenance
-                .extend(planned.covering(&subject).map(|it| window(it, &subject, file.name())));
+                .extend(planned.covering(&subject).map(|it| window(it, source, file.name(), all)));
             if let Subject::Host(host) = &subject {
                 observed.verdict = uptime::host_verdict(&self.state.live, host, now_ms);
             } else if let Some(check) = self.checks.get(subject.name()) {
@@ -111,12 +112,19 @@ pub(super) fn subjects(files: &[Arc<StatusFile>]) -> Vec<Subject> {
     sources.collect::<BTreeSet<_>>().into_iter().map(subject).collect()
 }
 
-/// The maintenance of `subject` as `page` shows it. Every page needs its times, which affect
-/// uptime, but its notice may be meant for one customer.
-fn window(maintenance: &Maintenance, subject: &Subject, page: &str) -> MaintenanceWindow {
+/// The maintenance of `source` as `page` shows it. Every page needs its times, which affect
+/// uptime, but its notice is meant for one page.
+fn window(
+    maintenance: &Maintenance,
+    source: &EntrySource,
+    page: &str,
+    all: &Pages,
+) -> MaintenanceWindow {
     let Maintenance { from_ms, until_ms, ref notice, repeats, .. } = *maintenance;
-    let covers_all_checks = matches!(subject, Subject::Check(_)) && maintenance.resource.is_none();
+    let covers_all_checks =
+        matches!(source, EntrySource::Check(_)) && maintenance.resource.is_none();
     let meant = maintenance.status_page.as_deref().or(covers_all_checks.then_some(MAIN_PAGE));
-    let notice = notice.as_deref().filter(|_| meant.is_none_or(|meant| meant == page));
+    let notice =
+        notice.as_deref().filter(|_| meant.unwrap_or_else(|| all.notice_page(source)) == page);
     MaintenanceWindow { from_ms, until_ms, notice: notice.map(str::to_owned), repeats }
 }

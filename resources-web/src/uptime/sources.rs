@@ -10,6 +10,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use resources_history::alerts::{Absence, JobSpan};
+use resources_history::defaults::MAX_SPANS;
 use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
 use resources_model::checks::{Quorums, Verdict, Vote, with_uptime};
@@ -112,9 +113,12 @@ impl Sources {
         for SubjectInput { subject, is_shown, live, absences, job } in input {
             let alerted = absences.iter().map(|it| it.from_ms..it.until_ms.unwrap_or(u64::MAX));
             let alerted = alerted.collect();
+            let mut is_truncated = job.len() >= MAX_SPANS;
             let segments = match &subject {
                 Subject::Check(_) if !job.is_empty() => Some(job_segments(&job)),
-                Subject::Check(name) => self.of_check(connection, name, &mut cuts)?,
+                Subject::Check(name) => {
+                    self.of_check(connection, name, &mut cuts, &mut is_truncated)?
+                }
                 Subject::Host(host) => {
                     let id = host_id(connection, host.as_str())?;
                     let spans = id.map(|id| spans::host_spans(connection, id, self.time.start));
@@ -128,7 +132,7 @@ impl Sources {
                     check::extend_to_next_result(&mut planned, &segments);
                 }
                 let mut timeline = Timeline::new(segments, planned, self.time.end);
-                timeline.alerted = alerted;
+                (timeline.alerted, timeline.is_truncated) = (alerted, is_truncated);
                 each(subject, &timeline);
             }
         }
@@ -140,6 +144,7 @@ impl Sources {
         connection: &Connection,
         name: &str,
         cuts: &mut HashMap<HostName, Vec<check::CutOffInterval>>,
+        is_truncated: &mut bool,
     ) -> rusqlite::Result<Option<Vec<Segment>>> {
         let listing = self.live.get(name).into_iter().flat_map(BTreeMap::keys);
         let mut ids: BTreeMap<HostName, _> = listing.map(|host| (host.clone(), None)).collect();
@@ -154,6 +159,7 @@ impl Sources {
             }
             locations.push((self.spans(connection, (&host, id), name)?, host));
         }
+        *is_truncated = locations.iter().any(|(spans, _)| spans.len() >= MAX_SPANS);
         let votes: Vec<_> = locations
             .iter()
             .map(|(spans, host)| (host, check::votes(spans, &cuts[host])))

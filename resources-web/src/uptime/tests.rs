@@ -231,3 +231,30 @@ fn an_incident_needs_an_alert_or_its_whole_hold() {
     assert_eq!(timeline.incidents(30_000, false), [(at(40), Some(at(70))), (at(20), Some(at(25)))]);
     assert_eq!(timeline.incidents(0, false)[0], (at(90), None));
 }
+
+#[test]
+fn adding_a_check_to_a_service_leaves_its_past_alone() {
+    let check = |segments| {
+        let timeline = Timeline::new(segments, Vec::new(), at(100));
+        let incidents = timeline.incidents(0, false);
+        (timeline, incidents)
+    };
+    let old = check(vec![segment(0..10, None), segment(10..20, Some("")), segment(20..100, None)]);
+    let new = check(vec![segment(90..100, None)]);
+    let mut truncated = new.clone();
+    truncated.0.is_truncated = true;
+    // The seconds up, the seconds down and the incidents, if one check must be up, and if both must.
+    for (other, expected) in [
+        (Some(&new), [(90, 10, 1), (90, 10, 1)]),
+        (Some(&truncated), [(90, 0, 0), (10, 10, 1)]),
+        (None, [(90, 0, 0), (0, 10, 1)]),
+    ] {
+        let found = [1, 2].map(|needed| {
+            let (timeline, incidents) =
+                super::service::combine(&[Some(&old), other], needed, at(100));
+            let times = timeline.times(at(0)..at(100));
+            (times.up_ms / 1_000, times.down_ms / 1_000, incidents.len())
+        });
+        assert_eq!(found, expected);
+    }
+}

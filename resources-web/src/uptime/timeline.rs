@@ -59,7 +59,9 @@ pub(crate) struct Timeline {
     /// In order, without overlaps.
     maintenance: Vec<Range<u64>>,
     /// When the first segment began, even if that was during maintenance.
-    pub(super) first_ms: Option<u64>,
+    pub(crate) first_ms: Option<u64>,
+    /// Whether a check has changed so often that results before `first_ms` were deleted.
+    pub(super) is_truncated: bool,
     /// For a host: the periods in which it had an alert because it was offline or stopped. An
     /// outage that overlaps one of them is an incident, however short it was. Empty for a check.
     pub(super) alerted: Vec<Range<u64>>,
@@ -90,7 +92,14 @@ impl Timeline {
             outside.push(Segment { time: from_ms..until_ms, failure });
         }
         outside.retain(|segment| !segment.time.is_empty());
-        Self { segments: outside, maintenance, first_ms, alerted: Vec::new(), now_ms }
+        Self {
+            segments: outside,
+            maintenance,
+            first_ms,
+            is_truncated: false,
+            alerted: Vec::new(),
+            now_ms,
+        }
     }
 
     pub(crate) fn uptime(&self, period: Period) -> PeriodUptime {

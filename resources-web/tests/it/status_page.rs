@@ -230,6 +230,8 @@ async fn the_page_is_served_below_the_base_path_and_at_the_root_of_its_own_liste
         (main, "/monitor/status/badges/mail/uptime.svg", &[], 404),
         (main, "/monitor/status/", &foreign, 421),
         (main, "/status/", &[], 404),
+        (main, "/monitor/status/Default/", &[], 307),
+        (own, "/status/default/rss", &foreign, 307),
         (own, "/", &foreign, 200),
         (own, "/feed.atom", &foreign, 200),
         (own, "/status/", &foreign, 200),

@@ -109,6 +109,7 @@ fn an_error_has_its_line_and_a_remedy() {
             5,
             "same link",
         ),
+        (format!("secret = '{0}'\nurl = 'http://a/{0}'", "hunter2".repeat(3)), 2, "needs none"),
         ("language = 'it'".to_owned(), 1, "en, de, fr, es"),
         ("phrases.upp = 'a'".to_owned(), 1, "no phrase"),
         ("phrases.is_down = '{name} fails'".to_owned(), 1, "{names} is down"),

@@ -1,11 +1,12 @@
 //! Derives the incidents, announcements and maintenance that the status page shows.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
 use super::{MaintenanceWindow, Observed};
-use crate::defaults::{MAX_STATUS_EVENTS, STATUS_PAST_MS};
+use crate::defaults::{MAX_OLDER_INCIDENTS, MAX_STATUS_EVENTS, STATUS_PAST_MS};
 use crate::file::{Note, StatusFile};
 use crate::incident::{StatusIncident, StatusNote};
 use crate::published::Published;
@@ -52,7 +53,9 @@ pub(super) fn incidents<'a>(
         }
     }
     let withdrawn: Vec<_> = incidents.extract_if(.., |one| is_withdrawn(&one.id)).collect();
-    let older = keep_recent(&mut incidents, now_ms, |incident| incident.until_ms);
+    let mut older = keep_recent(&mut incidents, now_ms, |incident| incident.until_ms);
+    older.sort_by_key(|incident| Reverse(incident.length_ms()));
+    older.truncate(MAX_OLDER_INCIDENTS);
     published.remember(&withdrawn, now_ms);
     published.remember(&incidents, now_ms);
     keep_recent(&mut announcements, now_ms, |note| {

@@ -10,6 +10,10 @@ use super::html::{self, phrase};
 use crate::defaults::MAX_STATUS_EVENTS;
 use crate::model::{StatusEntry, StatusPage};
 
+/// A target is not met if unknown time could hide a miss. This much of it, about 45 minutes, is
+/// tolerated anyway, so that a reboot of the hub does not leave a month without a rating.
+const TOLERATED_UNKNOWN_PERCENT: f64 = 0.1;
+
 /// A row's heading as HTML, and its uptime.
 type Row<'a> = (String, Option<&'a MonthUptime>);
 
@@ -17,8 +21,11 @@ type Row<'a> = (String, Option<&'a MonthUptime>);
 /// running one while there are no earlier results.
 pub(crate) fn of_month(page: &StatusPage, month: Option<Month>) -> String {
     let running = Month::at(page.made_ms, &page.zone);
-    let month =
-        month.unwrap_or(if recorded(page).len() > 1 { running.previous() } else { running });
+    let month = month.unwrap_or(if recorded(page).iter().any(|it| !it.is_running) {
+        running.previous()
+    } else {
+        running
+    });
     let time = month.time(&page.zone);
     let entries = page.groups().into_iter().flat_map(|(_, members)| members);
     let rows = entries.map(|StatusEntry { slug, name, months, .. }| {
@@ -28,7 +35,7 @@ pub(crate) fn of_month(page: &StatusPage, month: Option<Month>) -> String {
     });
     let mut incidents: Vec<_> = page.incidents.iter().chain(&page.older_incidents).collect();
     incidents.retain(|it| it.from_ms < time.end && it.until_ms.is_none_or(|ms| ms > time.start));
-    incidents.sort_by_key(|it| Reverse(it.until_ms.unwrap_or(u64::MAX).saturating_sub(it.from_ms)));
+    incidents.sort_by_key(|it| Reverse(it.length_ms()));
     incidents.truncate(MAX_STATUS_EVENTS);
     incidents.sort_by_key(|it| it.from_ms);
     let incidents: String = incidents.into_iter().map(|it| html::incident(page, it)).collect();
@@ -121,9 +128,10 @@ fn cells(page: &StatusPage, month: &MonthUptime) -> [String; 5] {
 
 /// The key of the phrase that says whether `month` has reached `target`.
 fn rating(month: &MonthUptime, target: f64) -> &'static str {
+    let unknown = month.total.unknown_ms as f64 * 100.0 / (month.until_ms - month.from_ms) as f64;
     match month.total.percent.filter(|_| !month.is_running && !month.is_incomplete) {
-        Some(percent) if percent >= target => "met",
-        Some(_) => "missed",
-        None => "undecided",
+        Some(percent) if percent < target => "missed",
+        Some(percent) if unknown <= (percent - target).max(TOLERATED_UNKNOWN_PERCENT) => "met",
+        _ => "undecided",
     }
 }

@@ -237,3 +237,13 @@ fn an_old_report_lists_its_incidents_unless_they_are_withdrawn() {
         assert_eq!(report.matches("Outage of Shop").count(), count);
     }
 }
+
+#[test]
+fn a_target_is_not_met_if_hours_of_unknown_time_could_hide_a_miss() {
+    for (target, minutes, is_met) in [(99.99, 10, true), (99.9, 360, false), (99.0, 360, true)] {
+        let mut shop = Observed { months: months(100.0, false), ..down(&[]) };
+        shop.months[1].total.unknown_ms = minutes * MINUTE;
+        let report = report::of_month(&page_with(&format!("target = {target}"), shop), None);
+        assert_eq!(report.contains(">Met<"), is_met, "{target}");
+    }
+}

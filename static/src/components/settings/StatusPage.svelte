@@ -147,5 +147,6 @@
     closed={() => showPage(undefined)}
   >
     <p>{PAGES.removeHelp(page.title)}</p>
+    {#if page.domains.length > 0}<p class="callout">{PAGES.removeDomains}</p>{/if}
   </Dialog>
 {/if}

@@ -28,6 +28,7 @@
    * rows do not disappear and lose the focus before the status page reflects the change.
    */
   let changed: readonly Incident[] = $state.raw([]);
+  let showsOlder = $state(false);
 
   const operatorWithdrawals = $derived(withdrawalsOf(page.operatorTable));
   const all = $derived([...operatorWithdrawals, ...withdrawalsOf(page.dashboardTable)]);
@@ -47,7 +48,7 @@
 {/if}
 <FormProblem {form} />
 <ul class="card entries">
-  {#each rows as incident (incident.id)}
+  {#each rows.filter(({ isOlder }) => showsOlder || !isOlder) as incident (incident.id)}
     {@const isWithdrawn = all.some((one) => one.incident === incident.id)}
     {@const action = isWithdrawn ? MESSAGES.restore : MESSAGES.withdraw}
     {@const title =
@@ -72,3 +73,6 @@
     </li>
   {/each}
 </ul>
+{#if rows.some(({ isOlder }) => isOlder)}<label class="form-choice"
+    ><input type="checkbox" bind:checked={showsOlder} />{MESSAGES.older}</label
+  >{/if}

@@ -67,7 +67,7 @@
       {@render text('target')}
     </div>
     {@render text('domains', OPTIONS.domainsHint)}
-    {@render text('url')}
+    {#if !page.isPrivate || effective('url')}{@render text('url')}{/if}
     <TextAreaField
       label={OPTIONS.phrases}
       path={page.path('phrases')}

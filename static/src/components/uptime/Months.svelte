@@ -4,6 +4,7 @@
   import type { MonthUptime, Uptime } from '../../lib/generated';
   import { HEADING, length, MONTHS, OUTAGES, PART_NAMES, percent } from '../../lib/messages/uptime';
   import { apiUrl } from '../../lib/request';
+  import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';
 
   const { uptime, subject }: { uptime: Uptime; subject: UptimeSubject } = $props();
@@ -40,7 +41,7 @@
         {#if outages > 0}<a
             href={apiUrl(csvPath('outages', { month }, subject))}
             download
-            aria-label={MONTHS.downloadOf(MONTHS.name(month))}>{MONTHS.download}</a
+            aria-label={MONTHS.downloadOf(MONTHS.name(month))}><Icon name="download" /></a
           >{/if}
       {/if}
     {/snippet}

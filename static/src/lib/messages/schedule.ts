@@ -27,7 +27,8 @@ export const FORM = {
   zone: (zone: string) => `Times are in ${zone}.`,
   maintenance: 'Maintenance: does not count against uptime',
   notice: 'Public notice (optional)',
-  noticeHint: 'Shown on the status page. Your name and the reason are not.',
+  noticeHint:
+    'Shown on the status page. Your name and the reason are not. If you have several pages, plan it in the settings of the one that should show it.',
   planHeading: 'Plan maintenance',
   plan: 'Schedule',
 } as const;

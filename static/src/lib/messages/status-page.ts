@@ -30,6 +30,8 @@ export const PAGES = {
   remove: 'Remove page',
   removeHelp: (title: string) =>
     `This removes “${title}” with its notes. Its checks and hosts stay.`,
+  removeDomains:
+    'Remove its domains from your reverse proxy too. Otherwise they may show the main page.',
   of: (action: string, title: string) => `${action}: ${title}`,
   otherNames: (title: string | undefined) =>
     `On the status port, each domain shows only its own page. Any other host name gets ${title === undefined ? '“not found”' : `the main page, “${title}”`}, unless the URL has a page’s own path.`,
@@ -110,6 +112,7 @@ export const LOGO = {
 export const INCIDENTS = {
   heading: 'Incidents',
   help: 'Withdrawing an incident removes it and its notes from the status page and the feed. It still counts against uptime.',
+  older: 'Show older incidents from the monthly reports',
   withdraw: 'Withdraw',
   restore: 'Restore',
   withdrawn: 'Withdrawn',

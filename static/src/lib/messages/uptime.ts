@@ -102,7 +102,6 @@ export const failed = (message: string | undefined) =>
 export const MONTHS = {
   heading: 'By month',
   month: 'Month',
-  download: 'CSV',
   running: 'so far',
   incomplete: 'incomplete data',
   name: (month: string) =>

@@ -9,6 +9,8 @@ export interface Incident {
   readonly from_ms: number;
   readonly until_ms?: number;
   readonly about: readonly string[];
+  /** Whether only a monthly report still lists it. */
+  readonly isOlder?: boolean;
 }
 
 /** The maximum number of incidents that a form lists. */
@@ -18,7 +20,11 @@ const MAX_INCIDENTS = 5;
 export async function allIncidents(url: string | undefined): Promise<Incident[]> {
   if (url === undefined) return [];
   const page = await request(`${url}status.json`, { cache: 'no-store' }, fetch);
-  return (page as { incidents: Incident[] }).incidents;
+  const { incidents, older_incidents = [] } = page as {
+    incidents: Incident[];
+    older_incidents?: Incident[];
+  };
+  return [...incidents, ...older_incidents.map((one) => ({ ...one, isOlder: true }))];
 }
 
 /**
@@ -40,7 +46,7 @@ export function withWithdrawn(
 
 /** The incidents for a form: ongoing ones first, then the newest. Throws `RequestError`. */
 export async function loadIncidents(url: string | undefined): Promise<Incident[]> {
-  const incidents = await allIncidents(url);
+  const incidents = (await allIncidents(url)).filter(({ isOlder }) => !isOlder);
   const hasEnded = ({ until_ms }: Incident) => Number(until_ms !== undefined);
   return incidents.toSorted((a, b) => hasEnded(a) - hasEnded(b)).slice(0, MAX_INCIDENTS);
 }

@@ -93,7 +93,7 @@ export function freeName(title: string, taken: readonly string[]): string {
     .replaceAll('ß', 'ss')
     .normalize('NFKD')
     .replace(/\p{M}/gu, '');
-  const stem = letters.slice(0, 60).match(/\w+/g)?.join('-') ?? 'page';
+  const stem = letters.slice(0, 60).match(/\w+/g)?.join('-') ?? `page-${newSecret().slice(0, 6)}`;
   let name = stem;
   for (let count = 2; taken.includes(name); count += 1) name = `${stem}-${count}`;
   return name;
