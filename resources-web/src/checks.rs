@@ -148,13 +148,16 @@ impl Locations {
             || agree(counted, self.quorums.needed(name)) != Verdict::Down
     }
 
-    /// How long an outage of the check `name` must have lasted to raise an alert; `None` when no
-    /// location lists the check.
-    pub(crate) fn hold_ms(&self, name: &str) -> Option<u64> {
-        let items = self.all.iter().flat_map(|location| &location.cached.list.items);
-        let item_hold_ms = |item: &Item| item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok());
-        let item_hold_ms = items.filter(|item| &*item.name == name).map(item_hold_ms).max()?;
-        Some(self.quorums.hold_ms(name).max(item_hold_ms.unwrap_or(0)))
+    /// For each check that a location lists: how long an outage must have lasted to raise an alert.
+    pub(crate) fn holds_ms(&self) -> BTreeMap<&str, u64> {
+        let mut holds = BTreeMap::new();
+        for Item { name, facts, .. } in
+            self.all.iter().flat_map(|location| &location.cached.list.items)
+        {
+            let hold_ms = holds.entry(&**name).or_insert_with(|| self.quorums.hold_ms(name));
+            *hold_ms = facts.get(HOLD_MS).and_then(|ms| ms.parse().ok()).unwrap_or(0).max(*hold_ms);
+        }
+        holds
     }
 
     fn join(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Check> {

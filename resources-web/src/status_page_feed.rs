@@ -37,7 +37,10 @@ const READ_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The pause after a change is this many times as long as reading history for it took, so that a
 /// flapping check on many large pages takes a small share of a core.
-const PAUSE_FACTOR: u32 = 30;
+const PAUSE_FACTOR: u32 = 60;
+
+/// Comparing an entry takes some microseconds, so thousands of them are compared less often.
+const PAUSE_PER_ENTRY: Duration = Duration::from_millis(1);
 
 struct Feed {
     state: Arc<AppState>,
@@ -107,20 +110,24 @@ impl Feed {
             {
                 self.log_missing(&pages, &view);
             }
-            let is_due = began >= due;
-            let mut outdated = pages.all().to_vec();
-            outdated.retain(|file| {
-                let known = self.pages.get(file.name()).filter(|page| page.is_settled && !is_due);
+            let mut changed = pages.all().to_vec();
+            changed.retain(|file| {
+                let known = self.pages.get(file.name()).filter(|page| page.is_settled);
                 known
                     .is_none_or(|page| page.shown != Some(view.states(file, &pages, &self.planned)))
             });
-            let mut pause = MIN_RENDER_INTERVAL;
-            if is_due {
-                self.update(&outdated, &pages).await;
+            let outdated = if began >= due { pages.all() } else { &changed };
+            if outdated.len() == pages.all().len() {
                 due = began + MAX_RENDER_INTERVAL;
-            } else if !outdated.is_empty() {
-                pause = (self.update(&outdated, &pages).await * PAUSE_FACTOR)
-                    .clamp(pause, MAX_RENDER_INTERVAL / 2);
+            }
+            let entries: usize = pages.all().iter().map(|page| page.shown().count()).sum();
+            let mut pause = PAUSE_PER_ENTRY
+                .mul_f64(entries as f64)
+                .clamp(MIN_RENDER_INTERVAL, MAX_RENDER_INTERVAL / 2);
+            if !outdated.is_empty() {
+                let share = changed.len() as f64 / outdated.len() as f64;
+                let took = self.update(outdated, &pages).await.mul_f64(share);
+                pause = (took * PAUSE_FACTOR).clamp(pause, MAX_RENDER_INTERVAL / 2);
             }
             let is_settled = !had_event && self.pages.values().all(|page| page.is_settled);
             let next_event = async {
@@ -208,9 +215,13 @@ impl Feed {
         let mut timelines =
             TimelinePages::new(&self.state, subjects(files), from_ms, now_ms).await?;
         let (began, view) = (Instant::now(), LiveView::new(&self.state));
+        let holds = view.locations.holds_ms();
         for file in files {
             let page = self.pages.get_mut(file.name()).ok_or_else(ApiError::internal)?;
-            pasts.push(past::read(&mut timelines, file, &view, &mut page.published, now_ms).await?);
+            pasts.push(
+                past::read(&mut timelines, file, &view, &holds, &mut page.published, now_ms)
+                    .await?,
+            );
         }
         Ok(began.elapsed())
     }

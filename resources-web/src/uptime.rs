@@ -228,7 +228,9 @@ impl<'a> TimelinePages<'a> {
             let add = |subject, timeline: &Timeline| {
                 page.push((subject, make(timeline)));
             };
-            sources.each_timeline(connection, input, add)?;
+            // Without a transaction, SQLite would lock the file for each of many small queries.
+            let transaction = connection.unchecked_transaction()?;
+            sources.each_timeline(&transaction, input, add)?;
             Ok(page)
         });
         Ok(Some(page.await?))

@@ -1,6 +1,6 @@
 //! Reads the uptime and the incidents of a status page's entries from history.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use resources_model::jobs;
@@ -22,12 +22,13 @@ pub(super) async fn read(
     timelines: &mut TimelinePages<'_>,
     file: &Arc<StatusFile>,
     view: &LiveView,
+    listed_holds: &BTreeMap<&str, u64>,
     published: &mut Published,
     now_ms: u64,
 ) -> ApiResult<Vec<Observed>> {
     let subjects = subjects(std::slice::from_ref(file));
     let checks = subjects.iter().filter(|it| matches!(it, Subject::Check(_))).map(Subject::name);
-    let holds = published.update_holds(checks.map(|name| (name, view.locations.hold_ms(name))));
+    let holds = published.update_holds(checks.map(|name| (name, listed_holds.get(name).copied())));
     timelines.restart(subjects);
     let mut all = HashMap::new();
     while let Some(some) = timelines.next(Timeline::clone).await? {
