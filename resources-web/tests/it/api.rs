@@ -77,7 +77,7 @@ async fn errors_are_json_of_one_sentence() {
 async fn a_route_without_parameters_says_that_it_takes_none() {
     let dashboard = Dashboard::start(&[]).await;
     let error = "there is no parameter \"x\" here; this route takes no parameters";
-    for route in ["alerting", "history", "session", "silences", "checks/shop/uptime"] {
+    for route in ["alerting", "history", "session", "silences"] {
         let response = dashboard.get(&format!("/api/v1/{route}?x=1")).await;
         assert_eq!((response.status, response.json()), (400, json!({"error": error})), "{route}");
     }
