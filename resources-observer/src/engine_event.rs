@@ -62,12 +62,8 @@ pub(crate) struct SummaryInput {
     pub(crate) unwatched: Vec<HostName>,
     /// What the web server has sent since the last input.
     pub(crate) uptime: Vec<UptimeDigest>,
-    pub(crate) disks: Vec<DiskUsage>,
     /// The rules, for the display names of hosts.
     pub(crate) rules: Rules,
     /// The display names of the checks whose certificate expires soon, with the days left.
     pub(crate) certificates: Vec<(Box<str>, f64)>,
 }
-
-/// A host, a mount point, and the percentage that is used.
-pub(crate) type DiskUsage = (HostName, Box<str>, f64);

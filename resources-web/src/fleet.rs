@@ -33,8 +33,9 @@ use std::sync::Arc;
 use bytes::Bytes;
 use resources_history::alerts::SharedThresholds;
 use resources_history::lateness::lateness_allowance_ms;
+use resources_history::read::DiskUsage;
 use resources_model::contract::{
-    AnalysedSample, Analysis, DisplayName, HostName, HostSettings, List,
+    AnalysedSample, Analysis, DisplayName, HostName, HostSettings, List, ResourceLevel,
 };
 
 use crate::protocol::{
@@ -197,6 +198,14 @@ impl Fleet {
     /// Whether anything was received from `host` at `since_ms` or later.
     pub(crate) fn has_received_since(&self, host: &str, since_ms: u64) -> bool {
         self.table.get(host).is_some_and(|entry| entry.latest().received_ms >= since_ms)
+    }
+
+    /// The mount point and the usage of each disk of `host`, or else of all hosts.
+    pub(crate) fn disks(&self, host: Option<&str>) -> Vec<(HostName, Vec<DiskUsage>)> {
+        let disk =
+            |it: &ResourceLevel| Some((it.name.strip_prefix("disk:")?.into(), it.percentage));
+        let wanted = self.hosts().filter(|it| host.is_none_or(|host| it.host.as_str() == host));
+        wanted.map(|it| (it.host.clone(), it.resources.iter().filter_map(disk).collect())).collect()
     }
 
     /// The latest analysis of every host, sorted by name.

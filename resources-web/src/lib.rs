@@ -17,7 +17,8 @@
 //! - `server` binds the ports, accepts connections, and starts and stops all tasks. `api` responds
 //!   to requests from the `state`, and `assets` has the dashboard's files.
 //! - `status_page_feed` keeps the status pages of `resources-status` current.
-//! - `summary_uptime` computes the uptime for the observer's summaries.
+//! - `forecasts` estimates when disks will be full.
+//! - `summary_uptime` sends the uptime and those forecasts for the observer's summaries.
 //! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, against the users of `resources-accounts`. `security`
@@ -38,6 +39,7 @@ mod defaults;
 mod error;
 mod feed;
 mod fleet;
+mod forecasts;
 pub mod health;
 mod live;
 #[cfg(test)]

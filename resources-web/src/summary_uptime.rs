@@ -1,19 +1,23 @@
-//! Computes the uptime for the observer's summaries, so that they agree with the dashboard and the
-//! status pages. The observer repeats its requests in each heartbeat, so nothing is retried here.
+//! Computes the uptime and the disk forecasts for the observer's summaries, so that they agree with
+//! the dashboard and the status pages. The observer repeats its requests in each heartbeat, so
+//! nothing is retried here.
 
 use std::cmp::Reverse;
 
 use resources_core::service::now_ms;
+use resources_model::forecast::SOON_MS;
 use resources_model::uptime::{DigestRow, UptimeDigest};
 
 use crate::error::ApiResult;
-use crate::pings;
 use crate::state::AppState;
 use crate::throttled_log::ThrottledLog;
 use crate::uptime::{Subject, TimelinePages, all_subjects, titles};
+use crate::{forecasts, pings};
 
 /// A summary lists only a few rows, but the observer first drops the hosts that may be offline.
 const MAX_ROWS: usize = 100;
+/// As many disks as a summary lists.
+const MAX_DISKS: usize = 5;
 
 /// Responds to the observer's requests. Never returns.
 pub(crate) async fn respond(state: &AppState) {
@@ -62,7 +66,18 @@ async fn digest(state: &AppState, period_ms: [u64; 2]) -> ApiResult<UptimeDigest
         }
     }
     rows.sort_by_key(|row| Reverse((row.total.down_ms, row.total.unknown_ms)));
-    let omitted = rows.len().saturating_sub(MAX_ROWS).try_into().unwrap_or(u32::MAX);
-    rows.truncate(MAX_ROWS);
-    Ok(UptimeDigest { period_ms, rows, omitted })
+    let mut disks = forecasts::read(state, None).await.unwrap_or_else(|error| {
+        tracing::warn!("a summary lacks its disks: {}", error.message());
+        Vec::new()
+    });
+    disks.retain(|disk| disk.full_in_ms <= SOON_MS);
+    let (omitted, omitted_disks) = (truncate(&mut rows, MAX_ROWS), truncate(&mut disks, MAX_DISKS));
+    Ok(UptimeDigest { period_ms, rows, omitted, disks, omitted_disks })
+}
+
+/// Keeps the first `max` entries, and returns how many others there were.
+fn truncate<T>(entries: &mut Vec<T>, max: usize) -> u32 {
+    let omitted = entries.len().saturating_sub(max);
+    entries.truncate(max);
+    omitted.try_into().unwrap_or(u32::MAX)
 }

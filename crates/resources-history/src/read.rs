@@ -6,6 +6,7 @@
 mod chart;
 mod columns;
 mod export;
+mod forecast;
 mod latest;
 mod moved;
 mod overview;
@@ -24,6 +25,7 @@ pub use super::rollup::Rollup;
 pub use chart::{Charts, series};
 pub use columns::Series;
 pub use export::{Exporter, Hosts, Row, Wanted};
+pub use forecast::{DiskUsage, forecasts};
 pub use latest::{Latest, LatestList, custom_metrics, latest, latest_of, lists, removed};
 pub use moved::{MovedMetric, MovedMetrics, moved};
 pub use overview::Overview;

@@ -237,7 +237,10 @@ impl<'a> Phrases<'a> {
             }
             AlertKind::Flapping => format!("{name} keeps crossing its threshold"),
             AlertKind::Filling => format!("{name}{at} is filling up"),
-            AlertKind::Unusual => format!("{name}{at} is unusual"),
+            AlertKind::Unusual => match deviation(alert) {
+                Some(deviation) => format!("{name} {deviation}"),
+                None => format!("{name}{at} is unusual"),
+            },
             AlertKind::Missing => format!("{name} is overdue"),
             AlertKind::Failed if self.has_predicate() => format!("{name} {}", self.predicate()),
             AlertKind::Failed => match subject {
@@ -278,6 +281,7 @@ impl<'a> Phrases<'a> {
             }
             (AlertKind::Silent | AlertKind::Stopped, _) => "Last seen at",
             (AlertKind::Missing, _) => "It has not been reported since",
+            _ if deviation(self.alert).is_some() => "This was noticed at",
             _ => "The problem began at",
         };
         format!("{headline}{causes}{note}. {time} {since}.")
@@ -302,6 +306,7 @@ impl<'a> Phrases<'a> {
                     "The problem lasted"
                 },
             ),
+            _ if deviation(self.alert).is_some() => return format!("{all_clear}."),
             (AlertKind::Filling | AlertKind::Unusual, _) if !at.is_empty() => {
                 (format!("{all_clear}, and is now{at}"), "The problem lasted")
             }
@@ -313,6 +318,11 @@ impl<'a> Phrases<'a> {
         };
         format!("{now}. {before} {lasted}.")
     }
+}
+
+/// How an unusual metric differed from the same time on earlier days, or how that ended.
+fn deviation(alert: &AlertMessage) -> Option<&str> {
+    alert.item.as_ref().filter(|_| alert.kind == AlertKind::Unusual)?.problem.as_deref()
 }
 
 /// Whether `alert` is about an item that still works but needs attention.
@@ -343,11 +353,16 @@ fn why_ended(reason: EndReason, alert: &AlertMessage) -> &'static str {
     }
 }
 
-fn causes(alert: &Alert, details: &AlertDetails) -> Vec<String> {
+fn causes(alert: &AlertMessage, details: &AlertDetails) -> Vec<String> {
     let mut causes = Vec::new();
     if let Some([low, high]) = details.usual {
         let unit = details.unit.as_deref().unwrap_or_default();
-        causes.push(format!("usually {} to {}", amount(low, unit), amount(high, unit)));
+        // The words of a deviation lack the value.
+        let value = details.value.filter(|_| deviation(alert).is_some());
+        causes.extend(value.map(|value| format!("at {}", amount(value, unit))));
+        let mut bounds = vec![amount(low, unit), amount(high, unit)];
+        bounds.dedup();
+        causes.push(format!("usually {}", bounds.join(" to ")));
     }
     causes.extend(details.full_in_ms.map(|ms| format!("full in {}", duration(ms))));
     causes.extend(details.growth_bytes_per_hour.map(|bytes| match bytes {

@@ -13,9 +13,11 @@ pub mod contract;
 pub mod decoded_report;
 pub mod filter_syntax;
 mod fingerprint;
+pub mod forecast;
 pub mod glob;
 pub mod jobs;
 pub mod limit;
+mod median;
 pub mod metric;
 pub mod millis;
 #[cfg(feature = "zones")]

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::checks::{Verdict, Vote, agree};
 use crate::contract::HostName;
+use crate::forecast::DiskForecast;
 use crate::millis::DAY_MS;
 
 /// The number of whole months whose uptime is kept, beside the running month.
@@ -153,6 +154,12 @@ pub struct UptimeDigest {
     pub rows: Vec<DigestRow>,
     /// How many further rows did not fit into the message.
     pub omitted: u32,
+    /// The disks that will be full soon, the soonest first. These need history too.
+    #[serde(default)]
+    pub disks: Vec<DiskForecast>,
+    /// How many further disks did not fit into the message.
+    #[serde(default)]
+    pub omitted_disks: u32,
 }
 
 impl UptimeDigest {

@@ -1,12 +1,15 @@
-//! Computes the usual range of a metric, for anomaly detection. The observer raises alerts when a
-//! metric leaves it, and the dashboard draws it. This module does no I/O and reads no clock.
+//! Computes the usual ranges of a metric, for anomaly detection. This module does no I/O and reads
+//! no clock.
 //!
-//! The range reaches from the lowest to the highest value of the last four weeks, plus a margin. So
-//! a value that has occurred once counts as usual at any time of day. The range does not depend on
-//! the time of day, because on real servers daily patterns are too irregular to alert on.
+//! The ranges here reach from the lowest to the highest value of the last four weeks, plus a margin,
+//! whatever the time of day. They are wide, so leaving one is worth an alert at once. `daily` has
+//! the narrower range for each time of day, which charts draw.
 //!
 //! In this module an `hour` is a number of hours since the Unix epoch, and a *band* is a usual
 //! range.
+
+#[cfg(feature = "zones")]
+pub mod daily;
 
 use std::ops::{Range, RangeInclusive};
 
@@ -81,26 +84,40 @@ impl Timescale {
             Self::Hour => (0.3, 0.01),
         };
         // The margin is a share of the width of `seen`, but at least a share of the metric's full
-        // scale. Only a host's loads and percentages have a known scale.
+        // scale.
         let name = MetricName::of_resource(name);
-        let scale = match name.family().map(|it| (it.kind, it.unit)) {
-            Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => 10.0,
-            Some((_, "%")) => 100.0,
-            _ => 0.0,
-        };
-        let margin = ((high - low) * width_share).max(scale * scale_share);
-        // A bound that the metric has crossed is no bound: the load of a UPS can exceed 100 %.
-        let (min, max) = bounds(name);
-        let min = if low < min { f64::MIN } else { min };
-        let max = if high > max { f64::MAX } else { max };
-        (low - margin).max(min)..=(high + margin).min(max)
+        let margin = ((high - low) * width_share).max(full_scale(name) * scale_share);
+        widened(name, low..=high, margin)
     }
+}
+
+/// The size of a large value, or 0 if that is unknown. Only a host's loads and percentages have one.
+fn full_scale(name: MetricName<'_>) -> f64 {
+    match name.family().map(|it| (it.kind, it.unit)) {
+        Some(("load" | "load_1m" | "load_5m" | "load_15m", _)) => 10.0,
+        Some((_, "%")) => 100.0,
+        _ => 0.0,
+    }
+}
+
+/// Adds `margin` to each side of `seen`, within the values that the metric can have.
+fn widened(name: MetricName<'_>, seen: RangeInclusive<f64>, margin: f64) -> RangeInclusive<f64> {
+    let ((low, high), (min, max)) = (seen.into_inner(), bounds(name));
+    // A bound that the metric has crossed is no bound: the load of a UPS can exceed 100 %.
+    let min = if low < min { f64::MIN } else { min };
+    let max = if high > max { f64::MAX } else { max };
+    (low - margin).max(min)..=(high + margin).min(max)
+}
+
+/// The unit of a built-in metric.
+fn unit_of(name: MetricName<'_>) -> Option<&'static str> {
+    let family = name.family().filter(|family| family.kind != "figure");
+    family.map(|family| family.unit).or_else(|| unit_of_column(name.kind, name.column?))
 }
 
 /// The lowest and the highest value that a metric can have. Custom metrics may have any value.
 fn bounds(name: MetricName<'_>) -> (f64, f64) {
-    let family = name.family().filter(|family| family.kind != "figure");
-    match family.map(|family| family.unit).or_else(|| unit_of_column(name.kind, name.column?)) {
+    match unit_of(name) {
         None | Some("°C") => (f64::MIN, f64::MAX),
         // The CPU usage of a process or a container is 100 % for each core.
         Some("%") if name.column != Some("cpu") => (0.0, 100.0),

@@ -145,7 +145,7 @@ pub(crate) const FILLING_CLEAR_HOLD_MS: u64 = 30 * MINUTE_MS;
 
 pub(crate) const UNUSUAL_METRICS: [&str; 2] = ["cpu", "memory"];
 pub(crate) const UNUSUAL_HOLD_MS: u64 = 0;
-/// A metric raises at most one `unusual` alert in this time.
+/// A metric raises at most one `unusual` alert in this time, unless its daily peak is missing.
 pub const UNUSUAL_PAUSE_MS: u64 = DAY_MS;
 pub(crate) const UNUSUAL_CLEAR_HOLD_MS: u64 = 15 * MINUTE_MS;
 

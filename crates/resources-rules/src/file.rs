@@ -62,7 +62,7 @@ pub(super) struct RulesFile {
     /// The tables of `job`, after validation.
     #[serde(skip)]
     pub(super) jobs: BTreeMap<Box<str>, JobRule>,
-    time_zone: Option<Zone>,
+    pub(super) time_zone: Option<Zone>,
     // The following keys are ignored here, as the observer's notification code parses them.
     page_url: Option<IgnoredAny>,
     heartbeat: Option<IgnoredAny>,

@@ -43,6 +43,7 @@ use std::sync::Arc;
 
 use resources_model::contract::{self, DisplayName, HostName, Labels, RuleText};
 use resources_model::glob::Glob;
+use resources_model::zone::Zone;
 pub use resources_service::settings_file::SettingsFileError as RulesError;
 use resources_service::settings_file::{self, SpannedError};
 
@@ -96,6 +97,12 @@ impl Rules {
             groups.push(HostGroup::new(hosts.as_ref(), labels));
         }
         Ok(Self { file: Arc::new(file), groups })
+    }
+
+    /// The hub's time zone.
+    #[doc(hidden)]
+    pub fn zone(&self) -> Zone {
+        self.file.time_zone.clone().unwrap_or_default()
     }
 
     /// Describes the rules that apply without a file. The name of each line is the rule's key in

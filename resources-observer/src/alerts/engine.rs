@@ -47,6 +47,7 @@ use resources_model::contract::{
 };
 use resources_model::jobs::{PingMessage, TokenDigest};
 use resources_model::uptime::UptimeDigest;
+use resources_model::zone::Zone;
 use resources_rules::Rules;
 use resources_rules::alert_slot::RaisedAlert;
 
@@ -54,8 +55,8 @@ use self::check_alerts::CheckAlerts;
 use self::checks::Checks;
 use self::dependencies::Dependencies;
 use self::fleet::Fleet;
-pub(super) use self::host::{Bands, NewHour};
 use self::host::{Host, Suppressed};
+pub(super) use self::host::{Learned, NewHour};
 pub(super) use self::hosts::Reported;
 use self::hosts::{Hosts, Removed, Source};
 use self::jobs::Jobs;
@@ -466,9 +467,6 @@ impl Engine {
     /// The data for a summary notification.
     pub(super) fn summary_input(&self, uptime: Vec<UptimeDigest>) -> SummaryInput {
         let watched = self.hosts.values().filter(|it| it.has_tracker() && it.has_offline_rule());
-        let disks = self.hosts.iter().flat_map(|(name, host)| {
-            host.disks().map(move |(disk, used)| (name.clone(), disk.into(), used))
-        });
         let certificates = (self.checks.all())
             .filter_map(|(name, check)| Some((check.title(name).into(), check.days_to_renew()?)));
         let unwatched =
@@ -478,7 +476,6 @@ impl Engine {
             unwatched: unwatched.map(|(name, _)| name.clone()).collect(),
             hosts: watched.count(),
             checks: self.checks.all().filter(|(_, check)| check.rule.enabled).count(),
-            disks: disks.collect(),
             rules: self.rules.clone(),
             certificates: certificates.collect(),
         }
@@ -580,11 +577,16 @@ impl Engine {
         &self.hours
     }
 
-    /// Sets the usual ranges for the [`new_hours`](Self::new_hours), in their order.
-    pub(super) fn set_bands(&mut self, bands: Vec<Bands>) {
-        for (NewHour { host, metric: figure, .. }, bands) in self.hours.iter().zip(bands) {
-            if let Some(host) = self.hosts.by_name.get_mut(host) {
-                host.set_bands(figure, bands);
+    /// The hub's time zone.
+    pub(super) fn zone(&self) -> Zone {
+        self.rules.zone()
+    }
+
+    /// Sets what the past says about each of the [`new_hours`](Self::new_hours), in their order.
+    pub(super) fn set_learned(&mut self, learned: Vec<Learned>) {
+        for (new_hour, learned) in self.hours.iter().zip(learned) {
+            if let Some(host) = self.hosts.by_name.get_mut(&new_hour.host) {
+                host.set_learned(&new_hour.metric, learned);
             }
         }
     }

@@ -3,12 +3,12 @@
 
 use std::cmp::Reverse;
 use std::fmt;
-use std::time::Duration;
 
 use resources_model::alert_subject::AlertSubject;
 use resources_model::alert_text::{duration, recurring_title, title};
 use resources_model::calendar::{self, DAY_MS, Days};
-use resources_model::contract::{Alert, AlertMessage, HostName, Removal};
+use resources_model::contract::{Alert, AlertMessage, Removal};
+use resources_model::forecast::DiskForecast;
 use resources_model::month::Month;
 use resources_model::quantity::counted;
 use resources_model::text::plain_line;
@@ -19,15 +19,12 @@ use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
 use super::triage::Silences;
-use crate::engine_event::{DiskUsage, SummaryInput};
+use crate::engine_event::SummaryInput;
 
-/// The maximum number of problems in a [`Ledger`], and also of disks. A ledger with more problems
-/// is marked as incomplete. If there are more disks, the fullest are kept.
+/// The maximum number of problems in a [`Ledger`]. A ledger with more is marked as incomplete.
 const MAX_ENTRIES: usize = 500;
 /// The most entries under one heading. The others are only counted.
 const MAX_LISTED: usize = 5;
-/// A disk is listed if it would be full within this many days, at its growth during the period.
-const FILLING_DAYS: f64 = 30.0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -82,7 +79,7 @@ pub(super) struct Summary {
     pub(super) to_ms: u64,
 }
 
-/// A summary that still lacks its uptime.
+/// A summary that still lacks its uptime and its disks, which come from the web server.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Draft {
     /// Has the lines above the uptime.
@@ -94,13 +91,9 @@ pub(super) struct Draft {
 }
 
 impl Draft {
-    pub(super) fn finish(
-        mut self,
-        uptime: Option<&UptimeDigest>,
-        unwatched: &[HostName],
-    ) -> Summary {
+    pub(super) fn finish(mut self, uptime: Option<&UptimeDigest>, input: &SummaryInput) -> Summary {
         let is_watched =
-            |row: &&DigestRow| row.host.as_ref().is_none_or(|it| !unwatched.contains(it));
+            |row: &&DigestRow| row.host.as_ref().is_none_or(|it| !input.unwatched.contains(it));
         let rows = uptime.iter().flat_map(|it| &it.rows).filter(is_watched);
         let mut entries: Vec<String> = rows.map(uptime_line).collect();
         let omitted = uptime.map_or(0, |it| it.omitted as usize);
@@ -110,9 +103,19 @@ impl Draft {
             entries.push("no outages".to_owned());
         }
         add_section(&mut self.summary.lines, &self.heading, &entries, omitted);
+        if let Some(UptimeDigest { disks, omitted_disks, .. }) = uptime {
+            let entries: Vec<String> = disks.iter().map(|disk| disk_line(disk, input)).collect();
+            let (lines, omitted) = (&mut self.summary.lines, *omitted_disks as usize);
+            add_section(lines, "Disks that are filling up", &entries, omitted);
+        }
         self.summary.lines.extend(self.lines_below);
         self.summary
     }
+}
+
+fn disk_line(disk: &DiskForecast, input: &SummaryInput) -> String {
+    let DiskForecast { host, mount_point, percentage, full_in, .. } = disk;
+    format!("{mount_point} on {}: {percentage:.0}%, full in {full_in}", input.rules.title(host))
 }
 
 fn uptime_line(DigestRow { title, total, .. }: &DigestRow) -> String {
@@ -134,8 +137,6 @@ pub(super) struct Ledger {
     #[serde(rename = "tallies")]
     problems: Vec<Problem>,
     is_incomplete: bool,
-    /// The usage of each disk at the start of the period.
-    disks: Vec<DiskUsage>,
 }
 
 /// All *episodes*, or occurrences, of one problem during the period.
@@ -160,11 +161,8 @@ impl Problem {
 }
 
 impl Ledger {
-    pub(super) fn new(input: &SummaryInput, since_ms: u64) -> Self {
-        let mut disks = input.disks.clone();
-        disks.sort_by(|one, other| other.2.total_cmp(&one.2));
-        disks.truncate(MAX_ENTRIES);
-        Self { since_ms, disks, ..Self::default() }
+    pub(super) fn new(since_ms: u64) -> Self {
+        Self { since_ms, ..Self::default() }
     }
 
     /// Whether the ledger starts more than a day in the future, because our clock was set back. Its
@@ -212,13 +210,11 @@ impl Ledger {
     /// Moves the entries of a renamed host to its new name, and drops those of a removed one.
     pub(super) fn apply_removal(&mut self, Removal { host, successor, .. }: &Removal) {
         let problems: Vec<_> = self.problems.extract_if(.., |it| it.alert.host == *host).collect();
-        let disks: Vec<_> = self.disks.extract_if(.., |(of, ..)| of == host).collect();
         let Some(successor) = successor else { return };
         for mut problem in problems {
             problem.alert.host = successor.clone();
             self.add(problem);
         }
-        self.disks.extend(disks.into_iter().map(|(_, disk, used)| (successor.clone(), disk, used)));
     }
 
     /// Ends the period, and writes its summary. `open` are the alerts that are still active.
@@ -282,12 +278,6 @@ impl Ledger {
         add_section(&mut lines, "Open", &open, 0);
         add_section(&mut lines, "Recurring", &recurring, 0);
         let mut lines_below = Vec::new();
-        add_section(
-            &mut lines_below,
-            "Disks that are filling up",
-            &self.filling(input, period_ms),
-            0,
-        );
         add_section(&mut lines_below, "Certificates", &certificates(input), 0);
         let month = Month::at(now_ms, zone).previous();
         let (heading, time) = match schedule.period {
@@ -310,19 +300,6 @@ impl Ledger {
             format!("{} ({episodes})", recurring_title(&problem.alert))
         };
         self.problems.iter().filter(is_recurring).map(line).collect()
-    }
-
-    fn filling(&self, input: &SummaryInput, period_ms: u64) -> Vec<String> {
-        let period_days =
-            Duration::from_millis(period_ms).div_duration_f64(Duration::from_millis(DAY_MS));
-        let filling = input.disks.iter().filter_map(|(host, disk, used)| {
-            let (.., before) = self.disks.iter().find(|it| (&it.0, &it.1) == (host, disk))?;
-            let days = ((100.0 - used) / (used - before) * period_days).ceil().max(1.0);
-            let (host, time) = (input.rules.title(host), counted(days, "day"));
-            (used - before >= 0.1 && days <= FILLING_DAYS)
-                .then(|| (days, format!("{disk} on {host}: {used:.0}%, full within {time}")))
-        });
-        soonest_first(filling.collect())
     }
 }
 
@@ -352,10 +329,7 @@ fn certificates(input: &SummaryInput) -> Vec<String> {
         0.0.. => (*days, format!("{check}: expires in {} h", (days * 24.0).floor())),
         _ => (*days, format!("{check}: expired")),
     };
-    soonest_first(input.certificates.iter().map(line).collect())
-}
-
-fn soonest_first(mut lines: Vec<(f64, String)>) -> Vec<String> {
+    let mut lines: Vec<_> = input.certificates.iter().map(line).collect();
     lines.sort_by(|one, other| one.0.total_cmp(&other.0).then_with(|| one.1.cmp(&other.1)));
     lines.into_iter().map(|(_, line)| line).collect()
 }

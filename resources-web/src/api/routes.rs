@@ -17,9 +17,10 @@ use resources_core::bus::RELAY_PATH;
 use super::request::MAX_SMALL_BODY_BYTES;
 use super::users::{self, accounts, first_admin, own_password};
 use super::{
-    alerts, ca_certificate, check_import, checks, diagnosis, export, history, host_management,
-    hosts, items, jobs, metric_names, metrics, processes, readiness, relay, second_factor, session,
-    settings, silences, socket, sso, status_page, threshold_replay, thresholds, uptime, usual,
+    alerts, ca_certificate, check_import, checks, diagnosis, export, forecasts, history,
+    host_management, hosts, items, jobs, metric_names, metrics, processes, readiness, relay,
+    second_factor, session, settings, silences, socket, sso, status_page, threshold_replay,
+    thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Requirement};
 use crate::base_path::BasePath;
@@ -94,6 +95,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/hosts/{host}/rules", VIEWER, hosts::rules, hosts::describe_rules;
         GET "/api/v1/hosts/{host}/runs", VIEWER, history::runs, history::describe_runs;
         GET "/api/v1/hosts/{host}/uptime", VIEWER, uptime::host_uptime, uptime::describe_host_uptime;
+        GET "/api/v1/forecasts", VIEWER, forecasts::forecasts, forecasts::describe;
         GET "/api/v1/checks", VIEWER, checks::checks, checks::describe_all;
         GET "/api/v1/checks/{check}", VIEWER, checks::check, checks::describe_one;
         GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::check_uptime, uptime::describe_check_uptime;

@@ -19,6 +19,7 @@ use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
 use resources_model::checks::Verdict;
+use resources_model::zone::Zone;
 use resources_service::editing::exchange::{self, ExchangeError};
 use resources_service::editing::{
     self, Change, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
@@ -85,6 +86,13 @@ pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing
     editing::upgrade_hints(&mut found.operator);
     editing::upgrade_hints(&mut found.dashboard);
     Ok(found)
+}
+
+/// The hub's time zone, which is that of the observer's rules.
+pub(super) async fn hub_zone(state: &AppState) -> Zone {
+    let rules = published(state, Part::Rules).await.unwrap_or_default();
+    let of = |file: &serde_json::Value| file["time_zone"].as_str()?.to_owned().try_into().ok();
+    of(&rules.dashboard).or_else(|| of(&rules.operator)).unwrap_or_default()
 }
 
 pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {

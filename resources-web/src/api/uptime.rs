@@ -10,7 +10,6 @@ use resources_core::service::now_ms;
 use resources_model::month::Month;
 use resources_model::uptime::KEPT_MONTHS;
 use resources_model::zone::Zone;
-use resources_service::editing::Part;
 
 use super::query::Query;
 use super::request::{Context, HostPath, NamePath};
@@ -38,14 +37,12 @@ pub(super) fn period(query: &Query) -> ApiResult<Option<Period>> {
     })
 }
 
-/// The parameter `time_zone`, or else the hub's zone, which is that of the observer's rules.
+/// The parameter `time_zone`, or else the hub's zone.
 async fn zone(cx: &Context, query: &Query) -> ApiResult<Zone> {
     if let Some(name) = query.value("time_zone") {
         return Zone::try_from(name.to_owned()).map_err(ApiError::bad_request);
     }
-    let rules = settings::published(&cx.state, Part::Rules).await.unwrap_or_default();
-    let of = |file: &serde_json::Value| file["time_zone"].as_str()?.to_owned().try_into().ok();
-    Ok(of(&rules.dashboard).or_else(|| of(&rules.operator)).unwrap_or_default())
+    Ok(settings::hub_zone(&cx.state).await)
 }
 
 /// The name and the time of the requested month or period.

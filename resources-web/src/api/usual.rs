@@ -7,6 +7,7 @@ use resources_model::usual::HOUR_MS;
 use serde::Serialize;
 
 use super::request::{Context, HostPath};
+use super::settings;
 use crate::defaults::MAX_USUAL_DAYS;
 use crate::error::{ApiError, ApiResult, history_reader};
 #[cfg(test)]
@@ -35,7 +36,9 @@ pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Js
         _ => return Err(ApiError::bad_request("resource is one name; ask for each by itself")),
     };
     let (name, series) = (host.clone(), resource.clone());
-    let hours = reader.read_values(move |view| read::usual(view, name.as_str(), &series, range));
+    let zone = settings::hub_zone(&cx.state).await;
+    let hours =
+        reader.read_values(move |view| read::usual(view, name.as_str(), &series, range, &zone));
     Ok(Json(HostUsual { host, resource, hours: hours.await? }))
 }
 
@@ -53,8 +56,8 @@ pub(super) fn describe() -> Operation {
         )
         .json::<HostUsual>(
             200,
-            "The usual ranges. An hour is included only if history has at least two days of \
-             the metric before it.",
+            "The usual range at each time of day. An hour is included only if history has \
+             at least two days of the metric before it.",
         )
         .reads_history()
 }

@@ -73,6 +73,11 @@ fn constants() -> String {
             "Longest note to an alert, and longest reason of a silence.",
         ),
         (
+            "DEVIATION_HOURS",
+            resources_model::usual::daily::OUTSIDE_HOURS,
+            "A metric differs from earlier days for this many hours before its alert begins.",
+        ),
+        (
             "ALERT_MINUTES_MS",
             resources_history::defaults::ALERT_MINUTES_MS,
             "History keeps every sample from this long before an alert begins until this \
@@ -128,6 +133,7 @@ fn files() -> BTreeMap<String, String> {
     super::ApiErrorCode::export_all(&config).unwrap();
     super::AlertReport::export_all(&config).unwrap();
     super::HostChanges::export_all(&config).unwrap();
+    crate::api::forecasts::Forecasts::export_all(&config).unwrap();
     AlertList::export_all(&config).unwrap();
     NewAcknowledgement::export_all(&config).unwrap();
     NewLabelSilence::export_all(&config).unwrap();

@@ -15,6 +15,7 @@ pub mod client;
 mod custom_metrics;
 mod dashboard;
 mod feed;
+mod forecasts;
 mod handover;
 mod history;
 mod lists;

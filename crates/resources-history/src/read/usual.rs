@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 
-use resources_model::usual::{self, HOUR_MS, HOURS_BACK};
+use resources_model::usual::HOUR_MS;
+use resources_model::usual::daily::{HOURS_BACK, HourlyMeans};
+use resources_model::zone::Zone;
 use serde::Serialize;
 
 use super::plan::Range;
@@ -29,6 +31,7 @@ pub fn usual(
     host: &str,
     resource: &str,
     range: Range,
+    zone: &Zone,
 ) -> rusqlite::Result<Vec<Band>> {
     let Some(values) = view.of(host)? else { return Ok(Vec::new()) };
     let Some(id) = resource_id(view.connection, resource)? else { return Ok(Vec::new()) };
@@ -37,9 +40,9 @@ pub fn usual(
     let buckets = values.first(Tier::Hour, id, weeks_ms, usize::MAX)?.into_iter();
     let means: HashMap<u64, f64> =
         buckets.map(|(time_ms, rollup)| (time_ms / HOUR_MS, rollup.average())).collect();
+    let means = HourlyMeans { name: resource, zone, mean_of: |hour| means.get(&hour).copied() };
     let band = |hour: u64| {
-        let (low, high) =
-            usual::band(resource, hour, |hour| means.get(&hour).copied())?.into_inner();
+        let (low, high) = means.band(hour)?.into_inner();
         let [low, high] = [low, high].map(|value| Decimal::of(value).to_f64());
         Some(Band { timestamp_ms: hour * HOUR_MS, low, high })
     };

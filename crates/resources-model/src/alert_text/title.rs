@@ -1,7 +1,7 @@
 //! Builds the title of an alert: its subject and its problem, short enough for a lock screen.
 
 use super::names::capitalized;
-use super::{Phrases, Predicate, WORSE, duration};
+use super::{Phrases, Predicate, WORSE, deviation, duration};
 use crate::alert_subject::AlertSubject as Subject;
 use crate::contract::{AlertKind, AlertMessage, EndReason, Level};
 use crate::text::plain_line;
@@ -78,8 +78,11 @@ pub(super) fn headline(phrases: &Phrases<'_>) -> String {
         (AlertKind::Flapping, _) => format!("{subject} {}", recurring(phrases)),
         (AlertKind::Filling, _) if at.is_empty() => format!("{subject} is filling up"),
         (AlertKind::Filling, _) => format!("{subject} is{at} and filling up"),
-        (AlertKind::Unusual, _) if at.is_empty() => format!("{subject} is unusual"),
-        (AlertKind::Unusual, _) => format!("{subject} is{at}, which is unusual"),
+        (AlertKind::Unusual, _) => match deviation(alert) {
+            Some(deviation) => format!("{subject} {deviation}"),
+            None if at.is_empty() => format!("{subject} is unusual"),
+            None => format!("{subject} is{at}, which is unusual"),
+        },
         (AlertKind::Missing, _) => format!("{subject} is overdue"),
         (AlertKind::Silent, _) => format!("{host} is offline"),
         (AlertKind::Stopped, _) => format!("{host} was shut down, or its tracker was stopped"),
@@ -117,7 +120,9 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (AlertKind::Silent | AlertKind::Stopped, _) => format!("{subject} is back online"),
         (AlertKind::Filling, _) => format!("{subject} is no longer filling up"),
         // Don't say "back to normal": the value may be unchanged, and have become the usual one.
-        (AlertKind::Unusual, _) => format!("{subject} is no longer unusual"),
+        (AlertKind::Unusual, _) => {
+            format!("{subject} {}", deviation(phrases.alert).unwrap_or("is no longer unusual"))
+        }
         (AlertKind::Level, _) if note.is_some() => format!("{subject} is no longer a problem"),
         (AlertKind::Flapping, _) => format!("{subject} is stable again"),
         (AlertKind::Restarted, _) => format!("{subject} has stayed up since it restarted"),

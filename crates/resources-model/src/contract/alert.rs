@@ -118,7 +118,7 @@ pub enum AlertKind {
     Pipeline,
     /// A disk will be full soon at its current rate of growth.
     Filling,
-    /// A metric is far outside its usual range of the last four weeks.
+    /// A metric is outside its usual range of the last four weeks, or lacks its daily peak.
     Unusual,
     /// An event that is expected regularly did not arrive.
     Missing,

@@ -101,7 +101,7 @@ fn trend_lines(rules: &HostRules) -> [Line; 2] {
         repeat_text(filling.repeat_ms)
     );
     let unusual_text = format!(
-        "raised when {} leaves the range of the last four weeks {}{}",
+        "raised when {} leaves its usual range or lacks its daily peak, {}{}",
         unusual.metrics.join(" or "),
         hold_text(unusual.hold_ms),
         repeat_text(unusual.repeat_ms)

@@ -52,7 +52,7 @@ pub(super) use self::runs::Arrival;
 use self::runs::{OtherRun, run_of};
 use self::survey::Survey;
 use self::twins::{Twins, with_twins};
-pub(in crate::alerts) use self::unusual::{Bands, NewHour};
+pub(in crate::alerts) use self::unusual::{Learned, NewHour};
 use self::unusual::{Unusual, Values, compares_occasional};
 use super::sample::ReceivedSample;
 use super::step::Step;
@@ -308,9 +308,14 @@ impl Host {
         self.survey(analysis, context.now_ms);
     }
 
-    /// Sets the usual range of the metric `name` for the current hour.
-    pub(super) fn set_bands(&mut self, name: &str, bands: Bands) {
-        self.unusual.set_band(name, bands);
+    /// Sets what the past says about a metric that has begun a new hour.
+    pub(super) fn set_learned(&mut self, name: &str, learned: Learned) {
+        self.unusual.set_learned(name, learned);
+    }
+
+    #[cfg(test)]
+    pub(super) fn set_bands(&mut self, name: &str, bands: unusual::Bands) {
+        self.unusual.set_bands(name, bands);
     }
 
     /// The conditions that are timed by the host's clock.
@@ -390,13 +395,6 @@ impl Host {
             self.unusual.evaluate(&values, rules, hours, context);
             self.is_unusual = self.unusual.conditions_mut().any(|condition| condition.is_active());
         }
-    }
-
-    /// The mount point of each disk, with its usage in percent from the last minutes.
-    pub(super) fn disks(&self) -> impl Iterator<Item = (&str, f64)> {
-        self.resources.iter().filter_map(|it| {
-            Some((it.name.strip_prefix("disk:")?, it.filling.as_ref()?.used_percentage()?))
-        })
     }
 
     /// Records the lists of a sample that is not evaluated, because it is late or from another run.

@@ -221,7 +221,7 @@ mod tests {
             "since_ms": 1, "timestamp_ms": 2,
         });
         let ledger = serde_json::json!({
-            "since_ms": 1, "unmonitored_ms": 2, "is_incomplete": false, "disks": [["db", "/", 9.5]],
+            "since_ms": 1, "unmonitored_ms": 2, "is_incomplete": false,
             "tallies": [{"alert": alert, "episodes": 3, "lasted_ms": 4}],
         });
         let full = serde_json::json!({
@@ -232,6 +232,14 @@ mod tests {
             let hub: HubState = serde_json::from_str(&row.to_string()).unwrap();
             assert_eq!(serde_json::to_value(hub).unwrap(), row);
         }
+    }
+
+    #[test]
+    fn a_ledger_with_the_disks_of_an_earlier_version_is_read() {
+        let ledger = serde_json::json!({"since_ms": 7, "disks": [["db", "/", 9.5]]});
+        let row = serde_json::json!({"raised": [], "unpublished": [], "ledgers": {"mail": ledger}});
+        let hub: HubState = serde_json::from_str(&row.to_string()).unwrap();
+        assert_eq!(serde_json::to_value(hub).unwrap()["ledgers"]["mail"]["since_ms"], 7);
     }
 
     #[test]

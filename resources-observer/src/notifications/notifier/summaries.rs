@@ -86,7 +86,7 @@ impl Summaries {
                 continue;
             }
             self.has_changes = true;
-            let ended = self.ledgers.insert(channel.name.clone(), Ledger::new(input, now_ms));
+            let ended = self.ledgers.insert(channel.name.clone(), Ledger::new(now_ms));
             if let Some(ledger) = ended {
                 let open = triage.episodes.all_current();
                 let draft = ledger.close(schedule, &zone, open, &triage.silences, input, now_ms);
@@ -114,7 +114,7 @@ impl Summaries {
             let uptime = input.uptime.iter().find(|it| it.period_ms == draft.get().period_ms);
             let waited_ms = now_ms.abs_diff(started_ms.max(draft.get().summary.to_ms));
             if uptime.is_some() || waited_ms >= UPTIME_WAIT_MS {
-                let summary = draft.remove().finish(uptime, &input.unwatched);
+                let summary = draft.remove().finish(uptime, input);
                 let dashboard_url = config.dashboard_url.as_ref();
                 ready
                     .push((index, Notification::of_summary(&channel.name, summary, dashboard_url)));

@@ -431,7 +431,13 @@ impl<'a> Hub<'a> {
                     host: None,
                     total: Times::default(),
                 };
-                UptimeDigest { period_ms, rows: vec![row], omitted: 0 }
+                UptimeDigest {
+                    period_ms,
+                    rows: vec![row],
+                    omitted: 0,
+                    disks: Vec::new(),
+                    omitted_disks: 0,
+                }
             });
             self.bus.pings.push((&message(PING_KEY, &body, now_ms)).into());
             self.next_heartbeat = self.now + MAX_HEARTBEAT_INTERVAL;

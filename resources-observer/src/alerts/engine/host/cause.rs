@@ -44,10 +44,14 @@ pub(super) fn remember_processes(host: &mut Host, analysis: &Analysis) {
 
 /// Adds what is known about the cause to a `message` that follows from `analysis`.
 pub(super) fn add_to(host: &Host, message: &mut AlertMessage, analysis: &Analysis) {
-    let AlertMessage { alert, note, .. } = message;
+    let AlertMessage { alert, note, item, .. } = message;
     let (Some(resource), AlertState::Raised) = (alert.resource.as_deref(), alert.state) else {
         return;
     };
+    // The current processes do not explain how past hours deviated.
+    if alert.kind == AlertKind::Unusual && item.is_some() {
+        return;
+    }
     let listed = if analysis.processes.is_empty() { &*host.busiest } else { &analysis.processes };
     let mut details = alert.details.take().unwrap_or_default();
     let cause = match resource {

@@ -130,10 +130,6 @@ impl Filling {
         Some(bytes(disk, rate_between(*before, now)))
     }
 
-    pub(super) fn used_percentage(&self) -> Option<f64> {
-        self.known().last().map(|(_, used)| f64::from(*used) * 100.0)
-    }
-
     fn add(&mut self, now: Point) {
         let (last_s, _) = self.points[POINTS - 1];
         match now.0.checked_sub(last_s) {

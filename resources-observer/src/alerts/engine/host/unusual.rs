@@ -1,9 +1,9 @@
-//! Anomaly detection: raises an alert when an unusual metric leaves its usual range, by its moving
-//! average over either a few minutes or an hour.
+//! Anomaly detection: raises an alert when a metric leaves its usual range, by its moving average
+//! over either a few minutes or an hour, or when its last hours deviate from earlier days.
 //!
 //! Four weeks of hourly values would not fit into the state of a host. So the engine only
 //! accumulates the current hour. `alerts/hours` stores each hour that ends, and returns the usual
-//! ranges, or *bands*, for the next.
+//! ranges, or *bands*, for the next, with any deviation.
 
 use std::ops::RangeInclusive;
 
@@ -14,6 +14,7 @@ use resources_model::contract::{
 };
 use resources_model::metric::{Metric, MetricName, Sample};
 use resources_model::text::number;
+use resources_model::usual::daily::{Deviation, DeviationKind, Finding};
 use resources_model::usual::{HOUR_MS, Timescale};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -30,6 +31,13 @@ const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
 
 /// The usual range at each of the [`TIMESCALES`].
 pub(in crate::alerts) type Bands = [Option<RangeInclusive<f64>>; 2];
+
+/// What the stored hours say about a [`NewHour`].
+#[derive(Debug, Clone, Default)]
+pub(in crate::alerts) struct Learned {
+    pub(in crate::alerts) bands: Bands,
+    pub(in crate::alerts) finding: Finding,
+}
 
 /// Says that a metric of a host has begun a new hour, and needs new bands.
 #[derive(Debug, Clone, PartialEq)]
@@ -70,6 +78,9 @@ struct ComparedMetric {
     /// an hourly average by too little for an `f32`.
     averages: Option<[f64; 2]>,
     bands: [Option<[f32; 2]>; 2],
+    /// How the hours before the current one differ from earlier days.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    deviation: Option<Box<Deviation>>,
     /// The minute, counted from the Unix epoch, in which a raw value was last outside a band. It
     /// wraps around, as it is only a `u16` so that it fits into the padding beside `count`.
     #[serde(skip_serializing_if = "is_default")]
@@ -149,10 +160,9 @@ impl Unusual {
                     Some(&*item.name) == parts.item && item.state == Some(ItemState::Unknown)
                 };
                 let list = list.filter(|list| !list.items.iter().any(is_unknown));
-                let known = self.0.iter_mut().find(|compared| *compared.name == **name);
-                known
-                    .into_iter()
-                    .for_each(|it| it.evaluate_missing(list, sampled_ms, rules, context));
+                if let Some(compared) = self.get_mut(name) {
+                    compared.evaluate_missing(list, sampled_ms, rules, context);
+                }
                 continue;
             };
             let compared = self.get_or_add(name);
@@ -206,13 +216,24 @@ impl Unusual {
         &mut self.0[at]
     }
 
-    /// Sets the bands of a metric for its current hour.
+    /// Sets the bands and the deviation of a metric for its current hour.
+    pub(super) fn set_learned(&mut self, name: &str, learned: Learned) {
+        self.set_bands(name, learned.bands);
+        if let Some(ComparedMetric { deviation, .. }) = self.get_mut(name) {
+            *deviation = learned.finding.after(deviation.take().map(|it| *it)).map(Box::new);
+        }
+    }
+
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
-    pub(super) fn set_band(&mut self, name: &str, bands: Bands) {
-        if let Some(compared) = self.0.iter_mut().find(|compared| *compared.name == *name) {
+    pub(super) fn set_bands(&mut self, name: &str, bands: Bands) {
+        if let Some(compared) = self.get_mut(name) {
             compared.bands =
                 bands.map(|band| band.map(|band| [*band.start() as f32, *band.end() as f32]));
         }
+    }
+
+    fn get_mut(&mut self, name: &str) -> Option<&mut ComparedMetric> {
+        self.0.iter_mut().find(|compared| *compared.name == *name)
     }
 
     pub(super) fn condition_of(&mut self, name: &str) -> &mut Condition {
@@ -273,6 +294,9 @@ impl ComparedMetric {
         if sampled_ms / HOUR_MS != before_ms / HOUR_MS {
             ended = (self.count > 0).then_some((before_ms / HOUR_MS, [self.mean, low, high]));
             self.count = 0;
+            // A deviation from before a gap is too old to raise an alert.
+            let is_after_gap = sampled_ms / HOUR_MS != before_ms / HOUR_MS + 1;
+            self.deviation.take_if(|_| is_after_gap && !self.condition.alert.is_open());
         }
         self.extremes =
             if self.count == 0 { [recent; 2] } else { [low.min(recent), high.max(recent)] };
@@ -290,7 +314,15 @@ impl ComparedMetric {
         context: &mut AlertContext<'_>,
     ) {
         let Self {
-            name, sampled_ms, averages, bands, outside_minute, raised_ms, condition, ..
+            name,
+            sampled_ms,
+            averages,
+            bands,
+            deviation,
+            outside_minute,
+            raised_ms,
+            condition,
+            ..
         } = self;
         let mut rule = rule(name, rules);
         let is_outside = |(value, [low, high]): &(f32, [f32; 2])| !(low..=high).contains(&value);
@@ -310,7 +342,12 @@ impl ComparedMetric {
             rule.hold_ms = rule.hold_ms.max(UNUSUAL_CONSTANT_HOLD_MS);
         }
         let was_open = condition.alert.is_open();
-        let is_paused = !was_open && sampled_ms.abs_diff(*raised_ms) < UNUSUAL_PAUSE_MS;
+        // An earlier alert must not hide a job that did not run. That alert limits itself, as it
+        // stays open until the next day.
+        let kind = deviation.as_ref().map(|it| it.kind);
+        let lacks_peak = matches!(kind, Some(DeviationKind::MissingPeak { .. }));
+        let is_paused =
+            !was_open && !lacks_peak && sampled_ms.abs_diff(*raised_ms) < UNUSUAL_PAUSE_MS;
         let minute = (*sampled_ms / MINUTE_MS) as u16;
         if bands.iter().flatten().any(|band| is_outside(&(latest as f32, *band))) {
             *outside_minute = minute;
@@ -321,10 +358,18 @@ impl ComparedMetric {
         // within the last `echo_ms`.
         let echo_ms =
             if was_open || rule.hold_ms == 0 { UNUSUAL_ECHO_MS } else { rule.hold_ms / 2 };
-        let is_met = is_outside(&(value, band)) && inside_ms <= echo_ms && !is_paused;
-        let rounded = |value: f32| number(value.into(), 2).parse().unwrap_or(f64::from(value));
+        let is_average_outside = is_outside(&(value, band)) && inside_ms <= echo_ms;
+        let has_ended = kind == Some(DeviationKind::Ended);
+        let is_met = (is_average_outside || (kind.is_some() && !has_ended)) && !is_paused;
+        // The alert about a missing peak must not hide a spike either, so that notifies as worse.
+        let is_worse = lacks_peak && is_average_outside && value > band[1];
+        let shown = deviation.as_ref().filter(|_| !(is_worse || (has_ended && is_met)));
+        (rule.subject.item, rule.subject.severity) = (shown.map(|it| &it.item), is_worse.into());
+        let (value, usual) =
+            shown.map_or((value.into(), band.map(f64::from)), |it| (it.value, it.usual));
+        let rounded = |value: f64| number(value, 2).parse().unwrap_or(value);
         context.with_details(
-            || AlertDetails { usual: Some(band.map(rounded)), ..details(rounded(value), unit) },
+            || AlertDetails { usual: Some(usual.map(rounded)), ..details(rounded(value), unit) },
             |context| condition.evaluate(is_met, *sampled_ms, &rule, context),
         );
         if !was_open && condition.alert.is_open() {

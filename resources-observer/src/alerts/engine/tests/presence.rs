@@ -386,8 +386,8 @@ fn a_host_was_last_seen_by_our_clock_if_its_own_is_wrong_from_the_start() {
 #[test]
 fn the_fuller_disk_of_two_twins_is_the_one_that_fills() {
     let mut stage = Stage::new("default = { clock.enabled = false, shared_name.enabled = false }");
-    for second in 0..40 {
-        for (run, used_bytes) in [("a", 10), ("b", 75)] {
+    for second in 0..120 {
+        for (run, used_bytes) in [("a", 10), ("b", 75 + second / 10)] {
             let fields = json!({
                 "run": run,
                 "resources": [{"name": "disk:/", "percentage": used_bytes, "level": "LOW"}],
@@ -398,7 +398,7 @@ fn the_fuller_disk_of_two_twins_is_the_one_that_fills() {
             stage.observe(&fields::sample_with(second, &fields), second * MINUTE_MS + used_bytes);
         }
     }
-    assert_eq!(stage.engine.summary_input(Vec::new()).disks[0].2, 75.0);
+    assert_eq!(stage.take_ends(), [(AlertKind::Filling, None)]);
 }
 
 #[test]

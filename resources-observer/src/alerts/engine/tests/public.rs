@@ -111,16 +111,12 @@ fn a_time_near_1970_does_not_count_as_the_start_of_what_is_known() {
 }
 
 #[test]
-fn a_summary_counts_the_hosts_that_can_be_offline_and_has_their_disks() {
+fn a_summary_counts_the_hosts_that_can_be_offline() {
     let mut stage =
         Stage::new("host.laptop.expected_offline = true\nhost.cron.events.done.every = '1h'");
     stage.observe(&sample("laptop", 0, 0, 1.0), 0);
     trends::fill(&mut stage, 0..1, |_| 25.0);
-    let input = stage.engine.summary_input(Vec::new());
-    assert_eq!(
-        (input.hosts, input.disks),
-        (1, vec![("web".parse().unwrap(), "/var".into(), 25.0)])
-    );
+    assert_eq!(stage.engine.summary_input(Vec::new()).hosts, 1);
 }
 
 #[test]

@@ -94,9 +94,9 @@ fn an_alert_about_a_full_disk_has_its_growth() {
     assert_eq!(stage.take_resources(), about("disk:/var", true));
 }
 
-/// The hours in which `cpu`, a function of the hour and of the step in it, becomes unusual.
-fn unusual_hours(keys: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Vec<u64> {
-    let (mut stage, table) = (Stage::new(&format!("[default.unusual]\n{keys}")), hours_table());
+/// Observes `cpu`, a function of the hour and of the step in it, every ten minutes.
+fn learn(rules: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Stage {
+    let (mut stage, table) = (Stage::new(rules), hours_table());
     for step in 0..days * 24 * 6 {
         let at_ms = step * 10 * MINUTE_MS;
         let sample = sample("web", step, at_ms, cpu(step / 6, step % 6));
@@ -105,9 +105,86 @@ fn unusual_hours(keys: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Vec<u6
         stage.engine.stored();
     }
     let rows: u64 = table.query_row("SELECT count(*) FROM hours", [], |row| row.get(0)).unwrap();
-    assert!(rows <= 28 * 24 + 2, "{rows} rows");
-    let raised = stage.alerts.iter().filter(|alert| alert.state == AlertState::Raised);
+    assert!(rows <= 28 * 24 + 6, "{rows} rows");
+    stage
+}
+
+/// The hours in which `cpu` becomes unusual.
+fn unusual_hours(keys: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Vec<u64> {
+    let stage = learn(&format!("[default.unusual]\n{keys}"), days, cpu);
+    let raised = stage.alerts.iter().filter(|it| it.state == AlertState::Raised && !it.is_update);
     raised.map(|alert| (alert.since_ms - START_MS) / HOUR_MS).collect()
+}
+
+/// The messages about `cpu` in 19 days, each with its day and hour. The clocks of the hub show
+/// 00:00 in hour 0.
+fn unusual_messages(cpu: impl Fn(u64, u64) -> f64) -> Vec<String> {
+    let offset = START_MS / HOUR_MS % 24;
+    let rules = format!("time_zone = '-{offset:02}:00'\ndefault.unusual.enabled = true");
+    let stage = learn(&rules, 19, |hour, _| cpu(hour / 24, hour % 24));
+    let line = |alert: &AlertMessage| {
+        let hour = (alert.timestamp_ms - START_MS) / HOUR_MS;
+        let line = resources_model::alert_text::one_line(alert, |_| "TIME".to_owned());
+        format!("{}/{}: {line}", hour / 24, hour % 24)
+    };
+    stage.alerts.iter().filter(|alert| !alert.is_update).map(line).collect()
+}
+
+#[test]
+fn a_nightly_job_that_is_left_out_is_one_alert_until_it_runs_again() {
+    for last in [3, 8] {
+        let messages =
+            unusual_messages(
+                |day, hour| {
+                    if day != 16 && (3..=last).contains(&hour) { 45.0 } else { 5.0 }
+                },
+            );
+        let [raised, cleared] = &*messages else { panic!("{messages:#?}") };
+        assert_eq!(
+            raised,
+            "16/5: CPU on web had no peak at about 03:00, as it had on each of the last 14 days \
+             (at 5%, usually 45%). This was noticed at TIME."
+        );
+        assert_eq!(cleared, "17/4: CPU on web has its daily peak again.");
+    }
+}
+
+#[test]
+fn a_job_that_stops_for_good_is_one_alert_even_after_another_on_that_day() {
+    let messages = unusual_messages(|day, hour| match (day, hour) {
+        (15, 12) => 80.0,
+        (..16, 3) => 45.0,
+        _ => 5.0,
+    });
+    let times: Vec<_> = messages.iter().filter_map(|it| it.split(':').next()).collect();
+    assert_eq!(times, ["15/12", "15/13", "16/5", "17/5"], "{messages:#?}");
+    assert!(messages[3].ends_with("lacks its daily peak again, which is now no longer expected."));
+}
+
+#[test]
+fn a_spike_neither_ends_the_alert_of_a_missing_peak_nor_is_hidden_by_it() {
+    let messages = unusual_messages(|day, hour| match (day, hour) {
+        (16, 14) => 85.0,
+        (..16 | 17.., 3) => 45.0,
+        _ => 5.0,
+    });
+    let [_, worse, cleared] = &*messages else { panic!("{messages:#?}") };
+    assert!(worse.starts_with("16/14: Getting worse: CPU on web is at 8"), "{worse}");
+    assert!(cleared.starts_with("17/4: "), "{cleared}");
+}
+
+#[test]
+fn a_daytime_load_at_night_is_one_alert_even_if_it_returns() {
+    let messages = unusual_messages(|day, hour| match (day, hour) {
+        (_, 9..17) | (15.., 0..4) => 45.0,
+        _ => 5.0,
+    });
+    let [raised, _] = &*messages else { panic!("{messages:#?}") };
+    assert_eq!(
+        raised,
+        "15/3: CPU on web was higher than usual for this time of day, 3 hours in a row \
+         (at 45%, usually 4% to 6%). This was noticed at TIME."
+    );
 }
 
 #[test]

@@ -118,19 +118,25 @@ fn only_a_channel_that_asks_gets_log_lines() {
 #[test]
 fn a_summary_reports_its_period_once_also_after_a_restart() {
     let rules = "reaction.mail = { type = 'log', summary = 'daily', summary_at = '00:00' }";
-    let summary_input = |used| SummaryInput {
+    let disk = json!({
+        "host": "db", "mount_point": "/var", "percentage": 75.2, "full_in_ms": 5 * DAY_MS,
+        "full_in": "about 5 days",
+    });
+    let uptime = digest([0, DAY_MS], &[("laptop", 0), ("db", 0), ("nas", 20)]);
+    let summary_input = SummaryInput {
         hosts: 2,
         checks: 1,
-        disks: [("/", 95.0), ("/var", used)]
-            .map(|(disk, used)| ("db".parse().unwrap(), disk.into(), used))
-            .into(),
         rules: resources_rules::Rules::parse("r.toml", "host.db.display_name = '東京 DB'").unwrap(),
         certificates: vec![("shop".into(), 12.5)],
         unwatched: vec!["laptop".parse().unwrap()],
-        uptime: vec![digest([0, DAY_MS], &[("laptop", 0), ("db", 0), ("nas", 20)])],
+        uptime: vec![UptimeDigest {
+            disks: vec![from_value(disk).unwrap()],
+            omitted_disks: 2,
+            ..uptime
+        }],
     };
     let mut stage = Stage::new(rules);
-    stage.notifier.summarize(Some(&summary_input(70.0)), 0, 0);
+    stage.notifier.summarize(Some(&summary_input), 0, 0);
     for (id, since_ms) in [("a", 0), ("b", 60 * MINUTE_MS)] {
         stage.now_ms = since_ms + 6 * MINUTE_MS;
         for state in ["raised", "cleared"] {
@@ -143,7 +149,7 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
     stage.receive("memory", json!({"percentage": 93}));
     stage.restart(rules);
     for (absence_ms, now_ms) in [(MINUTE_MS, DAY_MS - 1), (0, DAY_MS), (0, DAY_MS + 1)] {
-        stage.notifier.summarize(Some(&summary_input(75.0)), absence_ms, now_ms);
+        stage.notifier.summarize(Some(&summary_input), absence_ms, now_ms);
     }
     let [(_, InFlight { notification, .. })] = &*stage.notifier.take_notifications() else {
         panic!("not one summary")
@@ -160,7 +166,8 @@ fn a_summary_reports_its_period_once_also_after_a_restart() {
         "• db: 99.16%, down for 12 min",
         "• nas: 99.16%, down for 12 min, unknown for 20 min",
         "Disks that are filling up:",
-        "• /var on 東京 DB: 75%, full within 5 days",
+        "• /var on 東京 DB: 75%, full in about 5 days",
+        "• and 2 more",
         "Certificates:",
         "• shop: expires in 12 days",
     ];
@@ -179,6 +186,8 @@ fn digest(period_ms: [u64; 2], hosts: &[(&str, u64)]) -> UptimeDigest {
         period_ms,
         rows: from_value(hosts.iter().map(row).collect()).unwrap(),
         omitted: 0,
+        disks: Vec::new(),
+        omitted_disks: 0,
     }
 }
 
