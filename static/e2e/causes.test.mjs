@@ -144,7 +144,7 @@ describe('a host with problems', () => {
   it('has the usual range as a band, and complete charts without it', async () => {
     const page = await stage.useNewPage();
     stage.expect(/status of 503/);
-    // A real band needs three weeks of history.
+    // A real band needs two days of history.
     await page.route('**/usual?*', (route) => {
       const { from, resource } = Object.fromEntries(new URL(route.request().url()).searchParams);
       if (resource === 'load_1m') return route.fulfill({ status: 503, json: { error: 'busy' } });

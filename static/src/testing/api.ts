@@ -11,6 +11,7 @@ import type {
   Checks,
   FleetItems,
   FleetMetrics,
+  Forecasts,
   HostChanges,
   HostRules,
   HostSeries,
@@ -96,6 +97,7 @@ export class Api {
       months: [],
       time_zone: 'UTC',
     }));
+    this.on<Forecasts>('GET forecasts', () => ({ disks: [] }));
     this.on('GET hosts/*/usual', () => ({ hours: [] }));
     this.on('GET hosts/*/processes', () => ({ samples: [] }));
     this.on<HostChanges>('GET hosts/*/changes', () => ({

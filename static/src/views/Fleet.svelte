@@ -11,6 +11,7 @@
   import { clock } from '../lib/clock.svelte';
   import { selection } from '../lib/filter/selection.svelte';
   import { fleet } from '../lib/fleet/fleet.svelte';
+  import { loadForecasts } from '../lib/fleet/forecasts.svelte';
   import { parsePicked } from '../lib/fleet/picked';
   import { isShortcut } from '../lib/keyboard';
   import { route } from '../lib/route.svelte';
@@ -34,6 +35,13 @@
     );
   });
   const picked = $derived(parsePicked(route.query.hosts));
+
+  const forecasts = loadForecasts(() =>
+    table.sortKey === 'full' || table.columns.includes('full') ? {} : undefined,
+  );
+  $effect(() => {
+    fleet.setForecasts(forecasts.response?.disks ?? []);
+  });
 
   $effect(() => {
     table.listed = () => hosts;

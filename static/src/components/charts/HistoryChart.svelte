@@ -331,8 +331,7 @@
     height: 0.8em;
     margin-right: 0.35rem;
     content: '';
-    background: var(--track);
-    border-radius: 2px;
+    background: repeating-linear-gradient(135deg, var(--line-strong) 0 1px, transparent 1px 3px);
   }
 
   /* The plot has its own margins for labels, so it reaches into the card's padding. */

@@ -4,7 +4,7 @@
   import { thresholdsOf } from '../../lib/charts/thresholds';
   import { clock } from '../../lib/clock.svelte';
   import type { Detail } from '../../lib/fleet/detail';
-  import type { RuleText } from '../../lib/generated';
+  import type { DiskForecast, RuleText } from '../../lib/generated';
   import { coresOf, gaugesOf } from '../../lib/host-page/gauges';
   import * as messages from '../../lib/messages/host-page';
   import Shape from '../../ui/Shape.svelte';
@@ -15,8 +15,10 @@
     detail: Detail;
     isFresh: boolean;
     rules: readonly RuleText[];
+    /** The disk that will be full first. */
+    forecast: DiskForecast | undefined;
   }
-  const { detail, isFresh, rules }: Props = $props();
+  const { detail, isFresh, rules, forecast }: Props = $props();
 
   const { host } = $derived(detail.analysis);
 
@@ -76,6 +78,7 @@
         </div>
       {/each}
     </dl>
+    {#if forecast}<p class="soft small">{messages.firstFull(forecast)}</p>{/if}
     {#each pending as { resource, due_ms } (resource)}
       <p class="callout">
         {messages.pendingAlert(resource, thresholdOf(resource) ?? NaN, due_ms, clock.serverNowMs)}
@@ -103,6 +106,7 @@
 
   p {
     margin-top: var(--gap);
+    overflow-wrap: anywhere;
   }
 
   dt {

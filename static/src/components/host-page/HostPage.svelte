@@ -16,6 +16,7 @@
   import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { StoredSeries } from '../../lib/generated';
   import { hasOnlyCpu } from '../../lib/host-page/analysis';
+  import { loadForecasts } from '../../lib/fleet/forecasts.svelte';
   import { RulesLoader } from '../../lib/host-page/rules-loader.svelte';
   import { SeriesLoader } from '../../lib/host-page/series-loader.svelte';
   import {
@@ -101,6 +102,8 @@
   const timeline = new Timeline();
   const episodes = untrack(() => new Episodes(host, timeline.semaphore));
   const rules = new RulesLoader(() => (isLive ? host : undefined));
+  const forecastLoader = loadForecasts(() => (isLive ? { host } : undefined));
+  const forecasts = $derived(forecastLoader.response?.disks ?? []);
 
   // If the server has no live data for the host, a minimal history query tells whether it ever
   // existed.
@@ -276,7 +279,7 @@
     {#if isOn('overview')}
       <HostProblems {detail} alerts={episodes.active} />
       <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
-      {#if detail}<Gauges {detail} {isFresh} rules={rules.rules} />{/if}
+      {#if detail}<Gauges {detail} {isFresh} rules={rules.rules} forecast={forecasts[0]} />{/if}
       {#if detail && hasOnlyCpu(detail.analysis) && lists.length === 0 && charts.length <= 1}
         <p class="soft">
           {messages.PANELS[detail.analysis.cpu_percentage === undefined ? 'onlyLevel' : 'onlyCpu']}
@@ -341,7 +344,7 @@
     {#if isOn('uptime')}<UptimeReport subject={{ host }} condition={freshness === 'offline'} />{/if}
 
     {#if detail && item === undefined}
-      <LivePanels {detail} {tab} {isFresh}>
+      <LivePanels {detail} {tab} {isFresh} {forecasts}>
         {#if facts.length > 0 && (isOn('system') || (isOn('lists') && !tabList))}
           <FactLists {host} lists={facts} {isFresh} {nowMs} />
         {/if}

@@ -10,6 +10,7 @@
   import type { CsvFile } from '../../lib/csv';
   import type { Detail } from '../../lib/fleet/detail';
   import * as format from '../../lib/format';
+  import type { DiskForecast } from '../../lib/generated';
   import { fullnessOf, levelOf, percentageOf } from '../../lib/host-page/analysis';
   import type { HostTab } from '../../lib/host-page/tabs';
   import * as messages from '../../lib/messages/host-page';
@@ -22,10 +23,11 @@
     detail: Detail;
     tab: HostTab;
     isFresh: boolean;
+    forecasts: readonly DiskForecast[];
     /** Further panels, shown last. */
     children: Snippet;
   }
-  const { detail, tab, isFresh, children }: Props = $props();
+  const { detail, tab, isFresh, forecasts, children }: Props = $props();
 
   const isOn = (wanted: HostTab) => tab === wanted || tab === 'all';
 
@@ -125,11 +127,13 @@
     <Panel heading={messages.PANELS.disks}>
       <ul class="usages">
         {#each disks as disk}
+          {@const forecast = forecasts.find((one) => one.mount_point === disk.mount_point)}
           <li>
             <span class="cut" title={disk.mount_point}>{disk.mount_point}</span>
             <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>
             <b>{format.percentage(fullnessOf(disk))}</b>
             <Meter percentage={fullnessOf(disk)} {...coloursOf(`disk:${disk.mount_point}`)} />
+            {#if forecast}<small>{messages.fullIn(forecast)}</small>{/if}
             {#if disk.inodes}<small>{messages.inodes(disk.inodes)}</small>{/if}
           </li>
         {/each}

@@ -103,15 +103,16 @@
     hasLabels && (value === '' || !columns.includes(labelColumn(name)));
 
   function textOf(column: ValueColumn): string {
-    // The values of an added metric column arrive separately from the samples. Read
+    // Forecasts and the values of an added metric column arrive separately from the samples. Read
     // `fleet.version`, so that the text is updated when they do.
-    if (isMetricColumn(column) && fleet.version === 0) return '';
+    if ((column === 'full' || isMetricColumn(column)) && fleet.version === 0) return '';
     return cellText(live.store, index, column, column === 'age' ? clock.serverNowMs : NaN);
   }
 
   function titleOf(column: ValueColumn): string | undefined {
     if (column === 'uptime' && info.booted_ms !== undefined)
       return messages.upSince(info.booted_ms);
+    if (column === 'full') return live.store.forecasts.get(info.host)?.mount_point;
     if (column === 'usage') return messages.usageCauses(live.store, index);
     return column === 'age' ? messages.sampleTimes(live.store.columns, index) : undefined;
   }
@@ -119,7 +120,9 @@
 
 {#snippet value(column: ValueColumn, text: string)}
   {#if text === ''}
-    <span class="soft" aria-hidden="true">–</span><span class="unseen">{messages.NOT_SENT}</span>
+    <span class="soft" aria-hidden="true">–</span><span class="unseen"
+      >{column === 'full' ? messages.NO_FORECAST : messages.NOT_SENT}</span
+    >
   {:else if isLabelColumn(column)}
     <LabelValue name={labelOf(column)} value={text} />
   {:else if column === 'usage'}

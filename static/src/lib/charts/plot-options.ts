@@ -47,6 +47,9 @@ const SERIES_PER_LINE = 3;
 /** A piece of a line that is shorter than this is drawn as a dot of this size. */
 const DOT_PX = 4;
 
+/** The distance between the lines that hatch the usual range, in CSS pixels. */
+const HATCH_PX = 5;
+
 /** The padding to the right of the lines, in CSS pixels. */
 export const RIGHT_PX = 20;
 
@@ -312,21 +315,35 @@ function rangeOfLines(
   }
 }
 
-/** Shades the usual range of each hour, behind everything else and as far as the axis reaches. */
+/**
+ * Hatches the usual range of each hour, behind everything else and as far as the axis reaches. A
+ * plain shade would look like that of an alert, or like the fill below a line.
+ */
 function drawUsual(plot: uPlot, { usual, palette, span }: Picture): void {
+  if (usual.length === 0) return;
   const { ctx, bbox } = plot;
   const at = (value: number, scale: 'x' | 'y') => Math.round(plot.valToPos(value, scale, true));
+  const ratio = window.devicePixelRatio;
   ctx.save();
   ctx.beginPath();
   ctx.rect(bbox.left, bbox.top, bbox.width, bbox.height);
   ctx.clip();
-  ctx.fillStyle = faded(palette.ink, 0.08);
+  ctx.beginPath();
   for (const { timestamp_ms, low, high } of usual) {
     const left = at(Math.max(span.fromMs, timestamp_ms), 'x');
     const right = at(Math.min(span.toMs, timestamp_ms + HOUR_MS), 'x');
     const top = at(high, 'y');
-    ctx.fillRect(left, top, right - left, at(low, 'y') - top);
+    ctx.rect(left, top, right - left, at(low, 'y') - top);
   }
+  ctx.clip();
+  ctx.beginPath();
+  for (let x = bbox.left - bbox.height; x < bbox.left + bbox.width; x += HATCH_PX * ratio) {
+    ctx.moveTo(x, bbox.top + bbox.height);
+    ctx.lineTo(x + bbox.height, bbox.top);
+  }
+  ctx.lineWidth = ratio;
+  ctx.strokeStyle = faded(palette.ink, 0.3);
+  ctx.stroke();
   ctx.restore();
 }
 

@@ -1,4 +1,4 @@
-/** Requests the usual range of a metric, hour by hour, for the grey band in its chart. */
+/** Requests the usual range of a metric, hour by hour, for the band in its chart. */
 
 import { MEMORY_PARTS, type Chart } from './charts';
 import { HOUR_MS, type Span } from './range';
@@ -17,7 +17,7 @@ export interface Usual {
 /** The server rejects longer spans, in which single hours would be too narrow to see. */
 const MAX_SPAN_MS = 32 * 24 * HOUR_MS;
 
-/** In a shorter span, the band of one hour would be just a grey background. */
+/** In a shorter span, the band of one hour would be just a background. */
 const MIN_SPAN_MS = HOUR_MS / 3;
 
 const WITH_BAND: readonly string[] = ['cpu', 'memory', 'load_1m'];

@@ -7,7 +7,7 @@
  */
 
 import { untrack } from 'svelte';
-import type { HostStatus, Info } from '../generated';
+import type { DiskForecast, HostStatus, Info } from '../generated';
 import { POINT_NUMBERS, type Batch } from '../live/mirror';
 import { FIELD_COUNT } from '../live/rows';
 import { withLists, type Detail } from './detail';
@@ -123,6 +123,13 @@ export class Fleet {
       .filter((host) => before.get(host) !== statuses.get(host))
       .flatMap((host) => this.#store.indexOf(host) ?? []);
     for (const listener of this.#listeners) listener(Uint32Array.from(indices));
+  }
+
+  /** Sets the forecasts of all disks, of which the soonest comes first. */
+  setForecasts(disks: readonly DiskForecast[]): void {
+    // eslint-disable-next-line svelte/prefer-svelte-reactivity -- lists follow `version`
+    this.#store.forecasts = new Map(disks.toReversed().map((disk) => [disk.host, disk]));
+    this.#changed = true;
   }
 
   /** Sets whether the observer is known to run. */

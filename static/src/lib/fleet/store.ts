@@ -4,7 +4,7 @@
  * copying their numbers.
  */
 
-import type { HostStatus, Info } from '../generated';
+import type { DiskForecast, HostStatus, Info } from '../generated';
 import { DEFAULT_INTERVAL_MS, FIELD } from '../live/rows';
 import { levelOfNumber } from './levels';
 import { MetricValues } from './metric-values';
@@ -55,6 +55,8 @@ export interface Store {
   readonly metrics: Pick<MetricValues, 'value' | 'unit'>;
   /** The hosts that match each item term, by `itemKey`. No entry until the server has responded. */
   readonly itemHosts: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The disk of each host that will be full first. Loaded only while the table needs it. */
+  readonly forecasts: ReadonlyMap<string, DiskForecast>;
   /** Number of hosts. */
   readonly size: number;
   has(index: number): boolean;
@@ -96,6 +98,7 @@ export class HostStore implements Store {
   lateCountsUntilMs = Infinity;
   /** The status of each host that has an alert which is failing now. */
   statuses: ReadonlyMap<string, HostStatus> = new Map();
+  forecasts: ReadonlyMap<string, DiskForecast> = new Map();
   /** The hosts whose alerts are paused. */
   paused: ReadonlySet<string> = new Set();
   /** Whether the observer is known to run. */

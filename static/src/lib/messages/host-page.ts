@@ -8,6 +8,7 @@ import { formatAxisValue, symbolOf } from '../charts/units';
 import * as format from '../format';
 import type {
   BlockDevice,
+  DiskForecast,
   HostRules,
   Inodes,
   Memory,
@@ -128,6 +129,11 @@ export const GAUGES = {
   alert: 'Has an alert',
 };
 
+export const fullIn = ({ full_in }: DiskForecast) => `Full in ${full_in} at its recent rate`;
+
+export const firstFull = ({ mount_point, full_in }: DiskForecast) =>
+  `Disk ${mount_point} will be full in ${full_in} at its recent rate.`;
+
 /** A host's uptime, rounded down to two units: `Up 12 d 3 h`, `Up 3 h 20 min`. */
 export function upFor(seconds: number): string {
   const unit = seconds >= 86_400 ? 3_600 : seconds >= 60 ? 60 : 1;
@@ -229,7 +235,7 @@ export const USUAL = 'Usual range';
 /** Explains the band of a chart; with several lines, `line` is the one it belongs to. */
 export function usualBand(line?: string): string {
   const of = line === undefined ? '' : ` of ${line.toLowerCase()}`;
-  return `The grey band is the usual range${of}, based on hourly averages over the last 4 weeks.`;
+  return `The hatched band is the usual range${of} at each time of day, from the hourly averages of the last 4 weeks.`;
 }
 
 /** How much time each point of a chart covers. */

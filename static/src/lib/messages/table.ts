@@ -31,6 +31,7 @@ export const COLUMN_NAMES: Readonly<Record<FixedColumn, string>> = {
   memory: 'Memory',
   swap: 'Swap',
   disk: 'Disk',
+  full: 'Disk full in',
   load: 'Load',
   received: 'Net in',
   sent: 'Net out',
@@ -49,6 +50,7 @@ const COLUMN_EXPLANATIONS: Readonly<Record<FixedColumn, string>> = {
   memory: 'Memory in use',
   swap: 'Swap in use',
   disk: 'Fullest disk',
+  full: 'Time until the first disk is full, at its recent rate of growth',
   load: 'Load average over one minute',
   received: 'Received per second, all interfaces',
   sent: 'Sent per second, all interfaces',
@@ -117,6 +119,7 @@ export const thresholdNote = (threshold: number, isPending: boolean) =>
 
 export const CHART_LABEL = 'Chart of recent CPU';
 export const NOT_SENT = 'not reported';
+export const NO_FORECAST = 'no forecast';
 
 /** The button in a column heading, for screen readers. */
 export function sortBy(column: HostColumn | LabelColumn, direction: string | undefined): string {

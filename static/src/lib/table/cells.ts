@@ -52,6 +52,7 @@ export function cellText(
     const level = levelOfNumber(columns.level[index]);
     return level === undefined ? '' : LEVEL_NAMES[level];
   }
+  if (column === 'full') return store.forecasts.get(info?.host ?? '')?.full_in ?? '';
   if (column === 'age') return write(serverNowMs - (columns.receivedMs[index] ?? NaN));
   if (column === 'uptime')
     return write((columns.timestampMs[index] ?? NaN) - (info?.booted_ms ?? NaN));

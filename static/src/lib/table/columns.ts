@@ -12,6 +12,7 @@ export const COLUMNS = [
   'memory',
   'swap',
   'disk',
+  'full',
   'chart',
   'load',
   'received',
@@ -91,6 +92,7 @@ export const WIDTHS: Readonly<Record<FixedColumn, Width>> = {
   memory: BAR,
   swap: BAR,
   disk: BAR,
+  full: { min: 7.5, share: 1 },
   load: { min: 3, share: 1 },
   received: { min: 5, share: 1 },
   sent: { min: 5.5, share: 1 },
@@ -119,7 +121,9 @@ function isColumn(text: string | undefined): text is HostColumn {
 
 /** The direction that puts the hosts with the most load or trouble first. */
 export function firstDirection(key: SortKey): Direction {
-  return key === 'name' || key === 'uptime' || key.startsWith('label') ? 'ascending' : 'descending';
+  return ['name', 'uptime', 'full'].includes(key) || key.startsWith('label')
+    ? 'ascending'
+    : 'descending';
 }
 
 /**
@@ -192,6 +196,7 @@ const BY_IMPORTANCE: readonly HostColumn[] = [
   'cpu',
   'memory',
   'disk',
+  'full',
   'usage',
   'age',
   'load',

@@ -76,6 +76,8 @@ function sortValueOf(
   // The earlier the time, the larger the age or uptime.
   if (key === 'age') return (index) => -(columns.receivedMs[index] ?? NaN);
   if (key === 'uptime') return (index) => -(store.info(index)?.booted_ms ?? NaN);
+  if (key === 'full')
+    return (index) => store.forecasts.get(store.info(index)?.host ?? '')?.full_in_ms ?? NaN;
   if (isMetricColumn(key)) {
     const metric = metricOf(key);
     return (index) => store.metrics.value(metric, store.info(index)?.host ?? '');

@@ -61,6 +61,8 @@ class Table {
     this.#storedOrder = next;
     storeChoice('sort', next.sort);
     storeChoice('order', next.order);
+    // Most hosts have no forecast, so this order says nothing without its column.
+    if (key === 'full' && !this.columns.includes(key)) this.choose([...this.columns, key]);
   }
 
   choose(columns: readonly HostColumn[]): void {
