@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures alerts and the ranking of changed metrics on public traces of real servers.
 
-Usage: scripts/replay-traces.py PROGRAMS TRACES [nab] [bitbrains] [incidents]
+Usage: scripts/replay-traces.py PROGRAMS TRACES [nab] [bitbrains] [jobs] [bands] [incidents]
 
 It starts nats-server and the services in PROGRAMS on loopback.
 docs/internals/alert-quality.md describes TRACES.
@@ -11,6 +11,7 @@ import csv
 import gzip
 import json
 import math
+import random
 import socket
 import subprocess
 import sys
@@ -24,12 +25,13 @@ from contextlib import ExitStack, suppress
 from datetime import datetime, timezone
 from itertools import accumulate, count
 from pathlib import Path
-from statistics import mean, median_high
+from statistics import mean, median, median_high
 from typing import Any
 
 Json = dict[str, Any]
 HOUR = 3_600_000
-WEEK = 168 * HOUR
+DAY = 24 * HOUR
+WEEK = 7 * DAY
 NOW = time.time_ns() // 1_000_000 // HOUR * HOUR
 # Rules that read the hub's clock are off. The canary's alerts show how far the observer has got.
 RULES = """
@@ -131,7 +133,7 @@ def read_rows(path: Path) -> list[list[float]]:
         return [[float(cell) for cell in row] for row in csv.reader(file)]
 
 
-def bitbrains(hub: Hub, root: Path) -> str:
+def read_machines(root: Path) -> dict[str, dict[int, Json]]:
     traces, start = {}, NOW - 52 * WEEK
     for number, path in enumerate(sorted(root.glob("bitbrains/*.csv.gz"))):
         rows = read_rows(path)
@@ -142,11 +144,73 @@ def bitbrains(hub: Hub, root: Path) -> str:
             }
             for ms, (_, cpu, used) in zip(accumulate(int(row[0]) * 1000 for row in rows), rows, strict=True)
         }
+    return traces
+
+
+def bitbrains(hub: Hub, root: Path) -> str:
+    traces = read_machines(root)
     weeks = sum(map(len, traces.values())) * 300_000 / WEEK
     alerts = replay(hub, traces)
     unusual = sum(alert["kind"] == "unusual" for alert in alerts)
     default = len(alerts) - unusual
     return f"alerts per host and week: {default / weeks:.2f} by default, {unusual / weeks:.2f} unusual"
+
+
+def jobs(hub: Hub, root: Path) -> str:
+    """Gives two copies of each machine a nightly job, and leaves it out after three weeks."""
+    draw, traces, due = random.Random(1), {}, {}
+    for host, trace in read_machines(root).items():
+        for name in (f"{host}a", f"{host}b"):
+            minutes, points = draw.choice([30, 60, 120, 180]), draw.choice([30, 45, 60])
+            due_ms = min(trace) + draw.randrange(21 * DAY, 24 * DAY, HOUR // 4)
+            if sum(abs(ms - due_ms) <= 4 * HOUR for ms in trace) < 90:
+                continue
+            due[name], traces[name] = due_ms, {}
+            for ms in (ms for ms in trace if ms < due_ms + DAY // 2):
+                runs = ms < due_ms and (ms - due_ms) % DAY < minutes * 60_000
+                traces[name][ms] = {"cpu_percentage": min(100, trace[ms]["cpu_percentage"] + runs * points)}
+    alerts = [alert for alert in replay(hub, traces) if alert["kind"] == "unusual"]
+    late = [alert["host"] for alert in alerts if alert["since_ms"] >= due[alert["host"]] and is_low(alert)]
+    return f"{len(set(late))} of {len(due)} that were left out are found, with {len(late)} alerts"
+
+
+def is_low(alert: Json) -> bool:
+    return bool(alert["details"]["value"] < alert["details"]["usual"][0])
+
+
+def start_web(hub: Hub) -> Callable[[str], Json]:
+    """Returns a function that requests a path below /api/v1/hosts."""
+    address = f"127.0.0.1:{unused_port()}"
+    hub.service(address, "web", f"--listen={address}", "--history=history.sqlite")
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+    def get(path: str) -> Json:
+        with opener.open(f"http://{address}/api/v1/hosts/{path}") as response:
+            return dict(json.load(response))
+
+    return get
+
+
+def bands(hub: Hub, root: Path) -> str:
+    """The usual ranges that charts draw in the fifth week of each machine."""
+    get = start_web(hub)
+    widths: dict[str, list[float]] = {"cpu": [], "memory": []}
+
+    def measure(host: str, trace: dict[int, Json]) -> None:
+        shift = NOW - 5 * WEEK - min(trace)
+        samples = [it | {"timestamp_ms": ms + shift} for ms, it in trace.items() if ms + shift < NOW]
+        for at in range(0, len(samples), 50):
+            hub.publish(host, samples[at : at + 50])
+        hub.publish(host, [{"timestamp_ms": NOW}])
+        last = f"{host}/history?metric=cpu&points=1&from={NOW}&to={NOW + 1000}"
+        wait("history", lambda: get(last)["series"][0]["samples"][0])
+        for metric, found in widths.items():
+            hours = get(f"{host}/usual?metric={metric}&from={NOW - WEEK}&to={NOW}")["hours"]
+            found += [hour["high"] - hour["low"] for hour in hours]
+
+    for host, trace in read_machines(root).items():
+        measure(host, trace)
+    return "median width in points: " + ", ".join(f"{name} {median(it):.1f}" for name, it in widths.items())
 
 
 def nab_points(rows: int, windows: list[range], detections: list[int]) -> float:
@@ -192,13 +256,7 @@ def nab(hub: Hub, root: Path) -> str:
 
 
 def incidents(hub: Hub, root: Path) -> str:
-    address = f"127.0.0.1:{unused_port()}"
-    hub.service(address, "web", f"--listen={address}", "--history=history.sqlite")
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-
-    def get(path: str) -> Json:
-        with opener.open(f"http://{address}/api/v1/hosts/{path}") as response:
-            return dict(json.load(response))
+    get = start_web(hub)
 
     def hit_rate(host: str, incident: Json) -> float:
         rows, step = read_rows(root / "incidents" / incident["file"]), incident["step_s"] * 1000
@@ -228,6 +286,8 @@ def main() -> None:
     parts = {
         "nab": (nab, "NAB"),
         "bitbrains": (bitbrains, "bitbrains"),
+        "jobs": (jobs, "bitbrains"),
+        "bands": (bands, "bitbrains"),
         "incidents": (incidents, "incidents"),
     }
     if not sys.argv[2:] or not set(sys.argv[3:]) <= set(parts):
