@@ -133,6 +133,7 @@ describe('the view of an alert', () => {
     await control('link', 'web-1: CPU at 97%').click();
     await action('Edit threshold').waitFor();
     await control('link', 'web-1: Container app failed').waitFor();
+    await shows('During the alert · CPU was at 97%');
     await stage.picture('alert', { fullPage: true });
     await control('link', 'All charts at that time').click();
     await page.locator('.host [data-moved=cpu]').waitFor();

@@ -1,11 +1,11 @@
 <!--
-  This part of an alert's page shows the host's charts and processes around the time when the alert
-  started.
+  This part of an alert's page shows the host's charts and processes while the alert lasted.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { chartsOfAlert } from '../../lib/alerts/diagnosis';
-  import { latestEpisode, startOf } from '../../lib/alerts/recurrence';
+  import { processMetricOf } from '../../lib/alerts/evidence';
+  import { latestEpisode } from '../../lib/alerts/recurrence';
   import { gapMs } from '../../lib/charts/live-tail';
   import { Navigation } from '../../lib/charts/navigation.svelte';
   import { readPalette } from '../../lib/charts/palette';
@@ -57,9 +57,10 @@
     () => timeline.generation,
   );
   let sortedBy: ProcessMetric = $state(
-    untrack(() => (/memory|swap/.test(alert.resource ?? '') ? 'memory_bytes' : 'cpu_percentage')),
+    untrack(() => processMetricOf(alert.resource) ?? 'cpu_percentage'),
   );
 
+  const episodes = $derived([...earlier, latestEpisode(alert)]);
   const charts = $derived(
     chartsOfAlert(alert, timeline.units, detail?.lists ?? [], stored.response?.series ?? []),
   );
@@ -77,7 +78,17 @@
   function reload() {
     timeline.reload();
   }
+
+  function onkeydown({ key, defaultPrevented }: KeyboardEvent) {
+    if (key !== 'Escape' || defaultPrevented) return;
+    // While a dialog or a menu is open, Escape closes that instead.
+    if (document.querySelector('dialog[open], :popover-open')) return;
+    if (navigation.pinnedMs === undefined) navigation.reset();
+    else navigation.pin(undefined);
+  }
 </script>
+
+<svelte:window {onkeydown} />
 
 {#if historyError}
   <HistoryNotice
@@ -103,7 +114,7 @@
         levelThresholds={detail?.thresholds ?? []}
         {palette}
         {hasHistory}
-        alerts={[...earlier, latestEpisode(alert)]}
+        alerts={episodes}
         rules={rules.rules}
         cores={detail ? loadCoresOf(detail) : undefined}
         pin={(atMs: number) => {
@@ -114,14 +125,16 @@
     <PastProcesses
       {host}
       {timeline}
-      atMs={navigation.pinnedMs ?? startOf(alert)}
+      at={navigation.pinnedMs ?? alert}
+      alerts={episodes}
+      newestMs={detail?.analysis.timestamp_ms ?? navigation.nowMs}
       span={navigation.wholeSpan}
       {hasHistory}
       bind:sortedBy
     />
   </div>
   {#if navigation.canReset || navigation.pinnedMs !== undefined}
-    <a href={link({ alert: alert.id })}>{ALERT.backToStart}</a>
+    <a href={link({ alert: alert.id })}>{ALERT.backToAlert}</a>
   {/if}
 {/if}
 

@@ -5,12 +5,14 @@
 <script lang="ts">
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertPath } from '../../lib/alerts/api';
-  import { changesSpan, rangeAround } from '../../lib/alerts/diagnosis';
+  import { rangeOfAlert, spanOfAlert } from '../../lib/alerts/diagnosis';
   import { checkOf, isRealHost, jobOf } from '../../lib/alerts/kinds';
   import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
-  import { earlierEpisodes, startOf } from '../../lib/alerts/recurrence';
+  import { earlierEpisodes } from '../../lib/alerts/recurrence';
   import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { clock } from '../../lib/clock.svelte';
+  import { clockOffsetOf } from '../../lib/fleet/detail';
+  import { fleet } from '../../lib/fleet/fleet.svelte';
   import type { AlertReport, Check } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { manualLink } from '../../lib/manual/link';
@@ -56,8 +58,6 @@
   const logLines = $derived(report.response?.log_lines);
   const earlier = $derived(alert ? earlierEpisodes(alert, report.response?.episodes ?? []) : []);
   const nowMs = $derived(Math.floor(clock.serverNowMs / 60_000) * 60_000);
-  const startMs = $derived(alert ? startOf(alert) : 0);
-  const home = $derived(rangeAround(startMs, nowMs));
 
   const checkName = $derived(alert && checkOf(alert));
   const check = new LiveLoader<Check>(
@@ -66,6 +66,9 @@
   );
   const locations = $derived(check.response?.places.map(({ host }) => host) ?? []);
   const host = $derived(alert && isRealHost(alert.host) ? alert.host : undefined);
+  const offsetMs = $derived(host === undefined ? 0 : clockOffsetOf(fleet.detail(host)));
+  const hostNowMs = $derived(Math.floor((clock.serverNowMs + offsetMs) / 60_000) * 60_000);
+  const home = $derived(alert && rangeOfAlert(alert, hostNowMs));
 
   // For a check with locations, `CheckCharts` subscribes to those hosts instead.
   $effect(() => {
@@ -132,7 +135,7 @@
       {/if}
       <a class="button" href={historyLink(alert)}>{ROW.earlier}</a>
     </p>
-    <WhatChanged host={alert.host} span={changesSpan(startMs)} except={alert} />
+    <WhatChanged host={alert.host} span={spanOfAlert(alert, hostNowMs)} except={alert} />
     {#if earlier.length > 0}
       <section class="card stack episodes">
         <h3>{ALERT.episodes}</h3>

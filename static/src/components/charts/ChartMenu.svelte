@@ -1,6 +1,6 @@
 <!--
-  The menu of a chart edits its thresholds, shows its statistics, compares hosts, downloads its data
-  as CSV, and explains how the chart is drawn.
+  The menu of a chart edits its thresholds, shows the processes at its peak and its statistics,
+  compares hosts, downloads its data as CSV, and explains how the chart is drawn.
 -->
 <script lang="ts">
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
@@ -23,6 +23,8 @@
     cores: number | undefined;
     /** Opens the threshold form. It is `undefined` if the visitor may not edit thresholds. */
     change: ((metric?: string) => void) | undefined;
+    /** Pins the moment of the highest value. It is `undefined` if no moment can be pinned. */
+    pinPeak: (() => void) | undefined;
     /** Describes the CSV download. It is `undefined` until the history has been loaded. */
     file: (() => CsvFile) | undefined;
     /** Sentences about how the chart is drawn. */
@@ -37,6 +39,7 @@
     levelThresholds,
     cores,
     change,
+    pinPeak,
     file,
     notes,
     showsStatistics = $bindable(),
@@ -81,6 +84,7 @@
       >
     {/if}
   {/each}
+  {#if pinPeak}<button type="button" onclick={pinPeak}>{messages.PAST.atPeak}</button>{/if}
   <button type="button" onclick={() => (showsStatistics = !showsStatistics)}
     >{messages.SUMMARY[showsStatistics ? 'hide' : 'show']}</button
   >

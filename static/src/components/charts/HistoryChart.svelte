@@ -6,7 +6,7 @@
   import { untrack } from 'svelte';
   import { alertsOfChart } from '../../lib/alerts/marks';
   import { resourcesOf, type Chart } from '../../lib/charts/charts';
-  import { firstTimeMs, nearest, summarised } from '../../lib/charts/chart-data';
+  import { firstTimeMs, nearest, peakMs, summarised } from '../../lib/charts/chart-data';
   import { exportRequests } from '../../lib/charts/export';
   import type { HistoryResponse } from '../../lib/charts/history';
   import { HistoryLoader } from '../../lib/charts/history-loader.svelte';
@@ -225,6 +225,10 @@
     if (response) timeline.resolution = response;
   });
 
+  function pinPeak() {
+    pin?.(peakMs(data, span, chart.stack !== undefined));
+  }
+
   function file(history: HistoryResponse): CsvFile {
     // The "others" line of a stacked chart is a computed sum, so it cannot be exported.
     const stored = [...history.series.keys()].filter((name) => name !== pattern);
@@ -253,6 +257,7 @@
       {levelThresholds}
       {cores}
       {change}
+      pinPeak={pin && !isEmpty ? pinPeak : undefined}
       file={response && (() => file(response))}
       {notes}
       bind:showsStatistics

@@ -5,7 +5,8 @@
 <script lang="ts">
   import { tick, untrack, type Snippet } from 'svelte';
   import type { Episodes } from '../../lib/alerts/episodes.svelte';
-  import type { Chart } from '../../lib/charts/charts';
+  import { processMetricOf } from '../../lib/alerts/evidence';
+  import { resourcesOf, type Chart } from '../../lib/charts/charts';
   import type { Navigation } from '../../lib/charts/navigation.svelte';
   import { readPalette } from '../../lib/charts/palette';
   import { rangeKey } from '../../lib/charts/range';
@@ -13,6 +14,7 @@
   import type { Timeline } from '../../lib/charts/timeline.svelte';
   import type { Detail } from '../../lib/fleet/detail';
   import type { RuleText } from '../../lib/generated';
+  import type { ProcessMetric } from '../../lib/host-page/busy-samples';
   import { loadCoresOf } from '../../lib/host-page/gauges';
   import { connection } from '../../lib/live/connection.svelte';
   import * as alertMessages from '../../lib/messages/alerts';
@@ -68,6 +70,9 @@
    */
   let isPinnedAtRight = $state(false);
 
+  /** Follows the resource that a link names, and then the chart in which a moment is pinned. */
+  let sortedBy: ProcessMetric = $state('cpu_percentage');
+
   const palette = $derived(readPalette(theme.forCanvas));
   const historyError = $derived([...timeline.historyErrors.values()][0]);
   const notice = $derived.by(() => {
@@ -101,6 +106,10 @@
     const { isOpen } = connection;
     if (isOpen && wasDisconnected) untrack(reload);
     wasDisconnected = !isOpen;
+  });
+
+  $effect(() => {
+    sortedBy = processMetricOf(route.query.resource) ?? untrack(() => sortedBy);
   });
 
   // Scroll to the chart that a link names. After a link or a typed time has pinned a moment, scroll
@@ -175,6 +184,7 @@
       cores={detail ? loadCoresOf(detail) : undefined}
       pin={(atMs: number) => {
         navigation.pin(atMs);
+        sortedBy = processMetricOf(chart.stack?.partOf ?? resourcesOf(chart)[0]) ?? sortedBy;
         // On a narrow screen, the panel of processes may now cover the chart.
         void reveal(chart.id, '[data-plot]');
       }}
@@ -208,10 +218,12 @@
       <PastProcesses
         {host}
         {timeline}
-        atMs={navigation.pinnedMs}
+        at={navigation.pinnedMs}
+        alerts={episodes.all}
         span={navigation.span}
         {hasHistory}
         {unpin}
+        bind:sortedBy
       />
     </div>
   {/if}

@@ -43,19 +43,24 @@
    * hold time, so an alert whose problem began within the range can appear later.
    */
   const FINAL_AFTER_MS = HOUR_MS / 4;
+  const MAX_MS = MAX_DAYS * 24 * HOUR_MS;
 
-  const { fromMs, toMs } = $derived(span);
+  const fromMs = $derived(span.fromMs);
+  // The user cannot shorten the span of an alert, so a long one is cut.
+  const toMs = $derived(except ? Math.min(span.toMs, fromMs + MAX_MS) : span.toMs);
+  /** A long range costs more and changes more slowly, so it is reloaded less often. */
+  const refreshMs = $derived(Math.max(REFRESH_MS, (toMs - fromMs) / 360));
   const path = $derived(`hosts/${encodeURIComponent(host)}/changes?from=${fromMs}&to=${toMs}`);
   /**
-   * Increases every `REFRESH_MS`, until `FINAL_AFTER_MS` after the range. Each increase reloads the
+   * Increases every `refreshMs`, until `FINAL_AFTER_MS` after the range. Each increase reloads the
    * changes.
    */
   const round = $derived(
-    Math.floor(Math.min(clock.serverNowMs, toMs + FINAL_AFTER_MS) / REFRESH_MS),
+    Math.floor(Math.min(clock.serverNowMs, toMs + FINAL_AFTER_MS) / refreshMs),
   );
   const whyUnavailable = $derived.by(() => {
     if (connection.history?.state === 'off') return CHANGED.off;
-    return toMs - fromMs > MAX_DAYS * 24 * HOUR_MS ? CHANGED.tooLong(MAX_DAYS) : '';
+    return toMs - fromMs > MAX_MS ? CHANGED.tooLong(MAX_DAYS) : '';
   });
   const moment = (atMs: number) => messages.moment(atMs, clock.serverNowMs);
 

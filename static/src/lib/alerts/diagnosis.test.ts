@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { spanAt } from '../charts/range';
 import type { AlertEntry, HostList } from '../generated';
 import * as messages from '../messages/alerts';
 import { formatHash, parseHash } from '../route';
 import { Alerts } from './alerts.svelte';
 import { UNKNOWN_ALERTING } from './alert-mirror';
 import { alertLevelOf, statusOfAlert } from './colour';
-import { chartsOfAlert, pathOf, rangeAround } from './diagnosis';
+import { chartsOfAlert, pathOf, rangeOfAlert, spanOfAlert } from './diagnosis';
 import { alertOf, MINUTE_MS } from './fixtures';
 import { chartLink, mostUrgent, ordered } from './list';
 import { earlierEpisodes, latestEpisode } from './recurrence';
@@ -104,9 +105,41 @@ describe('the view of an alert', () => {
     expect(charts.map(({ id }) => id)).toEqual(['pump-a:state', 'pump-a:flow']);
   });
 
-  it('has live charts for the first ten minutes', () => {
-    expect(rangeAround(0, 9 * MINUTE_MS)).toBeUndefined();
-    expect(rangeAround(0, 11 * MINUTE_MS)).toMatchObject({ fromMs: 0, toMs: 10 * MINUTE_MS });
+  const [HOUR_MS, DAY_MS] = [60 * MINUTE_MS, 1_440 * MINUTE_MS];
+  const since_ms = 100 * DAY_MS;
+
+  it.each([0, 9 * MINUTE_MS, 41 * MINUTE_MS, 15 * HOUR_MS, 17 * HOUR_MS, 40 * DAY_MS])(
+    'covers all of an alert that lasts %i ms, whether active or cleared',
+    (lengthMs) => {
+      const endMs = since_ms + lengthMs;
+      const cleared = alertOf({ since_ms, cleared_ms: endMs });
+      for (const [alert, nowMs] of [
+        [alertOf({ since_ms }), endMs],
+        [cleared, endMs + MINUTE_MS],
+        [cleared, endMs + 9 * DAY_MS],
+      ] as const) {
+        for (const span of [spanAt(rangeOfAlert(alert, nowMs), nowMs), spanOfAlert(alert, nowMs)]) {
+          expect(span.fromMs).toBeLessThan(since_ms);
+          expect(span.toMs).toBeGreaterThanOrEqual(endMs);
+          expect(span.toMs - span.fromMs).toBeLessThanOrEqual(6 * lengthMs + 15 * MINUTE_MS);
+        }
+      }
+    },
+  );
+
+  it('has live charts while the alert is active', () => {
+    const range = rangeOfAlert(alertOf({ since_ms }), since_ms + 30 * MINUTE_MS);
+    expect(range).toEqual({ kind: 'last', length: '1h' });
+  });
+
+  it('covers all episodes of a recurring alert, but not the quiet time since', () => {
+    const [latest_ms, ended_ms] = [since_ms + 3 * HOUR_MS, since_ms + 4 * HOUR_MS];
+    const recurrence = { episodes: 3, first_ms: 0, latest_ms, ended_ms };
+    const alert = alertOf({ since_ms, progress: { revision: 1, recurrence } });
+    expect(rangeOfAlert(alert, since_ms + DAY_MS)).toMatchObject({
+      fromMs: since_ms - HOUR_MS,
+      toMs: ended_ms + HOUR_MS,
+    });
   });
 
   it('has an address for any id', () => {

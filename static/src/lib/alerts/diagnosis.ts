@@ -7,33 +7,39 @@ import {
   resourcesOf,
   type Chart,
 } from '../charts/charts';
-import { between, type Span, type TimeRange } from '../charts/range';
+import { HOUR_MS, parseRange, reaching, spanAt, type Span, type TimeRange } from '../charts/range';
 import type { AlertEntry, HostList, StoredSeries } from '../generated';
-import { ALERT_MINUTES_MS } from '../generated/constants';
 import { chartsOfItem, itemOfResource } from '../lists/item-charts';
 import { CHART_NAMES } from '../messages/host-page';
 import { metricName } from '../messages/metrics';
 import { familyUnit } from '../metrics';
 import { isAbout } from './colour';
+import { chartRange } from './list';
+import { latestEpisode } from './recurrence';
 
 const MINUTE_MS = 60_000;
 const MAX_ITEM_CHARTS = 3;
 
-/**
- * The range around an alert's start in which history keeps every sample. `undefined` while that
- * range has not ended, so that the charts stay live.
- */
-export function rangeAround(startMs: number, nowMs: number): TimeRange | undefined {
-  const toMs = startMs + ALERT_MINUTES_MS;
-  if (nowMs < toMs) return undefined;
-  return between(Math.max(0, startMs - ALERT_MINUTES_MS), toMs) ?? undefined;
+/** An older alert would need a live range of a week or more, and fill only a small part of it. */
+const MAX_LIVE_MS = 16 * HOUR_MS;
+
+/** The time from an alert's start to the end of its latest episode, with a margin on each side. */
+export function spanOfAlert(alert: AlertEntry, nowMs: number): Span {
+  // The span of an active alert grows in steps, because each change reloads what is shown for it.
+  const stepMs = nowMs - alert.since_ms < MAX_LIVE_MS ? 10 * MINUTE_MS : HOUR_MS;
+  const untilMs = (Math.floor(nowMs / stepMs) + 1) * stepMs;
+  const whole = { ...latestEpisode(alert), since_ms: alert.since_ms };
+  return spanAt(parseRange(chartRange(whole, untilMs)), untilMs);
 }
 
-/** The time span in which the panel "What else changed" looks for other changes. */
-export const changesSpan = (startMs: number): Span => ({
-  fromMs: Math.max(0, startMs - MINUTE_MS),
-  toMs: startMs + ALERT_MINUTES_MS,
-});
+/** The range of an alert's charts, which is live until the alert's span has ended. */
+export function rangeOfAlert(alert: AlertEntry, nowMs: number): TimeRange {
+  const { fromMs, toMs } = spanOfAlert(alert, nowMs);
+  const ageMs = nowMs - alert.since_ms;
+  if (toMs <= nowMs || ageMs >= MAX_LIVE_MS) return { kind: 'between', fromMs, toMs };
+  // The presets are far apart, so keep the shorter one until the alert nearly fills it.
+  return reaching(0.75 * ageMs);
+}
 
 /**
  * Chooses the charts for an alert's page. A failed item, such as a container, gets its first few

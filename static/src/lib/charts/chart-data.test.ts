@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { joined, joinedSparse, nearest, stepped, summarised } from './chart-data';
+import { joined, joinedSparse, nearest, peakMs, stepped, summarised } from './chart-data';
 import type { HistoryResponse, HistorySeries } from './history';
 import { sampleOf, type TailSample } from './live-tail';
 
@@ -234,5 +234,20 @@ describe('a host that samples less often than once a column', () => {
 
   it('has no gap either where its interval was another than now', () => {
     expect(lineOf([0, 6, 12, 18, 19, 20, 22], 1_500)).toEqual([0, 6, 12, 18, 19, 20, null, 22]);
+  });
+});
+
+describe('the peak of a chart', () => {
+  const line = (...maximum: (number | null)[]) => ({
+    minimum: [],
+    average: [],
+    maximum,
+    samples: [],
+  });
+  const data = { timesMs: [0, 10, 20, 30], lines: [line(99, null, 8, 6), line(0, null, 1, 5)] };
+  const span = { fromMs: 5, toMs: 30 };
+
+  it('is the highest value in the range, or the highest sum of a stack', () => {
+    expect([peakMs(data, span, false), peakMs(data, span, true)]).toEqual([20, 30]);
   });
 });

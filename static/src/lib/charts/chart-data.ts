@@ -6,7 +6,7 @@
 
 import type { HistoryResponse, HistorySeries } from './history';
 import { GAP_DISTANCES, type TailSample } from './live-tail';
-import type { Span } from './range';
+import { isIn, type Span } from './range';
 
 /** One line over time; `null` is a gap. Each array is as long as the chart's `timesMs`. */
 export interface LineData {
@@ -332,6 +332,15 @@ export function summarised(data: ChartData, index: number, { fromMs, toMs }: Spa
   });
   if (samples === 0) return null;
   return { latest, minimum, average: total / samples, maximum };
+}
+
+/** The time of the highest value in a span. For a stack, that is the sum of its lines. */
+export function peakMs({ timesMs, lines }: ChartData, span: Span, isStack: boolean): number {
+  const heights = timesMs.map((timeMs, i) => {
+    const values = isIn(span, timeMs) ? lines.flatMap(({ maximum }) => maximum[i] ?? []) : [];
+    return isStack && values.length > 0 ? values.reduce((a, b) => a + b) : Math.max(...values);
+  });
+  return timesMs[heights.indexOf(Math.max(...heights))] ?? span.toMs;
 }
 
 /** The column nearest to a time; -1 when there is none. */

@@ -23,7 +23,7 @@ export const ALERT = {
   logLines: 'Last log lines',
   noLogLines: 'No log lines were sent. Sending them must be enabled on the host.',
   logLinesTopic: 'log lines',
-  backToStart: 'Back to the start of the alert',
+  backToAlert: 'Back to the whole alert',
   allCharts: 'All charts at that time',
   runs: 'Recent runs',
   episodes: 'Earlier occurrences',

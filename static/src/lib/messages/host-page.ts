@@ -412,10 +412,19 @@ export function diskTraffic(device: BlockDevice): string {
 
 export const PAST = {
   heading: (atMs: number) => `Processes at ${SHORT_TIME.format(atMs)}`,
+  ofAlert: 'Processes during the alert',
   cpu: (percentage: number) => `CPU was at ${format.wholePercentage(percentage)}`,
+  during: 'During the alert',
+  before: 'From before the alert started',
+  after: 'From after the alert ended',
+  recorded: 'Only the top processes that were recorded with the alert are available.',
+  atPeak: 'Show processes at the peak',
   processes: 'the processes at that time',
   unpin: 'Back to now',
   none: 'No processes are stored for this time. By default, they are kept for 14 days.',
+  noneOfAlert:
+    'No processes were found for the time of this alert. By default, one sample in every five minutes is kept for 14 days.',
+  offline: 'No processes are stored for the time when the host was offline.',
   off: 'History is off, so no processes are stored for this time.',
   failed: (message: string | undefined) =>
     `The processes could not be loaded: ${withoutStop(message ?? 'the server cannot be reached')}.`,
