@@ -70,9 +70,10 @@
    */
   let isPinnedAtRight = $state(false);
 
-  /** Follows the resource that a link names, and then the chart in which a moment is pinned. */
-  let sortedBy: ProcessMetric = $state('cpu_percentage');
+  /** The order of processes that the user chose, by their table or by the chart that was pinned. */
+  let chosenOrder: ProcessMetric | undefined = $state();
 
+  const order = $derived(chosenOrder ?? processMetricOf(route.query.resource) ?? 'cpu_percentage');
   const palette = $derived(readPalette(theme.forCanvas));
   const historyError = $derived([...timeline.historyErrors.values()][0]);
   const notice = $derived.by(() => {
@@ -106,10 +107,6 @@
     const { isOpen } = connection;
     if (isOpen && wasDisconnected) untrack(reload);
     wasDisconnected = !isOpen;
-  });
-
-  $effect(() => {
-    sortedBy = processMetricOf(route.query.resource) ?? untrack(() => sortedBy);
   });
 
   // Scroll to the chart that a link names. After a link or a typed time has pinned a moment, scroll
@@ -184,7 +181,7 @@
       cores={detail ? loadCoresOf(detail) : undefined}
       pin={(atMs: number) => {
         navigation.pin(atMs);
-        sortedBy = processMetricOf(chart.stack?.partOf ?? resourcesOf(chart)[0]) ?? sortedBy;
+        chosenOrder = processMetricOf(chart.stack?.partOf ?? resourcesOf(chart)[0]) ?? chosenOrder;
         // On a narrow screen, the panel of processes may now cover the chart.
         void reveal(chart.id, '[data-plot]');
       }}
@@ -223,7 +220,7 @@
         span={navigation.span}
         {hasHistory}
         {unpin}
-        bind:sortedBy
+        bind:sortedBy={() => order, (metric: ProcessMetric) => (chosenOrder = metric)}
       />
     </div>
   {/if}
