@@ -135,7 +135,12 @@
       {/if}
       <a class="button" href={historyLink(alert)}>{ROW.earlier}</a>
     </p>
-    <WhatChanged host={alert.host} span={spanOfAlert(alert, hostNowMs)} except={alert} />
+    <!-- Metrics have the host's time and other alerts may have the hub's, so reach the later one. -->
+    <WhatChanged
+      host={alert.host}
+      span={spanOfAlert(alert, Math.max(nowMs, hostNowMs))}
+      except={alert}
+    />
     {#if earlier.length > 0}
       <section class="card stack episodes">
         <h3>{ALERT.episodes}</h3>
