@@ -162,8 +162,8 @@ describe('the evidence of an alert', () => {
   });
 
   it('is from the latest episode of a recurring alert', async () => {
-    const recurrence = { episodes: 2, first_ms: 0, latest_ms: minute(2), ended_ms: minute(5) };
-    await show(lasting(60, { progress: { revision: 1, recurrence } }));
+    const recurrence = { episodes: 2, first_ms: 0, latest_ms: minute(0), ended_ms: minute(5) };
+    await show(lasting(60, { since_ms: minute(-2), progress: { revision: 1, recurrence } }));
     expect(processes()).toEqual(['first', 'steady']);
   });
 
