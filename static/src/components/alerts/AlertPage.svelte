@@ -6,6 +6,7 @@
   import { alerts } from '../../lib/alerts/alerts.svelte';
   import { alertPath } from '../../lib/alerts/api';
   import { rangeOfAlert, spanOfAlert } from '../../lib/alerts/diagnosis';
+  import { withLeadTime } from '../../lib/alerts/evidence';
   import { checkOf, isRealHost, jobOf } from '../../lib/alerts/kinds';
   import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes } from '../../lib/alerts/recurrence';
@@ -68,7 +69,7 @@
   const host = $derived(alert && isRealHost(alert.host) ? alert.host : undefined);
   const offsetMs = $derived(host === undefined ? 0 : clockOffsetOf(fleet.detail(host)));
   const hostNowMs = $derived(Math.floor((clock.serverNowMs + offsetMs) / 60_000) * 60_000);
-  const home = $derived(alert && rangeOfAlert(alert, hostNowMs));
+  const home = $derived(alert && rangeOfAlert(withLeadTime(alert), hostNowMs));
 
   // For a check with locations, `CheckCharts` subscribes to those hosts instead.
   $effect(() => {
@@ -123,7 +124,7 @@
     {/if}
 
     {#if host !== undefined}
-      {#key host}<AlertCharts {host} {alert} {earlier} {home} />{/key}
+      {#key host}<AlertCharts {host} alert={withLeadTime(alert)} {earlier} {home} />{/key}
     {:else if checkName !== undefined && locations.length > 0}
       <CheckCharts name={checkName} {locations} hasPhases={false} {home} />
     {/if}
@@ -138,7 +139,7 @@
     <!-- Metrics have the host's time and other alerts may have the hub's, so reach the later one. -->
     <WhatChanged
       host={alert.host}
-      span={spanOfAlert(alert, Math.max(nowMs, hostNowMs))}
+      span={spanOfAlert(withLeadTime(alert), Math.max(nowMs, hostNowMs))}
       except={alert}
     />
     {#if earlier.length > 0}

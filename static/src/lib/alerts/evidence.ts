@@ -5,6 +5,7 @@
 
 import { HOUR_MS, type Span } from '../charts/range';
 import type { AlertEntry, Process } from '../generated';
+import { DEVIATION_HOURS } from '../generated/constants';
 import { sampleAt, type BusySample, type ProcessMetric } from '../host-page/busy-samples';
 import { latestEpisode } from './recurrence';
 
@@ -24,6 +25,15 @@ export function processMetricOf(resource = ''): ProcessMetric | undefined {
     ? 'cpu_percentage'
     : undefined;
 }
+
+/**
+ * The alert with the start of its evidence. A metric that differs from earlier days is noticed only
+ * after some hours, and those are the ones that explain it.
+ */
+export const withLeadTime = (alert: AlertEntry): AlertEntry =>
+  alert.kind === 'unusual' && alert.item
+    ? { ...alert, since_ms: alert.since_ms - DEVIATION_HOURS * HOUR_MS }
+    : alert;
 
 /** Whether a time is in the alert's latest episode. */
 function lastsAt(alert: AlertEntry, atMs: number): boolean {

@@ -54,6 +54,9 @@ export const MAX_BY_CHARACTERS = 64;
 /** Longest note to an alert, and longest reason of a silence. */
 export const MAX_NOTE_CHARACTERS = 500;
 
+/** A metric differs from earlier days for this many hours before its alert begins. */
+export const DEVIATION_HOURS = 3;
+
 /** History keeps every sample from this long before an alert begins until this long after it begins. */
 export const ALERT_MINUTES_MS = 600000;
 
