@@ -140,6 +140,13 @@ describe('the evidence of an alert', () => {
     return spans;
   }
 
+  it('includes the hours in which a metric differed from earlier days', async () => {
+    const item = { problem: 'was higher than usual' };
+    const spans = await show(lasting(240, { kind: 'unusual', item, since_ms: minute(180) }));
+    expect(processes()[0]).toBe('later');
+    expect(spans.changes?.[0]).toBeLessThanOrEqual(START_MS);
+  });
+
   it.each([
     ['cpu', 'busiest'],
     ['load', 'busiest'],
