@@ -10,7 +10,7 @@ mod checks;
 mod diagnosis;
 mod events;
 mod export;
-pub(crate) mod forecasts;
+mod forecasts;
 mod history;
 mod host_management;
 mod hosts;

@@ -45,6 +45,7 @@ mod alerting;
 mod alerts;
 mod diagnosis;
 mod enrollment;
+mod forecasts;
 mod host_metrics;
 mod host_requests;
 mod host_status;
@@ -83,6 +84,7 @@ pub use enrollment::{
     EnrolledHost, EnrolledHosts, EnrollmentChange, EnrollmentChanges, InstallCommand,
     InstallCommandLines, InstallStage, NewInstallCommand, NewRemoval, RemovedHost,
 };
+pub use forecasts::Forecasts;
 pub use host_metrics::{Field, HostMetrics};
 pub use host_requests::{HostMove, HostRequest, HostRequestError};
 pub use host_status::HostStatus;

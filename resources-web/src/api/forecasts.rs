@@ -1,23 +1,14 @@
 //! Serves the forecasts of when disks will be full (`/api/v1/forecasts`).
 
 use axum::Json;
-use resources_model::forecast::DiskForecast;
-use serde::Serialize;
 
 use super::request::Context;
 use crate::error::ApiResult;
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
+use crate::protocol::Forecasts;
 
 const PARAMETERS: &[&str] = &["host"];
-
-/// The disks and pools that are growing steadily.
-#[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema, ts_rs::TS))]
-pub(crate) struct Forecasts {
-    /// The disk that will be full first comes first.
-    disks: Vec<DiskForecast>,
-}
 
 pub(super) async fn forecasts(cx: Context) -> ApiResult<Json<Forecasts>> {
     let query = cx.query(PARAMETERS)?;

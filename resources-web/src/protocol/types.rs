@@ -133,7 +133,7 @@ fn files() -> BTreeMap<String, String> {
     super::ApiErrorCode::export_all(&config).unwrap();
     super::AlertReport::export_all(&config).unwrap();
     super::HostChanges::export_all(&config).unwrap();
-    crate::api::forecasts::Forecasts::export_all(&config).unwrap();
+    super::Forecasts::export_all(&config).unwrap();
     AlertList::export_all(&config).unwrap();
     NewAcknowledgement::export_all(&config).unwrap();
     NewLabelSilence::export_all(&config).unwrap();
