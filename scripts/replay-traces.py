@@ -23,7 +23,7 @@ from collections import defaultdict
 from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from datetime import datetime, timezone
-from itertools import accumulate, count
+from itertools import accumulate, count, product
 from pathlib import Path
 from statistics import mean, median, median_high
 from typing import Any
@@ -158,7 +158,8 @@ def bitbrains(hub: Hub, root: Path) -> str:
 
 def jobs(hub: Hub, root: Path) -> str:
     """Gives two copies of each machine a nightly job, and leaves it out after three weeks."""
-    draw, traces, due = random.Random(1), {}, {}
+    draw, due = random.Random(1), {}
+    traces: dict[str, dict[int, Json]] = {}
     for host, trace in read_machines(root).items():
         for name in (f"{host}a", f"{host}b"):
             minutes, points = draw.choice([30, 60, 120, 180]), draw.choice([30, 45, 60])
@@ -192,24 +193,26 @@ def start_web(hub: Hub) -> Callable[[str], Json]:
 
 
 def bands(hub: Hub, root: Path) -> str:
-    """The usual ranges that charts draw in the fifth week of each machine."""
+    """The usual ranges that charts draw, in all hours of all machines."""
     get = start_web(hub)
     widths: dict[str, list[float]] = {"cpu": [], "memory": []}
 
     def measure(host: str, trace: dict[int, Json]) -> None:
-        shift = NOW - 5 * WEEK - min(trace)
-        samples = [it | {"timestamp_ms": ms + shift} for ms, it in trace.items() if ms + shift < NOW]
+        samples = [it | {"timestamp_ms": ms} for ms, it in trace.items()]
         for at in range(0, len(samples), 50):
             hub.publish(host, samples[at : at + 50])
-        hub.publish(host, [{"timestamp_ms": NOW}])
-        last = f"{host}/history?metric=cpu&points=1&from={NOW}&to={NOW + 1000}"
-        wait("history", lambda: get(last)["series"][0]["samples"][0])
-        for metric, found in widths.items():
-            hours = get(f"{host}/usual?metric={metric}&from={NOW - WEEK}&to={NOW}")["hours"]
-            found += [hour["high"] - hour["low"] for hour in hours]
+        end = max(trace)
+        # The live view alone contributes the last two samples, so wait for more.
+        last = f"{host}/history?metric=cpu&points=5&from={sorted(trace)[-12] // HOUR * HOUR}&to={end + 1}"
+        wait("history", lambda: sum(get(last)["series"][0]["samples"]) > 2)
+        for metric, start in product(widths, range(min(trace), end, 4 * WEEK)):
+            hours = get(f"{host}/usual?metric={metric}&from={start}&to={min(end, start + 4 * WEEK)}")["hours"]
+            widths[metric] += [hour["high"] - hour["low"] for hour in hours]
 
     for host, trace in read_machines(root).items():
-        measure(host, trace)
+        # The recorded times may lie in the future, which history refuses.
+        shift = (NOW - WEEK - max(trace)) // DAY * DAY
+        measure(host, {ms + shift: sample for ms, sample in trace.items()})
     return "median width in points: " + ", ".join(f"{name} {median(it):.1f}" for name, it in widths.items())
 
 
