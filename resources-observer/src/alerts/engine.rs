@@ -47,6 +47,7 @@ use resources_model::contract::{
 };
 use resources_model::jobs::{PingMessage, TokenDigest};
 use resources_model::uptime::UptimeDigest;
+use resources_model::usual::HOUR_MS;
 use resources_model::zone::Zone;
 use resources_rules::Rules;
 use resources_rules::alert_slot::RaisedAlert;
@@ -63,11 +64,17 @@ use self::jobs::Jobs;
 pub(super) use self::outdated::LaterMessages;
 use self::sample::ReceivedSample;
 use self::step::{HUB_HOST, Step};
-use crate::defaults::{MAX_HOSTS, MAX_PENDING};
+use crate::defaults::{MAX_HOSTS, MAX_PENDING, MINUTE_MS};
 use crate::engine_event::SummaryInput;
 
 /// The maximum number of [`NewHour`] records that wait to be stored. Further records are dropped.
 const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;
+
+/// All hosts enter a new hour at once, and an alert must wait for a write in progress. So in the
+/// first [`SPREAD_MS`] of an hour, the [`NewHour`] records are spread over writes. One write handles
+/// this many, and more above a thousand hosts, so that all are handled in that time.
+const NEW_HOURS_PER_WRITE: usize = 32;
+const SPREAD_MS: u64 = 10 * MINUTE_MS;
 
 /// Evaluates the alert rules for every host.
 ///
@@ -83,7 +90,7 @@ pub struct Engine {
     pub(super) jobs: Jobs,
     dependencies: Dependencies,
     /// The rule `unusual` keeps hourly values of metrics in the database. This has a record for
-    /// each metric that has entered a new hour since the state was stored.
+    /// each metric that has entered a new hour and still needs its usual range, oldest first.
     hours: Vec<NewHour>,
     /// The former and the new name of each host that was renamed since the state was stored.
     pub(super) renames: Vec<(HostName, HostName)>,
@@ -275,6 +282,7 @@ impl Engine {
         self.dependencies.relabel(name, &Labels::default());
         match removed {
             Removed::Forgotten => {
+                self.hours.retain(|new_hour| new_hour.host != *name);
                 self.checks.remove_location(EndReason::HostRemoved, &mut step.context(name));
             }
             Removed::Renamed { successor } => {
@@ -519,7 +527,11 @@ impl Engine {
         self.hosts.stored();
         self.jobs.stored();
         self.checks.changed = false;
-        self.hours = Vec::new();
+        let mut is_due = self.is_hour_due();
+        self.hours.retain(|new_hour| !is_due(new_hour));
+        if self.hours.is_empty() {
+            self.hours.shrink_to_fit();
+        }
         self.renames.clear();
     }
 
@@ -530,7 +542,8 @@ impl Engine {
     }
 
     pub(super) fn restore_host(&mut self, name: HostName, host: Box<Host>) {
-        self.hosts.restore(name, host, &self.rules, &self.fleet);
+        self.hosts.restore(name.clone(), host, &self.rules, &self.fleet);
+        self.hours.extend(self.hosts.get(&name).into_iter().flat_map(|it| it.new_hours(&name)));
     }
 
     pub(super) fn restore_checks(&mut self, checks: Checks) {
@@ -572,9 +585,26 @@ impl Engine {
         self.max_hours = MAX_NEW_HOURS;
     }
 
-    /// The metrics that have entered a new hour since [`stored`](Self::stored) was called.
-    pub(super) fn new_hours(&self) -> &[NewHour] {
-        &self.hours
+    /// Whether a metric has entered a new hour, and waits for its usual range.
+    pub(super) const fn has_new_hours(&self) -> bool {
+        !self.hours.is_empty()
+    }
+
+    /// The new hours that the next write handles.
+    pub(super) fn due_hours(&self) -> Vec<&NewHour> {
+        let mut is_due = self.is_hour_due();
+        self.hours.iter().filter(|new_hour| is_due(new_hour)).collect()
+    }
+
+    /// Tells for each of `hours`, in their order, whether the next write handles it. The hours of a
+    /// backlog cannot wait, as they end faster than writes are made. Nor can any hour wait beyond a
+    /// rename, as it may have the former name.
+    fn is_hour_due(&self) -> impl FnMut(&NewHour) -> bool + use<> {
+        let (now_ms, has_renames) = (self.fleet.ticked_ms, !self.renames.is_empty());
+        let mut room = 0..NEW_HOURS_PER_WRITE * self.host_count().div_ceil(1_024).max(1);
+        move |NewHour { hour, .. }| {
+            has_renames || now_ms.abs_diff(hour * HOUR_MS) >= SPREAD_MS || room.next().is_some()
+        }
     }
 
     /// The hub's time zone.
@@ -582,11 +612,15 @@ impl Engine {
         self.rules.zone()
     }
 
-    /// Sets what the past says about each of the [`new_hours`](Self::new_hours), in their order.
+    /// Sets what the past says about each of the [`due_hours`](Self::due_hours), in their order.
     pub(super) fn set_learned(&mut self, learned: Vec<Learned>) {
-        for (new_hour, learned) in self.hours.iter().zip(learned) {
-            if let Some(host) = self.hosts.by_name.get_mut(&new_hour.host) {
-                host.set_learned(&new_hour.metric, learned);
+        let mut is_due = self.is_hour_due();
+        for (new_hour, learned) in self.hours.iter().filter(|it| is_due(it)).zip(learned) {
+            let renames = self.renames.iter();
+            let name = renames
+                .fold(&new_hour.host, |name, (old, new)| if old == name { new } else { name });
+            if let Some(host) = self.hosts.by_name.get_mut(name) {
+                host.set_learned(new_hour, learned);
             }
         }
     }

@@ -18,8 +18,8 @@ use super::engine::{Engine, Learned, NewHour};
 /// that an earlier version stored.
 type StoredHour = (u64, f64, Option<f64>, Option<f64>);
 
-/// Stores the hours that have ended, and gives `engine` the usual ranges for the hours that have
-/// begun. A renamed host keeps its hours.
+/// For the [new hours that are due](Engine::due_hours), stores the hour that has ended and gives
+/// `engine` the usual ranges. A renamed host keeps its hours.
 pub(super) fn store_and_load_ranges(
     connection: &Connection,
     engine: &mut Engine,
@@ -34,7 +34,7 @@ pub(super) fn store_and_load_ranges(
     )?;
     let (mut learned, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
     let zone = engine.zone();
-    for new_hour @ NewHour { host, metric, hour, ended, .. } in engine.new_hours() {
+    for new_hour @ NewHour { host, metric, hour, ended, .. } in engine.due_hours() {
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
             put.execute((host, metric, ended, mean, low, high))?;

@@ -34,7 +34,7 @@ use std::num::NonZeroU64;
 use std::sync::Arc;
 
 use resources_core::bus::fingerprint;
-use resources_model::contract::{Analysis, EndReason, Labels, List, Process, Unreadable};
+use resources_model::contract::{Analysis, EndReason, HostName, Labels, List, Process, Unreadable};
 use resources_model::metric::Sample;
 use resources_rules::alert_slot::{AlertContext, AlertSlot};
 use resources_rules::condition::{Condition, is_default};
@@ -308,9 +308,14 @@ impl Host {
         self.survey(analysis, context.now_ms);
     }
 
+    /// See [`Unusual::new_hours`]. `name` is the name of this host.
+    pub(super) fn new_hours(&self, name: &HostName) -> impl Iterator<Item = NewHour> {
+        self.unusual.new_hours(name, &self.rules)
+    }
+
     /// Sets what the past says about a metric that has begun a new hour.
-    pub(super) fn set_learned(&mut self, name: &str, learned: Learned) {
-        self.unusual.set_learned(name, learned);
+    pub(super) fn set_learned(&mut self, new_hour: &NewHour, learned: Learned) {
+        self.unusual.set_learned(new_hour, learned);
     }
 
     #[cfg(test)]

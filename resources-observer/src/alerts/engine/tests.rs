@@ -17,6 +17,7 @@ mod list_sources;
 mod lists;
 mod locations;
 mod metrics;
+mod new_hours;
 mod offline;
 mod other_runs;
 mod paused;
@@ -43,7 +44,6 @@ use super::*;
 
 const START_MS: u64 = 1_800_000_000_000;
 const SECOND_MS: u64 = 1_000;
-const MINUTE_MS: u64 = 60 * SECOND_MS;
 const WEEK_MS: u64 = 7 * 24 * 60 * MINUTE_MS;
 
 /// A sample that `host` took `at_ms` after the start.

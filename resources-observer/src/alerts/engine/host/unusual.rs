@@ -32,6 +32,10 @@ const TIMESCALES: [Timescale; 2] = [Timescale::Minutes, Timescale::Hour];
 /// The usual range at each of the [`TIMESCALES`].
 pub(in crate::alerts) type Bands = [Option<RangeInclusive<f64>>; 2];
 
+/// An hour that has ended, as `(hour, [mean, lowest, highest])`. The last two are the extremes of
+/// the moving average over minutes.
+type EndedHour = (u64, [f32; 3]);
+
 /// What the stored hours say about a [`NewHour`].
 #[derive(Debug, Clone, Default)]
 pub(in crate::alerts) struct Learned {
@@ -46,9 +50,7 @@ pub(in crate::alerts) struct NewHour {
     pub(in crate::alerts) metric: Box<str>,
     /// The new hour, counted from the Unix epoch by the host's clock.
     pub(in crate::alerts) hour: u64,
-    /// The hour that has ended, as `(hour, [mean, lowest, highest])`. The last two are the extremes
-    /// of the moving average over minutes.
-    pub(in crate::alerts) ended: Option<(u64, [f32; 3])>,
+    pub(in crate::alerts) ended: Option<EndedHour>,
     /// The rule's hold time in hours. That many of the latest hours are left out of the usual
     /// range. Otherwise an unusual value would become usual before its hold time has passed.
     pub(in crate::alerts) hold_hours: u64,
@@ -78,6 +80,9 @@ struct ComparedMetric {
     /// an hourly average by too little for an `f32`.
     averages: Option<[f64; 2]>,
     bands: [Option<[f32; 2]>; 2],
+    /// Set until `alerts/hours` has handled the current hour, which may take several writes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    waiting: Option<Box<Waiting>>,
     /// How the hours before the current one differ from earlier days.
     #[serde(skip_serializing_if = "Option::is_none")]
     deviation: Option<Box<Deviation>>,
@@ -90,6 +95,12 @@ struct ComparedMetric {
     raised_ms: u64,
     #[serde(skip_serializing_if = "Condition::is_idle")]
     condition: Condition,
+}
+
+/// What a restarted engine needs to create a metric's [`NewHour`] again.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+struct Waiting {
+    ended: Option<EndedHour>,
 }
 
 /// The values of one sample.
@@ -176,14 +187,8 @@ impl Unusual {
             }
             let ended = compared.add(metric.value, sampled_ms, longest_ms);
             if compared.count == 1 {
-                let (host, hour) = (context.host.clone(), sampled_ms / HOUR_MS);
-                hours.push(NewHour {
-                    host,
-                    metric: name.clone(),
-                    hour,
-                    ended,
-                    hold_hours: rules.unusual.hold_ms / HOUR_MS,
-                });
+                compared.waiting = Some(Box::new(Waiting { ended }));
+                hours.extend(compared.new_hour(context.host, rules));
             }
             compared.evaluate((metric.value, metric.unit), rules, context);
         }
@@ -216,10 +221,25 @@ impl Unusual {
         &mut self.0[at]
     }
 
+    /// The new hours of `host` that still wait to be stored, for an engine that has restarted.
+    pub(super) fn new_hours(
+        &self,
+        host: &HostName,
+        rules: &HostRules,
+    ) -> impl Iterator<Item = NewHour> {
+        self.0.iter().filter_map(|it| it.new_hour(host, rules))
+    }
+
     /// Sets the bands and the deviation of a metric for its current hour.
-    pub(super) fn set_learned(&mut self, name: &str, learned: Learned) {
-        self.set_bands(name, learned.bands);
-        if let Some(ComparedMetric { deviation, .. }) = self.get_mut(name) {
+    pub(super) fn set_learned(&mut self, new_hour: &NewHour, learned: Learned) {
+        self.set_bands(&new_hour.metric, learned.bands);
+        let Some(ComparedMetric { sampled_ms, waiting, deviation, .. }) =
+            self.get_mut(&new_hour.metric)
+        else {
+            return;
+        };
+        // A backlog has earlier hours too. A write that has failed brings the current one again.
+        if new_hour.hour != *sampled_ms / HOUR_MS || waiting.take().is_some() {
             *deviation = learned.finding.after(deviation.take().map(|it| *it)).map(Box::new);
         }
     }
@@ -253,6 +273,16 @@ impl Unusual {
 }
 
 impl ComparedMetric {
+    fn new_hour(&self, host: &HostName, rules: &HostRules) -> Option<NewHour> {
+        self.waiting.as_ref().map(|waiting| NewHour {
+            host: host.clone(),
+            metric: self.name.as_str().into(),
+            hour: self.sampled_ms / HOUR_MS,
+            ended: waiting.ended,
+            hold_hours: rules.unusual.hold_ms / HOUR_MS,
+        })
+    }
+
     /// Records the arrival of an occasional value. More than `longest_ms` since the last one is a
     /// gap. Returns whether the value is newer than the last one.
     fn receive(&mut self, sampled_ms: u64, longest_ms: u64, now_ms: u64) -> bool {
@@ -275,7 +305,7 @@ impl ComparedMetric {
         clippy::cast_precision_loss,
         reason = "seven digits suffice"
     )]
-    fn add(&mut self, value: f64, sampled_ms: u64, longest_ms: u64) -> Option<(u64, [f32; 3])> {
+    fn add(&mut self, value: f64, sampled_ms: u64, longest_ms: u64) -> Option<EndedHour> {
         // A value beyond the range of `f32` would become infinite, which JSON cannot store.
         let value = (value as f32).clamp(-1e30, 1e30);
         let before_ms = std::mem::replace(&mut self.sampled_ms, sampled_ms);
