@@ -18,7 +18,7 @@
 //!   to requests from the `state`, and `assets` has the dashboard's files.
 //! - `status_page_feed` keeps the status pages of `resources-status` current.
 //! - `forecasts` estimates when disks will be full.
-//! - `summary_uptime` sends the uptime and those forecasts for the observer's summaries.
+//! - `summary_digest` sends the uptime and those forecasts for the observer's summaries.
 //! - `defaults` has the defaults and limits of the server.
 //! - `relay` carries the connections of trackers to the broker.
 //! - `access` checks who sends a request, against the users of `resources-accounts`. `security`
@@ -56,7 +56,7 @@ mod server;
 mod service_metrics;
 mod state;
 mod status_page_feed;
-mod summary_uptime;
+mod summary_digest;
 mod throttled_log;
 mod uptime;
 

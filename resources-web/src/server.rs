@@ -52,7 +52,7 @@ use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::state::{AppState, Moves};
-use crate::{api, feed, security, status_page_feed, summary_uptime};
+use crate::{api, feed, security, status_page_feed, summary_digest};
 
 /// The number of connections that may wait to be accepted.
 const BACKLOG: u32 = 1024;
@@ -358,7 +358,7 @@ fn spawn_background_tasks(
         async move { pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live).await };
     tasks.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
     let shared = Arc::clone(state);
-    let summaries = async move { summary_uptime::respond(&shared).await };
+    let summaries = async move { summary_digest::respond(&shared).await };
     tasks.spawn(closing.clone().run_until_cancelled_owned(summaries).map(|_| Ok(())));
     if let Some(dir) = state.settings.args.edit.dir.of(Part::Checks.name()) {
         let shared = Arc::clone(state);

@@ -98,7 +98,8 @@ impl Draft {
         let mut entries: Vec<String> = rows.map(uptime_line).collect();
         let omitted = uptime.map_or(0, |it| it.omitted as usize);
         if uptime.is_none() {
-            entries.push("unknown, as the web server is unreachable or has no history".to_owned());
+            let cause = "the web server is unreachable or cannot read history";
+            entries.push(format!("unknown, as are disk forecasts: {cause}"));
         } else if entries.is_empty() && omitted == 0 {
             entries.push("no outages".to_owned());
         }

@@ -33,7 +33,7 @@ pub(crate) async fn respond(state: &AppState) {
                 Err(error) => Err(error.message().to_owned()),
             };
             if let Err(cause) = sent {
-                failures.warn("a summary lacks its uptime", &cause);
+                failures.warn("a summary lacks its uptime and its disks", &cause);
             }
         }
     }
@@ -66,10 +66,7 @@ async fn digest(state: &AppState, period_ms: [u64; 2]) -> ApiResult<UptimeDigest
         }
     }
     rows.sort_by_key(|row| Reverse((row.total.down_ms, row.total.unknown_ms)));
-    let mut disks = forecasts::read(state, None).await.unwrap_or_else(|error| {
-        tracing::warn!("a summary lacks its disks: {}", error.message());
-        Vec::new()
-    });
+    let mut disks = forecasts::read(state, None).await?;
     disks.retain(|disk| disk.full_in_ms <= SOON_MS);
     let (omitted, omitted_disks) = (truncate(&mut rows, MAX_ROWS), truncate(&mut disks, MAX_DISKS));
     Ok(UptimeDigest { period_ms, rows, omitted, disks, omitted_disks })
