@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { DiskForecast, Forecasts } from '../lib/generated';
-import type { Api } from '../testing/api';
+import { failure, type Api } from '../testing/api';
 import { all, button, choose, click, field, one, open, pass, text } from '../testing/dashboard';
 import { DAY_MS, hostOf } from '../testing/fixtures';
 
@@ -38,4 +38,26 @@ it('says on the page of a host when its disk will be full', async () => {
   await open('#/hosts/db?tab=all', { hosts: HOSTS, routes });
   expect(text()).toContain('Disk / will be full in about 5 days at its recent rate.');
   expect(text()).toContain('Full in about 5 days at its recent rate');
+});
+
+it('puts a disk that is full already before all forecasts', async () => {
+  await open('#/', { hosts: [...HOSTS, hostOf('web', { disk: 100 })], routes });
+  await click(button('Table options'));
+  await choose(field('Sort by'), 'Disk full in');
+  await pass(1_000);
+  expect(all('[data-host]').map(({ dataset }) => dataset.host)).toEqual([
+    'web',
+    'nas',
+    'db',
+    'app',
+  ]);
+  expect(text(one('[data-host=web] [data-cell=full]'))).toContain('full now');
+});
+
+it.each(['#/?sort=full', '#/hosts/db'])('says on %s that forecasts failed to load', async (url) => {
+  const failing = (api: Api) => {
+    api.on('GET forecasts', () => failure(503, 'history is busy'));
+  };
+  await open(url, { hosts: HOSTS, routes: failing });
+  expect(text()).toContain('Disk forecasts could not be loaded.');
 });

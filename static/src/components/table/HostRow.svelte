@@ -7,7 +7,7 @@
   import { levelOfNumber } from '../../lib/fleet/levels';
   import { STATUS_NAMES } from '../../lib/messages/common';
   import * as messages from '../../lib/messages/table';
-  import { cellText, isBackFilling, type ValueColumn } from '../../lib/table/cells';
+  import { cellText, isBackFilling, soonestFull, type ValueColumn } from '../../lib/table/cells';
   import {
     isLabelColumn,
     isMetricColumn,
@@ -112,7 +112,7 @@
   function titleOf(column: ValueColumn): string | undefined {
     if (column === 'uptime' && info.booted_ms !== undefined)
       return messages.upSince(info.booted_ms);
-    if (column === 'full') return live.store.forecasts.get(info.host)?.mount_point;
+    if (column === 'full') return soonestFull(live.store, index)?.mount_point;
     if (column === 'usage') return messages.usageCauses(live.store, index);
     return column === 'age' ? messages.sampleTimes(live.store.columns, index) : undefined;
   }

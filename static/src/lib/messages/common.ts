@@ -55,3 +55,5 @@ export const PAUSED = 'Paused';
 export const END_SILENCE = 'End silence';
 
 export const actionsFor = (name: string) => `Actions for ${name}`;
+
+export const FORECASTS_FAILED = 'Disk forecasts could not be loaded.';

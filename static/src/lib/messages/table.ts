@@ -120,6 +120,7 @@ export const thresholdNote = (threshold: number, isPending: boolean) =>
 export const CHART_LABEL = 'Chart of recent CPU';
 export const NOT_SENT = 'not reported';
 export const NO_FORECAST = 'no forecast';
+export const FULL_NOW = 'full now';
 
 /** The button in a column heading, for screen readers. */
 export function sortBy(column: HostColumn | LabelColumn, direction: string | undefined): string {

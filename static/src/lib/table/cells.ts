@@ -5,8 +5,9 @@ import { labelText as oneLabel } from '../fleet/label';
 import { levelOfNumber } from '../fleet/levels';
 import type { Store } from '../fleet/store';
 import * as format from '../format';
-import type { Info } from '../generated';
+import type { DiskForecast, Info } from '../generated';
 import { LEVEL_NAMES } from '../messages/common';
+import { FULL_NOW } from '../messages/table';
 import {
   isLabelColumn,
   isMetricColumn,
@@ -37,6 +38,19 @@ const FORMATS: Readonly<Record<ComparedName, (value: number) => string>> = {
 /** The columns whose cells are a single value. */
 export type ValueColumn = Exclude<HostColumn | LabelColumn, 'name' | 'level' | 'chart'>;
 
+/** From here on, the usage of a disk is shown as 100.0%. */
+const FULL_PERCENTAGE = 99.95;
+
+/** When the first disk of a host will be full. One that is full already has no forecast. */
+export function soonestFull(
+  store: Store,
+  index: number,
+): (Pick<DiskForecast, 'full_in' | 'full_in_ms'> & Partial<DiskForecast>) | undefined {
+  if ((store.columns.disk[index] ?? NaN) >= FULL_PERCENTAGE)
+    return { full_in: FULL_NOW, full_in_ms: 0 };
+  return store.forecasts.get(store.info(index)?.host ?? '');
+}
+
 /** The text of a cell; empty when the host does not report it. Only `age` needs the time. */
 export function cellText(
   store: Store,
@@ -52,7 +66,7 @@ export function cellText(
     const level = levelOfNumber(columns.level[index]);
     return level === undefined ? '' : LEVEL_NAMES[level];
   }
-  if (column === 'full') return store.forecasts.get(info?.host ?? '')?.full_in ?? '';
+  if (column === 'full') return soonestFull(store, index)?.full_in ?? '';
   if (column === 'age') return write(serverNowMs - (columns.receivedMs[index] ?? NaN));
   if (column === 'uptime')
     return write((columns.timestampMs[index] ?? NaN) - (info?.booted_ms ?? NaN));

@@ -4,7 +4,7 @@ import { NameRanks } from '../fleet/names';
 import { urgency } from '../fleet/status';
 import type { Store } from '../fleet/store';
 import { FreezableList } from '../order-freeze.svelte';
-import { labelText, labelValue } from './cells';
+import { labelText, labelValue, soonestFull } from './cells';
 import {
   isLabelColumn,
   isMetricColumn,
@@ -76,8 +76,7 @@ function sortValueOf(
   // The earlier the time, the larger the age or uptime.
   if (key === 'age') return (index) => -(columns.receivedMs[index] ?? NaN);
   if (key === 'uptime') return (index) => -(store.info(index)?.booted_ms ?? NaN);
-  if (key === 'full')
-    return (index) => store.forecasts.get(store.info(index)?.host ?? '')?.full_in_ms ?? NaN;
+  if (key === 'full') return (index) => soonestFull(store, index)?.full_in_ms ?? NaN;
   if (isMetricColumn(key)) {
     const metric = metricOf(key);
     return (index) => store.metrics.value(metric, store.info(index)?.host ?? '');
