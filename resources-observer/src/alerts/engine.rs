@@ -216,7 +216,11 @@ impl Engine {
         let Self { rules, fleet, hosts, checks, dependencies, hours, max_hours, .. } = self;
         let step = &mut Step { rules, fleet, now_ms, alerts };
         let name = &sample.analysis.host;
-        hours.truncate(*max_hours);
+        for dropped in hours.drain(hours.len().min(*max_hours)..) {
+            if let Some(host) = hosts.by_name.get_mut(&dropped.host) {
+                host.stop_waiting(&dropped.metric);
+            }
+        }
 
         let Some(source) = hosts.evaluate_sample(sample, hours, step) else { return };
         if matches!(source, Source::Tracker { has_new_labels: true }) {

@@ -313,6 +313,11 @@ impl Host {
         self.unusual.new_hours(name, &self.rules)
     }
 
+    /// See [`Unusual::stop_waiting`].
+    pub(super) fn stop_waiting(&mut self, metric: &str) {
+        self.unusual.stop_waiting(metric);
+    }
+
     /// Sets what the past says about a metric that has begun a new hour.
     pub(super) fn set_learned(&mut self, new_hour: &NewHour, learned: Learned) {
         self.unusual.set_learned(new_hour, learned);

@@ -230,6 +230,13 @@ impl Unusual {
         self.0.iter().filter_map(|it| it.new_hour(host, rules))
     }
 
+    /// Frees what a metric keeps for a [`NewHour`] that will not be stored.
+    pub(super) fn stop_waiting(&mut self, name: &str) {
+        if let Some(compared) = self.get_mut(name) {
+            compared.waiting = None;
+        }
+    }
+
     /// Sets the bands and the deviation of a metric for its current hour.
     pub(super) fn set_learned(&mut self, new_hour: &NewHour, learned: Learned) {
         self.set_bands(&new_hour.metric, learned.bands);
