@@ -225,7 +225,14 @@ impl RabbitMq {
 
     /// Closes every connection, as an operator would.
     pub fn close_connections(&self, reason: &str) {
-        self.evaluate(&format!("rabbit_networking:close_all_connections({reason:?})"));
+        // RabbitMQ's `close_all_connections` fails at a connection that ends meanwhile, and leaves
+        // the rest open. The call has no time limit, so it exits only if its connection has ended.
+        self.evaluate(&format!(
+            "lists:foreach(fun(Pid) -> \
+               try rabbit_networking:close_connection(Pid, {reason:?}) \
+               catch exit:{{_, {{gen_server, call, _}}}} -> ok end \
+             end, rabbit_networking:connections())"
+        ));
     }
 
     /// The number that `rabbitmqctl list_queues` shows for `queue` in `column`, if it shows one.
