@@ -166,7 +166,7 @@ impl Checkpoint {
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
             let transaction = begin_write(connection)?;
-            hours::store_and_load_ranges(&transaction, engine)?;
+            hours::store_and_load_ranges(&transaction, engine, added > 0)?;
             write_engine(&transaction, engine, position)?;
             if added > 0 {
                 continue_numbers(&transaction, self.last_number.get())?;
@@ -211,7 +211,7 @@ fn restore(
     connection: &Connection,
     engine: &mut Engine,
 ) -> rusqlite::Result<(bool, Option<Position>)> {
-    engine.keep_new_hours();
+    engine.hours.keep();
     let stored = connection
         .query_row("SELECT offset, fingerprint, state FROM fleet", [], |row| {
             Ok((position_from_columns((row.get(0)?, row.get(1)?)), row.get(2)?))

@@ -9,6 +9,7 @@
 //! - `jobs` tracks the runs of jobs.
 //! - `maintenance` knows until when checks and jobs are under maintenance.
 //! - `dependencies` suppresses alerts while a parent is down.
+//! - `new_hours` queues the hourly work of the rule `unusual`.
 //! - `pipeline` raises a single alert when no samples arrive from any host. Its state is in
 //!   `fleet`, with everything else that concerns all hosts together.
 //!
@@ -32,6 +33,7 @@ mod hosts;
 mod jobs;
 mod maintenance;
 mod name_list;
+mod new_hours;
 mod outdated;
 mod pipeline;
 mod sample;
@@ -47,7 +49,6 @@ use resources_model::contract::{
 };
 use resources_model::jobs::{PingMessage, TokenDigest};
 use resources_model::uptime::UptimeDigest;
-use resources_model::usual::HOUR_MS;
 use resources_model::zone::Zone;
 use resources_rules::Rules;
 use resources_rules::alert_slot::RaisedAlert;
@@ -61,20 +62,12 @@ pub(super) use self::host::{Learned, NewHour};
 pub(super) use self::hosts::Reported;
 use self::hosts::{Hosts, Removed, Source};
 use self::jobs::Jobs;
+use self::new_hours::NewHours;
 pub(super) use self::outdated::LaterMessages;
 use self::sample::ReceivedSample;
 use self::step::{HUB_HOST, Step};
-use crate::defaults::{MAX_HOSTS, MAX_PENDING, MINUTE_MS};
+use crate::defaults::MAX_PENDING;
 use crate::engine_event::SummaryInput;
-
-/// The maximum number of [`NewHour`] records that wait to be stored. Further records are dropped.
-const MAX_NEW_HOURS: usize = 10 * MAX_HOSTS;
-
-/// All hosts enter a new hour at once, and an alert must wait for a write in progress. So in the
-/// first [`SPREAD_MS`] of an hour, the [`NewHour`] records are spread over writes. One write handles
-/// this many, and more above a thousand hosts, so that all are handled in that time.
-const NEW_HOURS_PER_WRITE: usize = 32;
-const SPREAD_MS: u64 = 10 * MINUTE_MS;
 
 /// Evaluates the alert rules for every host.
 ///
@@ -89,14 +82,7 @@ pub struct Engine {
     checks: Checks,
     pub(super) jobs: Jobs,
     dependencies: Dependencies,
-    /// The rule `unusual` keeps hourly values of metrics in the database. This has a record for
-    /// each metric that has entered a new hour and still needs its usual range, oldest first.
-    hours: Vec<NewHour>,
-    /// The former and the new name of each host that was renamed since the state was stored.
-    pub(super) renames: Vec<(HostName, HostName)>,
-    /// The maximum length of `hours` and `renames`. Only storing the state empties them, so this is
-    /// 0 for an engine whose state is not stored.
-    max_hours: usize,
+    pub(super) hours: NewHours,
 }
 
 impl Engine {
@@ -112,9 +98,7 @@ impl Engine {
             checks,
             jobs,
             dependencies: Dependencies::new(&rules),
-            hours: Vec::new(),
-            renames: Vec::new(),
-            max_hours: 0,
+            hours: NewHours::default(),
             rules,
         }
     }
@@ -213,16 +197,16 @@ impl Engine {
         now_ms: u64,
         alerts: &mut Vec<AlertMessage>,
     ) {
-        let Self { rules, fleet, hosts, checks, dependencies, hours, max_hours, .. } = self;
+        let Self { rules, fleet, hosts, checks, dependencies, hours, .. } = self;
         let step = &mut Step { rules, fleet, now_ms, alerts };
         let name = &sample.analysis.host;
-        for dropped in hours.drain(hours.len().min(*max_hours)..) {
+        for dropped in hours.take_excess() {
             if let Some(host) = hosts.by_name.get_mut(&dropped.host) {
                 host.stop_waiting(&dropped.metric);
             }
         }
 
-        let Some(source) = hosts.evaluate_sample(sample, hours, step) else { return };
+        let Some(source) = hosts.evaluate_sample(sample, &mut hours.waiting, step) else { return };
         if matches!(source, Source::Tracker { has_new_labels: true }) {
             dependencies.relabel(name, &sample.analysis.labels);
         }
@@ -286,15 +270,14 @@ impl Engine {
         self.dependencies.relabel(name, &Labels::default());
         match removed {
             Removed::Forgotten => {
-                self.hours.retain(|new_hour| new_hour.host != *name);
+                self.hours.remove_host(name);
                 self.checks.remove_location(EndReason::HostRemoved, &mut step.context(name));
             }
             Removed::Renamed { successor } => {
                 self.checks.rename_location(name, &mut step.context(successor));
                 let labels = self.hosts.get(successor).map(Host::labels).unwrap_or_default();
                 self.dependencies.relabel(successor, &labels);
-                self.renames.push((name.clone(), successor.clone()));
-                self.renames.truncate(self.max_hours);
+                self.hours.rename_host(name, successor);
             }
         }
         true
@@ -531,12 +514,7 @@ impl Engine {
         self.hosts.stored();
         self.jobs.stored();
         self.checks.changed = false;
-        let mut is_due = self.is_hour_due();
-        self.hours.retain(|new_hour| !is_due(new_hour));
-        if self.hours.is_empty() {
-            self.hours.shrink_to_fit();
-        }
-        self.renames.clear();
+        self.hours.stored();
     }
 
     pub(super) fn restore_fleet(&mut self, fleet: Fleet) {
@@ -547,7 +525,8 @@ impl Engine {
 
     pub(super) fn restore_host(&mut self, name: HostName, host: Box<Host>) {
         self.hosts.restore(name.clone(), host, &self.rules, &self.fleet);
-        self.hours.extend(self.hosts.get(&name).into_iter().flat_map(|it| it.new_hours(&name)));
+        let waiting = self.hosts.get(&name).into_iter().flat_map(|host| host.new_hours(&name));
+        self.hours.waiting.extend(waiting);
     }
 
     pub(super) fn restore_checks(&mut self, checks: Checks) {
@@ -584,31 +563,9 @@ impl Engine {
         self.fleet.add_unconnected(started_ms, now_ms);
     }
 
-    /// From now on, keeps new hours and renames until they are stored.
-    pub(super) const fn keep_new_hours(&mut self) {
-        self.max_hours = MAX_NEW_HOURS;
-    }
-
-    /// Whether a metric has entered a new hour, and waits for its usual range.
-    pub(super) const fn has_new_hours(&self) -> bool {
-        !self.hours.is_empty()
-    }
-
-    /// The new hours that the next write handles.
-    pub(super) fn due_hours(&self) -> Vec<&NewHour> {
-        let mut is_due = self.is_hour_due();
-        self.hours.iter().filter(|new_hour| is_due(new_hour)).collect()
-    }
-
-    /// Tells for each of `hours`, in their order, whether the next write handles it. The hours of a
-    /// backlog cannot wait, as they end faster than writes are made. Nor can any hour wait beyond a
-    /// rename, as it may have the former name.
-    fn is_hour_due(&self) -> impl FnMut(&NewHour) -> bool + use<> {
-        let (now_ms, has_renames) = (self.fleet.ticked_ms, !self.renames.is_empty());
-        let mut room = 0..NEW_HOURS_PER_WRITE * self.host_count().div_ceil(1_024).max(1);
-        move |NewHour { hour, .. }| {
-            has_renames || now_ms.abs_diff(hour * HOUR_MS) >= SPREAD_MS || room.next().is_some()
-        }
+    /// See [`NewHours::select_due`].
+    pub(super) fn select_due_hours(&mut self, has_alerts: bool) {
+        self.hours.select_due(self.fleet.ticked_ms, self.host_count(), has_alerts);
     }
 
     /// The hub's time zone.
@@ -616,14 +573,10 @@ impl Engine {
         self.rules.zone()
     }
 
-    /// Sets what the past says about each of the [`due_hours`](Self::due_hours), in their order.
+    /// Sets what the past says about each of the [due hours](NewHours::due), in their order.
     pub(super) fn set_learned(&mut self, learned: Vec<Learned>) {
-        let mut is_due = self.is_hour_due();
-        for (new_hour, learned) in self.hours.iter().filter(|it| is_due(it)).zip(learned) {
-            let renames = self.renames.iter();
-            let name = renames
-                .fold(&new_hour.host, |name, (old, new)| if old == name { new } else { name });
-            if let Some(host) = self.hosts.by_name.get_mut(name) {
+        for (new_hour, learned) in self.hours.due().iter().zip(learned) {
+            if let Some(host) = self.hosts.by_name.get_mut(&new_hour.host) {
                 host.set_learned(new_hour, learned);
             }
         }

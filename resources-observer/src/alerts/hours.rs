@@ -18,12 +18,21 @@ use super::engine::{Engine, Learned, NewHour};
 /// that an earlier version stored.
 type StoredHour = (u64, f64, Option<f64>, Option<f64>);
 
-/// For the [new hours that are due](Engine::due_hours), stores the hour that has ended and gives
-/// `engine` the usual ranges. A renamed host keeps its hours.
+/// For the [new hours that are due](Engine::select_due_hours), stores the hour that has ended and
+/// gives `engine` the usual ranges. A renamed host keeps its hours. `has_alerts` says that alerts
+/// wait for this write.
 pub(super) fn store_and_load_ranges(
     connection: &Connection,
     engine: &mut Engine,
+    has_alerts: bool,
 ) -> rusqlite::Result<()> {
+    engine.select_due_hours(has_alerts);
+    for (former, new) in engine.hours.renames() {
+        connection.execute(
+            "UPDATE OR REPLACE hours SET host = ?2 WHERE host = ?1",
+            [former.as_str(), new.as_str()],
+        )?;
+    }
     let mut put =
         connection.prepare_cached("REPLACE INTO hours VALUES (?1, ?2, ?3, ?4, ?5, ?6)")?;
     let mut delete_old = connection
@@ -34,7 +43,7 @@ pub(super) fn store_and_load_ranges(
     )?;
     let (mut learned, steady_hour) = (Vec::new(), engine.steady_ms() / 3_600_000);
     let zone = engine.zone();
-    for new_hour @ NewHour { host, metric, hour, ended, .. } in engine.due_hours() {
+    for new_hour @ NewHour { host, metric, hour, ended, .. } in engine.hours.due() {
         let host = host.as_str();
         if let Some((ended, [mean, low, high])) = ended {
             put.execute((host, metric, ended, mean, low, high))?;
@@ -48,12 +57,6 @@ pub(super) fn store_and_load_ranges(
         learned.push(learn(new_hour, &rows.collect::<Result<Vec<_>, _>>()?, &zone));
     }
     engine.set_learned(learned);
-    for (former, new) in &engine.renames {
-        connection.execute(
-            "UPDATE OR REPLACE hours SET host = ?2 WHERE host = ?1",
-            [former.as_str(), new.as_str()],
-        )?;
-    }
     Ok(())
 }
 

@@ -307,7 +307,7 @@ impl PersistentEngine {
     /// one again after a crash changes nothing.
     pub(super) fn has_pressing_changes(&self) -> bool {
         (self.has_stored_urgent && !self.confirmed.is_empty())
-            || self.engine.has_new_hours()
+            || !self.engine.hours.is_empty()
             || self.checkpoint.displaced().is_some()
     }
 

@@ -41,6 +41,7 @@ use std::sync::LazyLock;
 use resources_model::contract::{AlertState, Level, Measure, ResourceLevel};
 
 use super::*;
+use crate::defaults::MINUTE_MS;
 
 const START_MS: u64 = 1_800_000_000_000;
 const SECOND_MS: u64 = 1_000;
@@ -79,7 +80,7 @@ struct Stage {
 impl Stage {
     fn new(rules: &str) -> Self {
         let mut engine = Engine::new(Rules::parse("r.toml", rules).unwrap());
-        engine.keep_new_hours();
+        engine.hours.keep();
         let mut this = Self { engine, alerts: Vec::new(), sent: 0 };
         this.tick(0);
         this

@@ -63,7 +63,8 @@ fn any_metric_can_be_compared_with_its_usual_range() {
     ));
     stage.observe_lists(&analysis, &lists, 0);
     let learned = Learned { bands: [Some(-2.0..=-1.0), None], ..Learned::default() };
-    stage.engine.set_learned(vec![learned; stage.engine.due_hours().len()]);
+    stage.engine.select_due_hours(false);
+    stage.engine.set_learned(vec![learned; stage.engine.hours.due().len()]);
     let later =
         Analysis { sequence: Some(43), timestamp_ms: analysis.timestamp_ms + 10_000, ..analysis };
     stage.observe_lists(&later, &lists, 10);

@@ -67,14 +67,13 @@ fn a_renamed_host_keeps_its_usual_ranges() {
     table
         .execute("INSERT INTO hours (host, figure, hour, mean) VALUES ('web', 'cpu', 1, 50)", [])
         .unwrap();
-    stage.engine.keep_new_hours();
     let removal = Removal {
         host: "web".parse().unwrap(),
         successor: "shop".parse().ok(),
         timestamp_ms: START_MS,
     };
     stage.engine.evaluate_removal(&removal, START_MS, &mut stage.alerts);
-    crate::alerts::hours::store_and_load_ranges(&table, &mut stage.engine).unwrap();
+    crate::alerts::hours::store_and_load_ranges(&table, &mut stage.engine, false).unwrap();
     assert_eq!(
         table.query_one("SELECT host FROM hours", [], |row| row.get(0)),
         Ok("shop".to_owned())

@@ -86,7 +86,7 @@ fn alerts_and_hours_of_a_state_without_lists_go_on() {
     };
     stage.observe_all(0..1_000, &fields(99, 1));
     assert_eq!(stage.take(), []);
-    let hour = &stage.engine.hours[0];
+    let hour = &stage.engine.hours.waiting[0];
     assert_eq!((&*hour.metric, hour.ended), ("load", Some((499_999, [3.0; 3]))));
     stage.observe_all(1_000..1_100, &fields(1, 0));
     let mut ends: Vec<_> =

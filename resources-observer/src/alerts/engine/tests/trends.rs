@@ -101,7 +101,7 @@ fn learn(rules: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Stage {
         let at_ms = step * 10 * MINUTE_MS;
         let sample = sample("web", step, at_ms, cpu(step / 6, step % 6));
         stage.observe(&Analysis { interval_ms: Some(10 * MINUTE_MS), ..sample }, at_ms);
-        hours::store_and_load_ranges(&table, &mut stage.engine).unwrap();
+        hours::store_and_load_ranges(&table, &mut stage.engine, false).unwrap();
         stage.engine.stored();
     }
     let rows: u64 = table.query_row("SELECT count(*) FROM hours", [], |row| row.get(0)).unwrap();
@@ -311,7 +311,8 @@ fn an_unusual_average_counts_while_raw_values_are_outside_within_half_the_hold()
 fn an_hour_ends_with_its_mean_and_the_extremes_of_its_own_average() {
     let value = |minute| Some(if minute < 30 { 10.0 } else { 30.0 });
     let (_, stage) = unusual_minutes("cpu", "0s", [0.0, 100.0], 121, value);
-    let ended = stage.engine.hours.iter().map(|it| it.ended.map(|(_, all)| all.map(f32::round)));
+    let ended =
+        stage.engine.hours.waiting.iter().map(|it| it.ended.map(|(_, all)| all.map(f32::round)));
     assert_eq!(Vec::from_iter(ended), [None, Some([20.0, 10.0, 30.0]), Some([30.0; 3])]);
 }
 
@@ -390,7 +391,7 @@ fn a_value_after_a_gap_counts_for_three_intervals_and_ten_seconds() {
         [(0, 0.0), (50, 100.0), (60, 0.0)].into_iter().find(|it| it.0 == minute).map(|it| it.1)
     };
     let (_, stage) = unusual_minutes("cpu", "0s", [0.0, 100.0], 61, value);
-    let (_, [.., highest]) = stage.engine.hours[1].ended.unwrap();
+    let (_, [.., highest]) = stage.engine.hours.waiting[1].ended.unwrap();
     let timescale_s = resources_model::usual::Timescale::Minutes.seconds();
     assert_eq!(highest.round(), (100.0 * -(-190.0 / timescale_s).exp_m1()).round());
 }
