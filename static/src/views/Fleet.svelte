@@ -14,7 +14,7 @@
   import { loadForecasts } from '../lib/fleet/forecasts.svelte';
   import { parsePicked } from '../lib/fleet/picked';
   import { isShortcut } from '../lib/keyboard';
-  import { FORECASTS_FAILED } from '../lib/messages/common';
+  import { forecastsFailed } from '../lib/messages/common';
   import { route } from '../lib/route.svelte';
   import { SORT_SHORTCUTS } from '../lib/table/columns';
   import { HostOrder } from '../lib/table/sort';
@@ -64,7 +64,9 @@
 
 <svelte:document onkeydown={sortOnKey} />
 
-{#if forecasts.problem}<p class="callout" role="status">{FORECASTS_FAILED}</p>{/if}
+{#if forecasts.problem}
+  <p class="callout" role="status">{forecastsFailed(forecasts.problem.serverMessage)}</p>
+{/if}
 <!-- The table stays mounted even when no host matches, so that it keeps the focus. -->
 <FleetTable bind:this={list} {hosts} {picked} />
 {#if hosts.length === 0}<NoMatch {focus} />{/if}

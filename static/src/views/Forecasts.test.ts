@@ -54,10 +54,10 @@ it('puts a disk that is full already before all forecasts', async () => {
   expect(text(one('[data-host=web] [data-cell=full]'))).toContain('full now');
 });
 
-it.each(['#/?sort=full', '#/hosts/db'])('says on %s that forecasts failed to load', async (url) => {
+it.each(['#/?sort=full', '#/hosts/db'])('says on %s why forecasts failed to load', async (url) => {
   const failing = (api: Api) => {
     api.on('GET forecasts', () => failure(503, 'history is busy'));
   };
   await open(url, { hosts: HOSTS, routes: failing });
-  expect(text()).toContain('Disk forecasts could not be loaded.');
+  expect(text()).toContain('Disk forecasts could not be loaded: history is busy.');
 });

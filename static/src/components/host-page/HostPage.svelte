@@ -35,7 +35,7 @@
   import { connection } from '../../lib/live/connection.svelte';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
   import { NO_SERVER } from '../../lib/messages/app';
-  import { CSV, FORECASTS_FAILED } from '../../lib/messages/common';
+  import { CSV, forecastsFailed } from '../../lib/messages/common';
   import { skippedValues } from '../../lib/messages/history';
   import * as messages from '../../lib/messages/host-page';
   import { REMOVED } from '../../lib/messages/lists';
@@ -280,7 +280,9 @@
       <HostProblems {detail} alerts={episodes.active} />
       <Silences {host} ended={() => page?.querySelector('h2')?.focus()} />
       {#if detail}<Gauges {detail} {isFresh} rules={rules.rules} forecast={forecasts[0]} />{/if}
-      {#if forecastLoader.problem}<HistoryNotice message={FORECASTS_FAILED} />{/if}
+      {#if forecastLoader.problem}
+        <HistoryNotice message={forecastsFailed(forecastLoader.problem.serverMessage)} />
+      {/if}
       {#if detail && hasOnlyCpu(detail.analysis) && lists.length === 0 && charts.length <= 1}
         <p class="soft">
           {messages.PANELS[detail.analysis.cpu_percentage === undefined ? 'onlyLevel' : 'onlyCpu']}

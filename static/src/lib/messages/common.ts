@@ -56,4 +56,5 @@ export const END_SILENCE = 'End silence';
 
 export const actionsFor = (name: string) => `Actions for ${name}`;
 
-export const FORECASTS_FAILED = 'Disk forecasts could not be loaded.';
+export const forecastsFailed = (reason = 'the server cannot be reached') =>
+  `Disk forecasts could not be loaded: ${withoutStop(reason)}.`;
