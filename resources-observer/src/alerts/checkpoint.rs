@@ -166,7 +166,7 @@ impl Checkpoint {
         let removed = self.state.write(|connection| {
             connection.pragma_update(None, "synchronous", synchronous)?;
             let transaction = begin_write(connection)?;
-            hours::store_and_load_ranges(&transaction, engine, added > 0)?;
+            hours::store_and_load_ranges(&transaction, engine)?;
             write_engine(&transaction, engine, position)?;
             if added > 0 {
                 continue_numbers(&transaction, self.last_number.get())?;
@@ -251,7 +251,7 @@ fn write_engine(
     position: Option<Position>,
 ) -> rusqlite::Result<()> {
     for (name, host) in engine.stored_hosts() {
-        if host.is_none_or(|host| host.is_removed()) {
+        if host.is_none_or(|host| !host.needs_hours()) {
             hours::delete(connection, name)?;
         }
         HOSTS.write(connection, name.as_str(), host)?;

@@ -564,8 +564,8 @@ impl Engine {
     }
 
     /// See [`NewHours::select_due`].
-    pub(super) fn select_due_hours(&mut self, has_alerts: bool) {
-        self.hours.select_due(self.fleet.ticked_ms, self.host_count(), has_alerts);
+    pub(super) fn select_due_hours(&mut self, is_urgent: bool) {
+        self.hours.select_due(self.fleet.ticked_ms, self.host_count(), is_urgent);
     }
 
     /// The hub's time zone.

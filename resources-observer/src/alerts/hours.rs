@@ -19,14 +19,11 @@ use super::engine::{Engine, Learned, NewHour};
 type StoredHour = (u64, f64, Option<f64>, Option<f64>);
 
 /// For the [new hours that are due](Engine::select_due_hours), stores the hour that has ended and
-/// gives `engine` the usual ranges. A renamed host keeps its hours. `has_alerts` says that alerts
-/// wait for this write.
+/// gives `engine` the usual ranges. A renamed host keeps its hours.
 pub(super) fn store_and_load_ranges(
     connection: &Connection,
     engine: &mut Engine,
-    has_alerts: bool,
 ) -> rusqlite::Result<()> {
-    engine.select_due_hours(has_alerts);
     for (former, new) in engine.hours.renames() {
         connection.execute(
             "UPDATE OR REPLACE hours SET host = ?2 WHERE host = ?1",

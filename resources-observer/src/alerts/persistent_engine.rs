@@ -315,6 +315,7 @@ impl PersistentEngine {
     pub(super) fn store(&mut self) -> rusqlite::Result<()> {
         let (begun, is_urgent) = (Instant::now(), self.has_urgent_alerts());
         let position = self.last.as_ref().map(|(offset, body)| Position::of(*offset, body));
+        self.engine.select_due_hours(is_urgent);
         self.checkpoint.store(
             &mut self.engine,
             position,

@@ -313,6 +313,12 @@ impl Host {
         self.unusual.new_hours(name, &self.rules)
     }
 
+    /// Whether its stored hourly values must be kept. A removed host has some again if another host
+    /// is renamed to it.
+    pub(in crate::alerts) fn needs_hours(&self) -> bool {
+        !self.is_removed() || !self.unusual.is_empty()
+    }
+
     /// See [`Unusual::stop_waiting`].
     pub(super) fn stop_waiting(&mut self, metric: &str) {
         self.unusual.stop_waiting(metric);

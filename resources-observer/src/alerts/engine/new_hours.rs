@@ -1,13 +1,14 @@
 //! The queue of metrics that have entered a new hour. It decides which of them each write handles.
 //!
-//! All hosts enter a new hour at once, and an alert must wait for a write in progress. So at the
-//! start of an hour each write handles only a few metrics, and a write with an alert handles none.
+//! All hosts enter a new hour at once, and an alert must wait for a write in progress. So each
+//! write handles only a few metrics, and a write with an urgent alert handles none. The hours of a
+//! backlog are the exception: they are over already, and end faster than writes are made.
 
 use resources_model::contract::HostName;
 use resources_model::usual::HOUR_MS;
 
 use super::host::NewHour;
-use crate::defaults::{MAX_HOSTS, MINUTE_MS};
+use crate::defaults::MAX_HOSTS;
 
 /// The maximum number of records that wait to be stored. Further records are dropped.
 const MAX_WAITING: usize = 10 * MAX_HOSTS;
@@ -15,10 +16,6 @@ const MAX_WAITING: usize = 10 * MAX_HOSTS;
 /// How many records one write handles for each [`HOSTS_PER_BATCH`] hosts.
 pub(super) const BATCH: usize = 32;
 pub(super) const HOSTS_PER_BATCH: usize = 1_024;
-
-/// A record can wait until this long after the start of its hour. Those of a backlog are older, and
-/// cannot wait, as their hours end faster than writes are made.
-pub(super) const SPREAD_MS: u64 = 10 * MINUTE_MS;
 
 /// The changes that the stored hourly values still lack.
 #[derive(Debug, Default)]
@@ -75,14 +72,14 @@ impl NewHours {
     }
 
     /// Chooses the records for a write at `now_ms`, unless a failed write has left some.
-    pub(super) fn select_due(&mut self, now_ms: u64, host_count: usize, has_alerts: bool) {
+    pub(super) fn select_due(&mut self, now_ms: u64, host_count: usize, is_urgent: bool) {
         if !self.due.is_empty() {
             return;
         }
-        let batches = if has_alerts { 0 } else { host_count.div_ceil(HOSTS_PER_BATCH).max(1) };
+        let batches = if is_urgent { 0 } else { host_count.div_ceil(HOSTS_PER_BATCH).max(1) };
         let mut room = 0..batches * BATCH;
         let is_due = |record: &mut NewHour| {
-            now_ms.abs_diff(record.hour * HOUR_MS) >= SPREAD_MS || room.next().is_some()
+            now_ms.abs_diff(record.hour * HOUR_MS) >= HOUR_MS || room.next().is_some()
         };
         self.due = self.waiting.extract_if(.., is_due).collect();
     }

@@ -1,3 +1,5 @@
+use std::path::Path;
+
 use resources_core::bus::Message;
 use resources_model::contract::TraceParent;
 use serde_json::json;
@@ -84,4 +86,74 @@ fn earlier_samples_are_evaluated_and_wrong_ones_are_counted() {
 fn a_load_that_a_container_shares_with_its_host_raises_no_alert() {
     assert!(raises_load(false));
     assert!(!raises_load(true));
+}
+
+/// The start of an hour.
+const HOUR_START_MS: u64 = 1_800_000_000_000;
+
+fn send(persistent: &mut PersistentEngine, topic: &str, body: &serde_json::Value, now_ms: u64) {
+    let message = Message::json(topic.parse().unwrap(), body, now_ms, TraceParent::begin());
+    persistent.evaluate(&Delivery::from(&message.unwrap()), now_ms);
+}
+
+/// Sends a sample of the host `web`, whose container has the `state`.
+fn send_sample(persistent: &mut PersistentEngine, state: &str, now_ms: u64) {
+    let body = json!({
+        "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW", "level": "LOW",
+        "lists": [{"kind": "container", "every_ms": 1_000, "items": [{"name": "db", "state": state}]}],
+    });
+    send(persistent, "web.analysis", &body, now_ms);
+}
+
+/// The host `web` has just ended its first hour, which is not stored yet.
+fn in_new_hour(location: &Location) -> PersistentEngine {
+    let rules = "default = { unusual.enabled = true, states.container.hold = '0s' }";
+    let mut persistent =
+        PersistentEngine::open(Rules::parse("r.toml", rules).unwrap(), location).unwrap();
+    for now_ms in [HOUR_START_MS - 30_000, HOUR_START_MS] {
+        persistent.store().unwrap();
+        persistent.tick(now_ms);
+        send_sample(&mut persistent, "ok", now_ms);
+    }
+    persistent
+}
+
+/// Makes a write, and returns the hosts that have stored hours after it.
+fn store_hours(persistent: &mut PersistentEngine, file: &Path) -> Option<String> {
+    persistent.store().unwrap();
+    let query = "SELECT group_concat(host) FROM hours";
+    rusqlite::Connection::open(file).unwrap().query_one(query, [], |row| row.get(0)).unwrap()
+}
+
+#[test]
+fn an_ended_hour_waits_for_a_write_without_an_alert_even_across_a_restart() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("state.sqlite");
+    let location = Location::File(file.clone());
+    let mut persistent = in_new_hour(&location);
+    send_sample(&mut persistent, "failed", HOUR_START_MS + 1_000);
+    assert!(persistent.has_urgent_alerts());
+    assert_eq!(store_hours(&mut persistent, &file), None);
+
+    drop(persistent);
+    let rules = Rules::parse("r.toml", "default.unusual.enabled = true").unwrap();
+    let mut restarted = PersistentEngine::open(rules, &location).unwrap();
+    assert!(restarted.has_pressing_changes());
+    assert_eq!(store_hours(&mut restarted, &file).as_deref(), Some("web"));
+}
+
+#[test]
+fn a_host_that_is_renamed_and_renamed_back_keeps_its_hours() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("state.sqlite");
+    let mut persistent = in_new_hour(&Location::File(file.clone()));
+    assert_eq!(store_hours(&mut persistent, &file).as_deref(), Some("web"));
+    for (host, successor, after_ms) in
+        [("web", Some("shop"), 1_000), ("shop", Some("web"), 2_000), ("web", None, 3_000)]
+    {
+        let now_ms = HOUR_START_MS + after_ms;
+        let body = json!({"host": host, "successor": successor, "timestamp_ms": now_ms});
+        send(&mut persistent, &format!("{host}.removal"), &body, now_ms);
+        assert_eq!(store_hours(&mut persistent, &file).as_deref(), successor);
+    }
 }

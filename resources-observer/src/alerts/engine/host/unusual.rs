@@ -245,10 +245,11 @@ impl Unusual {
         else {
             return;
         };
-        // A backlog has earlier hours too. A write that has failed brings the current one again.
-        if new_hour.hour != *sampled_ms / HOUR_MS || waiting.take().is_some() {
+        // A write that has failed brings the same hours again, and a backlog has earlier hours too.
+        if waiting.is_some() {
             *deviation = learned.finding.after(deviation.take().map(|it| *it)).map(Box::new);
         }
+        waiting.take_if(|_| new_hour.hour == *sampled_ms / HOUR_MS);
     }
 
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]

@@ -4,7 +4,7 @@ use resources_model::usual::HOUR_MS;
 use rusqlite::Connection;
 
 use super::*;
-use crate::alerts::engine::new_hours::{BATCH, HOSTS_PER_BATCH, SPREAD_MS};
+use crate::alerts::engine::new_hours::{BATCH, HOSTS_PER_BATCH};
 use crate::alerts::hours::store_and_load_ranges;
 
 const RULES: &str = "default = { unusual.enabled = true, silent.enabled = false }";
@@ -25,8 +25,9 @@ fn fleet_in_new_hour(lag_ms: u64) -> (Stage, Connection) {
 }
 
 /// Makes one write, and returns how many hours are stored after it.
-fn write(stage: &mut Stage, table: &Connection, has_alerts: bool) -> usize {
-    store_and_load_ranges(table, &mut stage.engine, has_alerts).unwrap();
+fn write(stage: &mut Stage, table: &Connection, is_urgent: bool) -> usize {
+    stage.engine.select_due_hours(is_urgent);
+    store_and_load_ranges(table, &mut stage.engine).unwrap();
     stage.engine.stored();
     table.query_one("SELECT count(*) FROM hours", [], |row| row.get(0)).unwrap()
 }
@@ -42,28 +43,24 @@ fn restart(stage: &Stage) -> Stage {
 
 /// The number of stored hours after each write, until none is left.
 fn writes(stage: &mut Stage, table: &Connection) -> Vec<usize> {
-    std::iter::from_fn(|| (!stage.engine.hours.is_empty()).then(|| write(stage, table, false)))
-        .collect()
+    let next = || (!stage.engine.hours.is_empty()).then(|| write(stage, table, false));
+    std::iter::from_fn(next).take(HOSTS).collect()
 }
 
 #[test]
 fn the_hours_of_a_live_fleet_are_spread_over_writes() {
-    let (mut stage, table) = fleet_in_new_hour(0);
-    assert_eq!(writes(&mut stage, &table), [BATCH, 2 * BATCH, HOSTS]);
-}
-
-#[test]
-fn a_write_with_an_alert_handles_no_hour_that_can_wait() {
-    let (mut stage, table) = fleet_in_new_hour(0);
-    assert_eq!(write(&mut stage, &table, true), 0);
-    assert_eq!(writes(&mut stage, &table).last(), Some(&HOSTS));
+    for lag_ms in [0, 30 * MINUTE_MS] {
+        let (mut stage, table) = fleet_in_new_hour(lag_ms);
+        assert_eq!(writes(&mut stage, &table), [BATCH, 2 * BATCH, HOSTS]);
+    }
 }
 
 #[test]
 fn the_hours_of_a_failed_write_are_stored_by_the_next() {
     let (mut stage, mut table) = fleet_in_new_hour(0);
     let transaction = table.transaction().unwrap();
-    store_and_load_ranges(&transaction, &mut stage.engine, false).unwrap();
+    stage.engine.select_due_hours(false);
+    store_and_load_ranges(&transaction, &mut stage.engine).unwrap();
     transaction.rollback().unwrap();
     assert_eq!(write(&mut stage, &table, true), BATCH);
     assert_eq!(writes(&mut restart(&stage), &table).last(), Some(&HOSTS));
@@ -78,7 +75,7 @@ fn a_larger_fleet_has_larger_writes() {
 
 #[test]
 fn the_hours_of_a_backlog_are_stored_at_once() {
-    let (mut stage, table) = fleet_in_new_hour(SPREAD_MS + MINUTE_MS);
+    let (mut stage, table) = fleet_in_new_hour(HOUR_MS + MINUTE_MS);
     assert_eq!(write(&mut stage, &table, true), HOSTS);
 }
 

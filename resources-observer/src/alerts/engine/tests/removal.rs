@@ -73,7 +73,7 @@ fn a_renamed_host_keeps_its_usual_ranges() {
         timestamp_ms: START_MS,
     };
     stage.engine.evaluate_removal(&removal, START_MS, &mut stage.alerts);
-    crate::alerts::hours::store_and_load_ranges(&table, &mut stage.engine, false).unwrap();
+    crate::alerts::hours::store_and_load_ranges(&table, &mut stage.engine).unwrap();
     assert_eq!(
         table.query_one("SELECT host FROM hours", [], |row| row.get(0)),
         Ok("shop".to_owned())

@@ -101,7 +101,8 @@ fn learn(rules: &str, days: u64, cpu: impl Fn(u64, u64) -> f64) -> Stage {
         let at_ms = step * 10 * MINUTE_MS;
         let sample = sample("web", step, at_ms, cpu(step / 6, step % 6));
         stage.observe(&Analysis { interval_ms: Some(10 * MINUTE_MS), ..sample }, at_ms);
-        hours::store_and_load_ranges(&table, &mut stage.engine, false).unwrap();
+        stage.engine.select_due_hours(false);
+        hours::store_and_load_ranges(&table, &mut stage.engine).unwrap();
         stage.engine.stored();
     }
     let rows: u64 = table.query_row("SELECT count(*) FROM hours", [], |row| row.get(0)).unwrap();
