@@ -705,3 +705,11 @@ fn the_alert_of_a_domain_outlasts_a_restore_a_rename_and_a_silence() {
          day 1 14:00:00 for 900 s: checks and jobs are silenced",
     );
 }
+
+#[test]
+fn a_domain_that_becomes_due_while_the_services_are_stopped_is_reported_afterwards() {
+    assert_holds(
+        "day 10 03:51:51 for 582 s: the services are stopped
+         day 10 03:53:27 for 1292 s: the domain needs renewal",
+    );
+}

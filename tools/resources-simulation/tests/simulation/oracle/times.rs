@@ -180,6 +180,11 @@ fn excuse(
             "the observer is down, and cannot watch the hub",
         ),
         (
+            subject == Subject::Domain
+                && oracle.is_ever(&noticing, |state| !subject.is_visible(state)),
+            "an expiry is dated when the observer learns of it",
+        ),
+        (
             oracle.is_ever(&(noticing.start..real + tolerance), is_uncertain)
                 || (subject.is_served()
                     && edge == Edge::End
