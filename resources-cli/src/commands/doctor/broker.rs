@@ -97,7 +97,8 @@ pub(super) async fn check(
         findings.wrong(
             "broker",
             format!("the connection broke during the checks: {error}"),
-            "run this again; if the problem persists, read the broker's log",
+            "run this again; if the problem persists, read the broker's log, and restart the broker, \
+             as its queues may have stopped at a full disk",
         );
     }
     inspector.close().await;
