@@ -43,7 +43,15 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
         let start = start..start;
         let is_near_change = overlaps(&span, &(zone.changes_at()..zone.changes_at()), 2 * HOUR);
         let is_wrong_clock = |kind| matches!(kind, EventKind::ClockIsOff(_));
+        // An observer with an outdated state reads samples again, and evaluates them by the later
+        // rules.
+        let is_end_read_again = || {
+            others.iter().any(|it| {
+                it.kind.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
+            })
+        };
         match event.kind {
+            EventKind::QuietHours(_) if is_end_read_again() => false,
             // These have fixed times, so they follow a wrong clock.
             EventKind::QuietHours(_) | EventKind::RepeatedMaintenance => {
                 !any(2 * HOUR, &is_wrong_clock)
@@ -64,12 +72,8 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                     && !is_down(Component::Broker, &start)
                     && !stays_unread
             }
-            // An observer with an outdated state reads samples again, and evaluates them by the
-            // later rules.
             EventKind::Pause(_) | EventKind::RaiseThreshold(_) | EventKind::MarkOftenOff(_) => {
-                !others.iter().any(|it| {
-                    it.kind.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
-                })
+                !is_end_read_again()
             }
             kind if kind.booting_host().is_some() => !any(30, &restarts_tracker),
             // The samples that a restarted observer reads again look like a working analyzer.
