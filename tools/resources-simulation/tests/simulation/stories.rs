@@ -713,3 +713,13 @@ fn a_domain_that_becomes_due_while_the_services_are_stopped_is_reported_afterwar
          day 10 03:53:27 for 1292 s: the domain needs renewal",
     );
 }
+
+#[test]
+fn a_long_reboot_moves_the_start_of_a_flapping_problem() {
+    assert_holds(
+        "day 6 04:49:08 for 152 s: the disk of pi is at 92 %
+         day 6 04:52:41 for 152 s: the disk of pi is at 92 %
+         day 6 04:56:21 for 152 s: the disk of pi is at 92 %
+         day 6 04:56:34 for 1523 s: pi reboots",
+    );
+}

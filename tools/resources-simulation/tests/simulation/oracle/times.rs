@@ -79,7 +79,11 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         Edge::End => earlier.filter(|_| time < problem.end),
     };
     let excuse = excuse(oracle, subject, edge, time, &problem)
-        .or_else(|| excuse(oracle, subject, edge, time, other?));
+        .or_else(|| excuse(oracle, subject, edge, time, other?))
+        .or_else(|| {
+            (edge == Edge::Start && is_moved_by_gap(oracle, subject, time))
+                .then_some("a gap moves the start of its flapping")
+        });
     let real = real(&problem);
     let error = time.cast_signed() - real.cast_signed();
     findings.require_unless(
@@ -89,6 +93,19 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         time,
         (subject, edge, error),
     );
+}
+
+/// Whether `time` is the start of a peak, plus the length of a later absence of its host during which
+/// the subject is flapping.
+fn is_moved_by_gap(oracle: &Oracle<'_>, subject: Subject, time: u64) -> bool {
+    let Some(host) = subject.host().filter(|_| !subject.is_outage()) else { return false };
+    let truth = &oracle.truths[&subject];
+    let gaps = oracle.world.spans(|state| !state.host(host).is_online());
+    gaps.iter().filter(|gap| touches(&truth.flapping, gap)).any(|gap| {
+        let mut peaks = truth.present.iter().filter(|peak| peak.start < gap.start);
+        peaks
+            .any(|peak| (peak.start + gap.end - gap.start).abs_diff(time) <= 2 * tolerance(subject))
+    })
 }
 
 const fn tolerance(subject: Subject) -> u64 {
