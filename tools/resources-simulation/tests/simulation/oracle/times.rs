@@ -95,14 +95,15 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     );
 }
 
-/// Whether `time` is the start of a peak, plus the length of a later absence of its host during which
-/// the subject is flapping.
+/// Whether `time` is the start of a peak, plus the length of an absence of its host that begins
+/// within an hour, and during which the subject is flapping.
 fn is_moved_by_gap(oracle: &Oracle<'_>, subject: Subject, time: u64) -> bool {
     let Some(host) = subject.host().filter(|_| !subject.is_outage()) else { return false };
     let truth = &oracle.truths[&subject];
     let gaps = oracle.world.spans(|state| !state.host(host).is_online());
     gaps.iter().filter(|gap| touches(&truth.flapping, gap)).any(|gap| {
-        let mut peaks = truth.present.iter().filter(|peak| peak.start < gap.start);
+        let before = gap.start.saturating_sub(HOUR)..gap.start;
+        let mut peaks = truth.present.iter().filter(|peak| before.contains(&peak.start));
         peaks
             .any(|peak| (peak.start + gap.end - gap.start).abs_diff(time) <= 2 * tolerance(subject))
     })
@@ -198,7 +199,8 @@ fn excuse(
         ),
         (
             subject == Subject::Domain
-                && oracle.is_ever(&noticing, |state| !subject.is_visible(state)),
+                && oracle.is_ever(&noticing, |state| !subject.is_visible(state))
+                && (real..=read_at + tolerance).contains(&time),
             "an expiry is dated when the observer learns of it",
         ),
         (
