@@ -23,9 +23,15 @@ const RECOVERED_AFTER_MS: u64 = 12_000;
 /// After this long without a fault, a busy time must have its alert.
 const BUSY_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + 8_000;
 
-/// The same for an outage. After a downtime, the observer compares the hosts' clocks with its own
-/// for 30 s before it reports any host as offline.
-const OUTAGE_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + 30_000;
+/// After a downtime, the observer compares the hosts' clocks with its own for this long from the end
+/// of its backlog, before it reports any host as offline.
+const COMPARING_MS: u64 = 30_000;
+
+/// After this long without a fault, an outage must have its alert, unless a backlog lasted longer.
+const OUTAGE_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + COMPARING_MS;
+
+/// An alert that comes this much later than its sample can be sent shows a backlog.
+const BEHIND_MS: u64 = 3_000;
 
 /// Engine and notifier may both raise an alert about the pipeline within this time.
 const SAME_TICK_MS: u64 = 1_000;
@@ -68,7 +74,8 @@ pub(crate) fn verify(
         text.lines().map(|line| serde_json::from_str(line).expect("a line of it")).collect()
     });
     let busy = verify_threshold_alerts(alerts, levels, plan.is_some().then_some(&planned), faults);
-    let away = verify_offline_alerts(alerts, &planned, faults, send_every, ended_ms);
+    let backlogs = backlogs(alerts, levels, send_every);
+    let away = verify_offline_alerts(alerts, &planned, faults, &backlogs, send_every, ended_ms);
     let pipeline = verify_pipeline_alerts(alerts, faults, ended_ms);
     for ((host, _, kind), episodes) in &alerts.episodes {
         let is_expected = ["Level", "Silent", "Pipeline"].contains(&kind.as_str());
@@ -132,17 +139,35 @@ fn verify_threshold_alerts(
     format!("{seen} of {} busy times have one alert each, the others arrived too late", busy.len())
 }
 
+/// When the observer was behind: from each sample that raised or cleared a threshold alert late, to
+/// that alert. How long a backlog outlasts its fault depends on the speed of the machine.
+fn backlogs(alerts: &Alerts, levels: &Levels, send_every: Duration) -> Vec<Span> {
+    let mut spans = Vec::new();
+    for host in levels.hosts() {
+        let episodes = alerts.of(host, AlertKind::Level);
+        for (episode, busy) in episodes.iter().zip(levels.busy_times(host)) {
+            spans.push((busy.raised_ms, episode.raised.timestamp_ms));
+            spans.extend(busy.ended_ms.zip(episode.cleared.as_ref().map(|it| it.timestamp_ms)));
+        }
+    }
+    let late_ms = BEHIND_MS + send_every.as_millis() as u64;
+    let late = spans.into_iter().filter(|(from_ms, until_ms)| from_ms + late_ms < *until_ms);
+    late.map(|(from_ms, until_ms)| Span { from_ms, until_ms, starves: false }).collect()
+}
+
 /// Each outage must have one alert, unless faults hid it. No other host may be reported offline.
 fn verify_offline_alerts(
     alerts: &Alerts,
     planned: &[Planned],
     faults: &[Span],
+    backlogs: &[Span],
     send_every: Duration,
     ended_ms: u64,
 ) -> String {
     // The last samples before an outage wait for one send period, and the observer waits for
     // another.
     let noticed_after_ms = OUTAGE_NOTICED_AFTER_MS + 2 * send_every.as_millis() as u64;
+    let disturbed = [faults, backlogs].concat();
     let absences_of = |host: &str| {
         let is = |planned: &&Planned| planned.kind == "away" && planned.host == host;
         planned.iter().filter(is).cloned().collect::<Vec<_>>()
@@ -191,7 +216,8 @@ fn verify_offline_alerts(
         }
         for (absence, alert_count) in absences.iter().zip(alert_counts) {
             assert!(alert_count <= 1, "{absence:?} has {alert_count} alerts");
-            let must_be_seen = longest_time_without_fault(absence, faults) >= noticed_after_ms;
+            let must_be_seen = longest_time_without_fault(absence, faults) >= noticed_after_ms
+                && longest_time_without_fault(absence, &disturbed) >= COMPARING_MS + 2 * BEHIND_MS;
             let is_seen = alert_count == 1;
             assert!(is_seen || !must_be_seen, "{absence:?} has no alert; faults {faults:?}");
             seen += alert_count;
