@@ -19,7 +19,8 @@ pub(crate) const LONG_RUN: Duration = Duration::from_secs(5 * 60);
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Calms {
     pub(crate) count: u32,
-    /// A calm period is long enough that each outage in it must have its alert.
+    /// A calm period is long enough that each outage in it must have its alert, unless a backlog
+    /// lasts into it.
     pub(crate) time: Duration,
 }
 

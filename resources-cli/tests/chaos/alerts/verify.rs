@@ -33,6 +33,9 @@ const OUTAGE_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + COMPARING_MS;
 /// An alert that comes this much later than its sample can be sent shows a backlog.
 const BEHIND_MS: u64 = 3_000;
 
+/// A backlog that ends later than this after a fault excuses nothing.
+const LONGEST_BACKLOG_MS: u64 = 60_000;
+
 /// Engine and notifier may both raise an alert about the pipeline within this time.
 const SAME_TICK_MS: u64 = 1_000;
 
@@ -74,7 +77,7 @@ pub(crate) fn verify(
         text.lines().map(|line| serde_json::from_str(line).expect("a line of it")).collect()
     });
     let busy = verify_threshold_alerts(alerts, levels, plan.is_some().then_some(&planned), faults);
-    let backlogs = backlogs(alerts, levels, send_every);
+    let backlogs = backlogs(alerts, levels, faults, send_every);
     let away = verify_offline_alerts(alerts, &planned, faults, &backlogs, send_every, ended_ms);
     let pipeline = verify_pipeline_alerts(alerts, faults, ended_ms);
     for ((host, _, kind), episodes) in &alerts.episodes {
@@ -139,9 +142,9 @@ fn verify_threshold_alerts(
     format!("{seen} of {} busy times have one alert each, the others arrived too late", busy.len())
 }
 
-/// When the observer was behind: from each sample that raised or cleared a threshold alert late, to
-/// that alert. How long a backlog outlasts its fault depends on the speed of the machine.
-fn backlogs(alerts: &Alerts, levels: &Levels, send_every: Duration) -> Vec<Span> {
+/// When faults left the observer behind: from each sample that raised or cleared a threshold alert
+/// late, to that alert. How long a backlog outlasts its fault depends on the speed of the machine.
+fn backlogs(alerts: &Alerts, levels: &Levels, faults: &[Span], send_every: Duration) -> Vec<Span> {
     let mut spans = Vec::new();
     for host in levels.hosts() {
         let episodes = alerts.of(host, AlertKind::Level);
@@ -151,7 +154,10 @@ fn backlogs(alerts: &Alerts, levels: &Levels, send_every: Duration) -> Vec<Span>
         }
     }
     let late_ms = BEHIND_MS + send_every.as_millis() as u64;
-    let late = spans.into_iter().filter(|(from_ms, until_ms)| from_ms + late_ms < *until_ms);
+    let late = spans.into_iter().filter(|&(from_ms, until_ms)| {
+        from_ms + late_ms < until_ms
+            && faults.iter().any(|fault| fault.touches(until_ms - LONGEST_BACKLOG_MS, until_ms))
+    });
     late.map(|(from_ms, until_ms)| Span { from_ms, until_ms, starves: false }).collect()
 }
 
@@ -166,7 +172,9 @@ fn verify_offline_alerts(
 ) -> String {
     // The last samples before an outage wait for one send period, and the observer waits for
     // another.
-    let noticed_after_ms = OUTAGE_NOTICED_AFTER_MS + 2 * send_every.as_millis() as u64;
+    let sending_ms = 2 * send_every.as_millis() as u64;
+    let noticed_after_ms = OUTAGE_NOTICED_AFTER_MS + sending_ms;
+    let noticed_after_backlog_ms = COMPARING_MS + 2 * BEHIND_MS + sending_ms;
     let disturbed = [faults, backlogs].concat();
     let absences_of = |host: &str| {
         let is = |planned: &&Planned| planned.kind == "away" && planned.host == host;
@@ -179,6 +187,7 @@ fn verify_offline_alerts(
         .collect();
     let is_after_a_fault = |at_ms: u64| {
         faults.iter().any(|fault| fault.touches(at_ms.saturating_sub(AFTERMATH_MS), at_ms))
+            || backlogs.iter().any(|backlog| backlog.touches(at_ms - BEHIND_MS, at_ms))
     };
     let (mut seen, mut all) = (0, 0);
     for host in hosts {
@@ -217,9 +226,12 @@ fn verify_offline_alerts(
         for (absence, alert_count) in absences.iter().zip(alert_counts) {
             assert!(alert_count <= 1, "{absence:?} has {alert_count} alerts");
             let must_be_seen = longest_time_without_fault(absence, faults) >= noticed_after_ms
-                && longest_time_without_fault(absence, &disturbed) >= COMPARING_MS + 2 * BEHIND_MS;
+                && longest_time_without_fault(absence, &disturbed) >= noticed_after_backlog_ms;
             let is_seen = alert_count == 1;
-            assert!(is_seen || !must_be_seen, "{absence:?} has no alert; faults {faults:?}");
+            assert!(
+                is_seen || !must_be_seen,
+                "{absence:?} has no alert; faults {faults:?}; backlogs {backlogs:?}"
+            );
             seen += alert_count;
             all += 1;
         }
