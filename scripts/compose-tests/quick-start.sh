@@ -17,6 +17,7 @@ check_ping() { answers checks "any(.checks[]; .name == \"router\" and .verdict =
 
 shown_remedy() { get /api/v1/checks | jq -er '[.. | strings | capture("run on the host: (?<it>.*)").it][0]'; }
 
+on_arm || check_qemu
 boot_hub
 boot web-01 192.0.2.2
 start_phone
@@ -107,7 +108,6 @@ wait_for 120 alert_id shop-01 cart
 
 if ! on_arm; then
   step 'an arm64 host'
-  check_qemu
   boot pi 192.0.2.3
   pretend pi aarch64 64
   install_command=$(phone add-host "$url" Linux)
