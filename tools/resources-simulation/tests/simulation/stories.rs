@@ -723,3 +723,22 @@ fn a_long_reboot_moves_the_start_of_a_flapping_problem() {
          day 6 04:56:34 for 1523 s: pi reboots",
     );
 }
+
+#[test]
+fn an_outage_of_the_broker_moves_the_start_of_a_flapping_problem() {
+    assert_holds(
+        "day 6 04:49:08 for 152 s: the disk of pi is at 92 %
+         day 6 04:52:41 for 152 s: the disk of pi is at 92 %
+         day 6 04:56:21 for 152 s: the disk of pi is at 92 %
+         day 6 04:56:34 for 1523 s: the broker is killed",
+    );
+}
+
+#[test]
+fn a_domain_that_becomes_due_between_two_stops_is_reported_after_the_second() {
+    assert_holds(
+        "day 10 03:51:51 for 582 s: the services are stopped
+         day 10 03:53:27 for 3600 s: the domain needs renewal
+         day 10 04:01:35 for 1000 s: the observer is killed",
+    );
+}

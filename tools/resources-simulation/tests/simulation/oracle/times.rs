@@ -95,12 +95,13 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     );
 }
 
-/// Whether `time` is the start of a peak, plus the length of an absence of its host that begins
+/// Whether `time` is the start of a peak, plus the length of a gap in its samples that begins
 /// within an hour, and during which the subject is flapping.
 fn is_moved_by_gap(oracle: &Oracle<'_>, subject: Subject, time: u64) -> bool {
     let Some(host) = subject.host().filter(|_| !subject.is_outage()) else { return false };
     let truth = &oracle.truths[&subject];
-    let gaps = oracle.world.spans(|state| !state.host(host).is_online());
+    let gaps =
+        oracle.world.spans(|state| !state.host(host).is_online() || !state.runs(Component::Broker));
     gaps.iter().filter(|gap| touches(&truth.flapping, gap)).any(|gap| {
         let before = gap.start.saturating_sub(HOUR)..gap.start;
         let mut peaks = truth.present.iter().filter(|peak| before.contains(&peak.start));
@@ -164,9 +165,11 @@ fn excuse(
     };
     let reading = real - MINUTE..time.max(noticing.end);
     // The observer may read the samples of that time only later, and then applies the later rules.
-    let read_at =
-        super::truth::after(&world.spans(|state| subject.is_visible(state)), noticing.end, 0)
-            .unwrap_or(noticing.end);
+    let visible = world.spans(|state| subject.is_visible(state));
+    let visible_for = |length| {
+        super::truth::after(&visible, noticing.end, length).unwrap_or(noticing.end + length)
+    };
+    let read_at = visible_for(0);
     let until_read = noticing.start..read_at.max(real + hold);
     let shifts_time = |event: &crate::story::Event| match event.kind {
         EventKind::ClockIsOff(by) => {
@@ -200,7 +203,7 @@ fn excuse(
         (
             subject == Subject::Domain
                 && oracle.is_ever(&noticing, |state| !subject.is_visible(state))
-                && (real..=read_at + tolerance).contains(&time),
+                && (real..=visible_for(tolerance)).contains(&time),
             "an expiry is dated when the observer learns of it",
         ),
         (
