@@ -16,6 +16,9 @@ use crate::settings::LONG_RUN;
 /// As in [`RULES`](super::RULES).
 const OFFLINE_AFTER_MS: u64 = 8_000;
 
+/// That time counts from a host's last sample, which may be this much older than its outage.
+const LAST_SEEN_BEFORE_MS: u64 = 1_000;
+
 /// Links reconnect within 5 s of a fault, older samples may arrive after that, and the observer
 /// checks for offline hosts once a second.
 const RECOVERED_AFTER_MS: u64 = 12_000;
@@ -203,7 +206,9 @@ fn verify_offline_alerts(
             let soonest_ms = if is_after_a_fault(at_ms) { 0 } else { OFFLINE_AFTER_MS };
             // An observer that is behind raises the alert after the outage has ended.
             let index = absences.iter().rposition(|absence| {
-                absence.from_ms + soonest_ms <= at_ms
+                let earliest_ms = absence.from_ms - LAST_SEEN_BEFORE_MS;
+                let last_seen_ms = episode.raised.since_ms.clamp(earliest_ms, absence.from_ms);
+                absence.from_ms.max(last_seen_ms + soonest_ms) <= at_ms
                     && episode.raised.since_ms < absence.until_ms
                     && (at_ms <= absence.until_ms + 2_000 || is_after_a_fault(at_ms))
             });
