@@ -7,7 +7,8 @@
 //! late, so a healthy tracker writes nothing.
 //!
 //! After an outage, new ("live") samples go first, and the backlog follows at a limited rate. If a
-//! thousand trackers sent their backlog at once, every live sample would be delayed by minutes.
+//! thousand trackers sent their backlog at once, every live sample would be delayed by minutes. After
+//! a broken link, the backlog also has the `recent` samples, which the hub may have lost.
 //!
 //! With `--send-every`, an uneventful sample is deferred until a later sample of the same host must
 //! be sent. Memory and disk always hold single samples, which are joined into one message each time
@@ -19,6 +20,7 @@ mod hosts;
 mod metrics;
 mod pace;
 mod queue;
+mod recent;
 
 use std::num::NonZeroU32;
 use std::time::Duration;
@@ -26,7 +28,7 @@ use std::time::Duration;
 use futures_util::StreamExt as _;
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
-use resources_core::bus::{Backoff, Bus, Link, LinkState, PublishError, Publisher};
+use resources_core::bus::{Backoff, Bus, Link, LinkState, Message, PublishError, Publisher};
 use resources_core::service::{PartHealth, now_ms};
 use resources_model::contract::{HostName, RoutingKey};
 use tokio::sync::watch;
@@ -36,7 +38,8 @@ use self::buffer::Buffer;
 use self::metrics::OutboxMetrics;
 use self::pace::Pace;
 use self::queue::Priority;
-use crate::sample::Sample;
+use self::recent::Recent;
+use crate::sample::{Sample, joined};
 use crate::spool::{Spool, SpoolError, SpoolSettings};
 
 /// The approximate memory that a buffered sample takes in addition to its body.
@@ -69,6 +72,8 @@ pub struct OutboxSettings {
     /// many samples in flight. Keep it well below `capacity`, or a full outbox drops samples in
     /// flight.
     pub window: usize,
+    /// The memory for confirmed samples, which are sent again after a broken link.
+    pub recent_bytes: usize,
     /// Where samples are stored on disk; `None` keeps them in memory only.
     pub spool: Option<SpoolSettings>,
 }
@@ -80,17 +85,21 @@ impl OutboxSettings {
     /// The default of [`window`](Self::window), which is plenty for one host.
     pub const WINDOW: usize = 64;
 
+    /// The default of [`recent_bytes`](Self::recent_bytes), for one host.
+    pub const RECENT_BYTES: usize = 320 * 1024;
+
     /// Settings for `capacity` samples in memory, with defaults for the rest.
     pub const fn new(capacity: usize) -> Self {
         let (replay_rate, window) = (Self::REPLAY_RATE, Self::WINDOW);
         let (replay_together, max_wait) = (1, Duration::ZERO);
-        Self { capacity, replay_rate, replay_together, max_wait, window, spool: None }
+        let recent_bytes = Self::RECENT_BYTES;
+        Self { capacity, replay_rate, replay_together, max_wait, window, recent_bytes, spool: None }
     }
 
     /// Adapts the settings to `--send-every`. The backlog samples that are replayed within one
     /// second then share a message. With a `period` of zero, each message has one sample, because a
     /// service that reads the messages may not know the field `earlier`, which carries the
-    /// additional samples.
+    /// additional samples. Only resent samples always share messages.
     pub fn sending_every(self, period: Duration) -> Self {
         let replay_together = if period.is_zero() { 1 } else { self.replay_rate.get() as usize };
         Self { replay_together, max_wait: period, ..self }
@@ -112,7 +121,9 @@ pub struct OutboxCounts {
 /// How one attempt to publish ended.
 #[derive(Debug)]
 struct Outcome {
+    /// The ids of `samples`; empty if they are resent, as the queue no longer has them.
     ids: Vec<u64>,
+    samples: Vec<Message>,
     priority: Priority,
     /// When the message's newest sample was taken.
     sampled_ms: u64,
@@ -167,6 +178,8 @@ pub struct Outbox {
     link: watch::Receiver<Link>,
     /// When the current connection to the broker came up; `None` while the link is down.
     up_since_ms: Option<u64>,
+    /// Whether the link is only blocked, and has not broken since it was last up.
+    is_blocked: bool,
     in_flight: FuturesUnordered<BoxFuture<'static, Outcome>>,
     window: usize,
     replay_together: usize,
@@ -198,10 +211,11 @@ impl Outbox {
         let publisher = bus.publisher();
         let link = publisher.link();
         Ok(Self {
-            buffer: Buffer::new(settings.capacity, spool),
+            buffer: Buffer::new(settings.capacity, Recent::new(settings.recent_bytes), spool),
             publisher,
             link,
             up_since_ms: None,
+            is_blocked: false,
             in_flight: FuturesUnordered::new(),
             window: settings.window.max(2),
             replay_together: settings.replay_together,
@@ -275,6 +289,12 @@ impl Outbox {
         while self.buffer.queue.len() > 0 {
             self.step().await?;
         }
+        self.buffer.recent.skip_delay(Instant::now());
+        while self.up_since_ms.is_some()
+            && (self.buffer.recent.resend_at().is_some() || self.backlog_in_flight > 0)
+        {
+            self.step().await?;
+        }
         Ok(())
     }
 
@@ -330,8 +350,9 @@ impl Outbox {
         let has_backlog = || self.buffer.next(Priority::Backlog, now).is_some();
         let publish_at = match (self.pause, &self.pace) {
             (Some(until), _) => Some(until),
-            (None, Some(pace)) if self.has_capacity_for_backlog() && has_backlog() => {
-                pace.next_at()
+            (None, Some(pace)) if self.has_capacity_for_backlog() => {
+                let due_at = has_backlog().then_some(now).or(self.buffer.recent.resend_at());
+                due_at.and_then(|due_at| pace.next_at().max(Some(due_at)))
             }
             _ => None,
         };
@@ -346,6 +367,9 @@ impl Outbox {
         }
         let up_since_ms = link.up_since_ms();
         let refused = link.state.refused_key().map(|(key, user)| (key.to_owned(), user.to_owned()));
+        let was_blocked = self.is_blocked;
+        self.is_blocked = matches!(link.state, LinkState::Blocked { .. })
+            && (was_blocked || self.up_since_ms.is_some());
         drop(link);
         if let Some((key, user)) = refused {
             self.report_refused_key(&key, &user);
@@ -353,6 +377,10 @@ impl Outbox {
         if up_since_ms != self.up_since_ms {
             (self.up_since_ms, self.confirm_delay) = (up_since_ms, None);
             if up_since_ms.is_some() {
+                self.buffer.recent.skip_until(Instant::now());
+                if !was_blocked {
+                    self.buffer.recent.make_due();
+                }
                 self.buffer.newest_is_live();
                 self.backoff.reset();
                 self.pause = None;
@@ -384,30 +412,42 @@ impl Outbox {
 
     /// Publishes the next message of this priority; `false` when there is none.
     fn publish_next(&mut self, priority: Priority, now: Instant) -> bool {
-        let next = self.buffer.start_next(priority, self.replay_together, now);
-        let Some((ids, message)) = next else { return false };
+        // Recent samples go first, as a long backlog would displace them. But a stopping tracker
+        // has little time, which belongs to the samples that were never confirmed.
+        let may_resend =
+            priority == Priority::Backlog && (self.pace.is_some() || self.buffer.queue.len() == 0);
+        let resent = may_resend.then(|| self.buffer.recent.take(now)).flatten();
+        let (ids, samples) = match resent {
+            Some(samples) => (Vec::new(), samples),
+            None => self.buffer.start_next(priority, self.replay_together, now).unwrap_or_default(),
+        };
+        let Some(message) = joined(&samples) else { return false };
         let publisher = self.publisher.clone();
         if priority == Priority::Backlog {
-            self.backlog_in_flight += ids.len();
+            self.backlog_in_flight += samples.len();
             if let Some(pace) = &mut self.pace {
-                ids.iter().for_each(|_| pace.pass(now));
+                samples.iter().for_each(|_| pace.pass(now));
             }
         }
         self.in_flight.push(Box::pin(async move {
             let result = publisher.publish(&message).await;
-            Outcome { ids, priority, sampled_ms: message.timestamp_ms, result }
+            Outcome { ids, samples, priority, sampled_ms: message.timestamp_ms, result }
         }));
         true
     }
 
     fn settle(&mut self, outcome: Outcome) -> Result<(), BusClosed> {
-        let Outcome { ids, priority, sampled_ms, result } = outcome;
+        let Outcome { ids, samples, priority, sampled_ms, result } = outcome;
+        let now = Instant::now();
         if priority == Priority::Backlog {
-            self.backlog_in_flight -= ids.len();
+            self.backlog_in_flight -= samples.len();
         }
         let Err(error) = result else {
-            ids.into_iter().for_each(|id| self.buffer.confirm(id));
+            for (id, sample) in ids.into_iter().zip(samples) {
+                self.buffer.confirm(id, sample, now);
+            }
             if priority == Priority::Live {
+                self.buffer.recent.schedule(now);
                 self.confirm_delay = now_ms().checked_sub(sampled_ms).map(Duration::from_millis);
             }
             self.backoff.reset();
@@ -419,6 +459,11 @@ impl Outbox {
             }
             return Ok(());
         };
+        self.buffer.recent.skip_until(now);
+        // A broken link makes them due again anyway, and a refusal must not hold up the backlog.
+        if ids.is_empty() && !matches!(error, PublishError::LinkDown | PublishError::Refused(_)) {
+            self.buffer.recent.requeue(samples);
+        }
         ids.into_iter().for_each(|id| self.buffer.queue.requeue(id));
         match error {
             PublishError::Closed => return Err(BusClosed),

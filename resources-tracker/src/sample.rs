@@ -2,7 +2,7 @@
 
 use resources_core::bus::Message;
 use resources_model::contract::{
-    Coverage, HostName, Kind, List, Measure, MeasureMessage, RoutingKey, Topic,
+    Coverage, Earlier, HostName, Kind, List, Measure, MeasureMessage, RoutingKey, Topic,
 };
 
 /// A message to publish, with the number of dropped samples it reports.
@@ -22,6 +22,31 @@ impl From<Message> for Sample {
     fn from(message: Message) -> Self {
         Self { message, dropped: 0, can_wait: false }
     }
+}
+
+/// Whether both messages are JSON objects from the same host.
+pub(crate) fn can_join(one: &Message, other: &Message) -> bool {
+    one.topic == other.topic && [one, other].iter().all(|message| message.body.ends_with(b"}"))
+}
+
+/// Joins single samples of one host, oldest first, into one message; `None` if there are none.
+pub(crate) fn joined(samples: &[Message]) -> Option<Message> {
+    let mut newest = samples.last()?.clone();
+    if samples.len() > 1 {
+        let bodies: Vec<_> = samples.iter().map(|sample| &sample.body).collect();
+        newest.body = Earlier::join(&bodies).into();
+    }
+    Some(newest)
+}
+
+/// Removes the number of dropped samples from a sample, so that the hub does not add it up twice.
+#[cold]
+pub(crate) fn without_drops(message: Message) -> Message {
+    let Ok(serde_json::Value::Object(mut fields)) = serde_json::from_slice(&message.body) else {
+        return message;
+    };
+    fields.remove("dropped");
+    Message { body: serde_json::Value::Object(fields).to_string().into(), ..message }
 }
 
 #[derive(serde::Deserialize)]

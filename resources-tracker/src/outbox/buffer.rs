@@ -16,7 +16,8 @@ use tokio::time::Instant;
 use super::OutboxCounts;
 use super::hosts::Hosts;
 use super::queue::{Entry, Priority, Queue};
-use crate::sample::{Sample, renamed};
+use super::recent::Recent;
+use crate::sample::{Sample, can_join, renamed, without_drops};
 use crate::spool::{Recovered, Spool};
 
 /// While the broker is connected, a sample is written to disk after waiting this long for its
@@ -35,6 +36,7 @@ const READ_RETRY_PERIOD: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub(super) struct Buffer {
     pub(super) queue: Queue<Sample>,
+    pub(super) recent: Recent,
     hosts: Hosts,
     pub(super) spool: Option<Spool>,
     /// The host name under which samples from disk are published; `None` keeps their stored name.
@@ -57,10 +59,11 @@ pub(super) struct Buffer {
 }
 
 impl Buffer {
-    pub(super) fn new(capacity: usize, spool: Option<(Spool, Recovered)>) -> Self {
+    pub(super) fn new(capacity: usize, recent: Recent, spool: Option<(Spool, Recovered)>) -> Self {
         let (spool, recovered) = spool.unzip();
         let mut buffer = Self {
             queue: Queue::new(capacity),
+            recent,
             hosts: Hosts::default(),
             spool,
             host: None,
@@ -112,6 +115,8 @@ impl Buffer {
         }
         if self.spool.is_some() {
             self.pending_writes.insert(id, now);
+        } else {
+            self.recent.shrink_to(self.queue.capacity().saturating_sub(self.queue.len()));
         }
     }
 
@@ -166,39 +171,35 @@ impl Buffer {
         self.queue.next(priority).filter(|id| disk_is_readable || in_memory(*id))
     }
 
-    /// Builds the next message and marks its samples as in flight. Returns their ids and the
-    /// message. Live samples are joined only if they were deferred, and backlog samples up to
+    /// Marks the samples of the next message as in flight, and returns their ids and the
+    /// samples. Live samples are joined only if they were deferred, and backlog samples up to
     /// `together` at a time.
     pub(super) fn start_next(
         &mut self,
         priority: Priority,
         together: usize,
         now: Instant,
-    ) -> Option<(Vec<u64>, Message)> {
-        let (mut id, mut newest) = loop {
+    ) -> Option<(Vec<u64>, Vec<Message>)> {
+        let (mut id, first) = loop {
             let id = self.next(priority, now)?;
             self.queue.start(id);
             if let Some(message) = self.read(id, now) {
                 break (id, message);
             }
         };
-        let (mut ids, mut bodies, mut bytes) = (vec![id], Vec::new(), newest.body.len());
+        let (mut bytes, mut ids, mut samples) = (first.body.len(), vec![id], vec![first]);
         while (if priority == Priority::Live { self.has_waited(id) } else { ids.len() < together })
             && let Some(next) = self.queue.next_of_host(id, priority)
             && let Some(message) = self.read(next, now)
-            && can_join(&newest, &message)
+            && can_join(&samples[0], &message)
             && Earlier::fits(ids.len() + 1, bytes + message.body.len())
         {
             self.queue.start(next);
             (id, bytes) = (next, bytes + message.body.len());
             ids.push(id);
-            bodies.push(std::mem::replace(&mut newest, message).body);
+            samples.push(message);
         }
-        if !bodies.is_empty() {
-            bodies.push(newest.body);
-            newest.body = Earlier::join(&bodies).into();
-        }
-        Some((ids, newest))
+        Some((ids, samples))
     }
 
     fn has_waited(&self, id: u64) -> bool {
@@ -237,9 +238,11 @@ impl Buffer {
         None
     }
 
-    /// Removes sample `id`, which the broker has confirmed.
-    pub(super) fn confirm(&mut self, id: u64) {
-        if self.remove(id).is_some() {
+    /// Moves the `sample` with this `id`, which the broker has confirmed, to the recent ones.
+    pub(super) fn confirm(&mut self, id: u64, sample: Message, now: Instant) {
+        if let Some(entry) = self.remove(id) {
+            let sample = if entry.reported_drops > 0 { without_drops(sample) } else { sample };
+            self.recent.push(sample, now);
             self.confirmed += 1;
             self.log_dropped();
         }
@@ -272,6 +275,7 @@ impl Buffer {
                 "buffer full; dropping the oldest samples until the broker accepts them"
             );
         }
+        self.recent.shrink_to(0);
         self.dropped += 1;
         self.dropped_lately += 1;
         self.unreported_drops += 1 + reported_drops;
@@ -373,11 +377,6 @@ impl Buffer {
     pub(super) fn pending_writes(&self) -> usize {
         self.pending_writes.len()
     }
-}
-
-/// Whether both messages are JSON objects from the same host.
-fn can_join(one: &Message, other: &Message) -> bool {
-    one.topic == other.topic && [one, other].iter().all(|message| message.body.ends_with(b"}"))
 }
 
 /// Whether `error` means that the data is gone. Other errors may be temporary.

@@ -9,6 +9,7 @@ use tempfile::TempDir;
 
 use super::*;
 
+mod resending;
 mod together;
 
 fn message(number: u64) -> Message {

@@ -184,6 +184,8 @@ pub(crate) async fn run(
 ) -> Result<(), Failure> {
     let settings = OutboxSettings {
         window: WINDOW,
+        // These hosts lose power together with their hub.
+        recent_bytes: 0,
         ..OutboxSettings::new(fleet.len().saturating_mul(BUFFERED_PER_HOST).max(2 * WINDOW))
     };
     let mut outbox = Outbox::open(&bus, settings).map_err(Failure::settings)?;

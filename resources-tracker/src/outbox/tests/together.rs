@@ -8,7 +8,7 @@ use super::*;
 const PERIOD: Duration = Duration::from_secs(10);
 const MOMENT: Duration = Duration::from_millis(1);
 
-fn sample(key: &str, number: u64, can_wait: bool) -> Sample {
+pub(super) fn sample(key: &str, number: u64, can_wait: bool) -> Sample {
     let (topic, body) = (Topic::new(key).unwrap(), json!({ "number": number }));
     let message = Message::json(topic, &body, number, TraceParent::begin()).unwrap();
     Sample { message, dropped: 0, can_wait }
@@ -24,7 +24,7 @@ async fn connected(bus: &Bus, spool: Option<&Path>) -> Outbox {
 }
 
 /// The numbers in each message that has arrived.
-async fn messages(measures: &mut Subscription) -> Vec<Vec<u64>> {
+pub(super) async fn messages(measures: &mut Subscription) -> Vec<Vec<u64>> {
     let mut messages = Vec::new();
     while let Some(delivery) = measures.try_next() {
         let body: Value = serde_json::from_slice(&delivery.body).unwrap();

@@ -1,0 +1,130 @@
+//! Keeps the samples that the broker confirmed last, to send them again after a broken link.
+//!
+//! A confirm does not mean that a sample is on the hub's disk, so a power cut there loses the last
+//! half minute or so. A tracker cannot tell a power cut from any other broken link. It therefore
+//! always resends, and the hub drops the duplicates.
+
+use std::collections::VecDeque;
+use std::ops::Range;
+use std::time::Duration;
+
+use resources_core::bus::Message;
+use resources_model::contract::Earlier;
+use tokio::time::Instant;
+
+use crate::sample::can_join;
+
+/// How long a sample is kept. History commits every 30 s, and Linux writes back within 35 s more.
+const RETENTION: Duration = Duration::from_secs(90);
+
+/// The wait between the first live sample and resending. It is random, so that a whole fleet is
+/// live again before the hub gets this extra load, and does not get it all at once.
+const DELAY_MS: Range<u64> = 2_000..10_000;
+
+/// The size up to which samples share a message. On a slow link, live samples wait behind it.
+const MESSAGE_BYTES: usize = Earlier::MAX_BYTES / 2;
+
+/// The recently confirmed samples.
+#[derive(Debug, Default)]
+pub(super) struct Recent {
+    /// Oldest first, each with the `clock` at its confirm. Beyond `max_bytes` the oldest is dropped.
+    kept: VecDeque<(Duration, Message)>,
+    bytes: usize,
+    max_bytes: usize,
+    /// How long the broker has been confirming samples. It stands still during an outage.
+    clock: Duration,
+    /// From when the next confirm advances `clock`.
+    counted_until: Option<Instant>,
+    /// The samples to resend, ordered by host and time. They also stay in `kept`, as the hub may lose
+    /// power again, and share their bodies with it.
+    due: VecDeque<Message>,
+    /// When resending begins; `None` until it is [scheduled](Self::schedule).
+    resend_at: Option<Instant>,
+}
+
+impl Recent {
+    pub(super) fn new(max_bytes: usize) -> Self {
+        Self { max_bytes, ..Self::default() }
+    }
+
+    /// Adds a sample that was confirmed for the first time.
+    pub(super) fn push(&mut self, sample: Message, now: Instant) {
+        self.clock += now - self.counted_until.replace(now).unwrap_or(now);
+        self.bytes += size_of_sample(&sample);
+        self.kept.push_back((self.clock, sample));
+        while self.bytes > self.max_bytes
+            || self.kept.front().is_some_and(|(at, _)| *at + RETENTION <= self.clock)
+        {
+            self.drop_oldest();
+        }
+    }
+
+    /// Keeps at most `count` samples, to make room for unconfirmed ones.
+    pub(super) fn shrink_to(&mut self, count: usize) {
+        while self.kept.len() > count {
+            self.drop_oldest();
+        }
+        self.due.drain(..self.due.len().saturating_sub(count));
+    }
+
+    fn drop_oldest(&mut self) {
+        self.bytes -= self.kept.pop_front().map_or(0, |(_, sample)| size_of_sample(&sample));
+    }
+
+    /// Keeps the time since the last confirm from ageing the samples, as it was an outage.
+    pub(super) const fn skip_until(&mut self, now: Instant) {
+        self.counted_until = Some(now);
+    }
+
+    /// Makes the kept samples due, in place of those that are left from an earlier break.
+    pub(super) fn make_due(&mut self) {
+        let mut due: Vec<_> = self.kept.iter().map(|(_, sample)| sample.clone()).collect();
+        due.sort_unstable_by(|one, other| order(one).cmp(&order(other)));
+        (self.due, self.resend_at) = (due.into(), None);
+    }
+
+    /// Lets resending begin soon. Call it when a live sample is confirmed: readers ignore older
+    /// samples from then on, so the resent ones reach only history.
+    pub(super) fn schedule(&mut self, now: Instant) {
+        self.resend_at.get_or_insert_with(|| now + Duration::from_millis(fastrand::u64(DELAY_MS)));
+    }
+
+    /// Lets resending begin at `now`, as the tracker stops.
+    pub(super) const fn skip_delay(&mut self, now: Instant) {
+        self.resend_at = Some(now);
+    }
+
+    /// From when samples may be resent; `None` if there are none, or they are not scheduled.
+    pub(super) fn resend_at(&self) -> Option<Instant> {
+        self.resend_at.filter(|_| !self.due.is_empty())
+    }
+
+    /// Takes the samples of the next message, if its time has come.
+    pub(super) fn take(&mut self, now: Instant) -> Option<Vec<Message>> {
+        self.resend_at().filter(|at| *at <= now)?;
+        let mut samples = vec![self.due.pop_front()?];
+        let mut bytes = samples[0].body.len();
+        while let Some(next) = self.due.pop_front_if(|next| {
+            bytes += next.body.len();
+            can_join(&samples[0], next)
+                && bytes <= MESSAGE_BYTES
+                && Earlier::fits(samples.len() + 1, bytes)
+        }) {
+            samples.push(next);
+        }
+        Some(samples)
+    }
+
+    /// Takes back the samples of a message that the broker did not accept.
+    pub(super) fn requeue(&mut self, samples: Vec<Message>) {
+        samples.into_iter().rev().for_each(|sample| self.due.push_front(sample));
+    }
+}
+
+fn order(sample: &Message) -> (&str, u64) {
+    (sample.topic.as_str(), sample.timestamp_ms)
+}
+
+const fn size_of_sample(sample: &Message) -> usize {
+    sample.body.len() + size_of::<(Duration, Message)>()
+}
