@@ -1,6 +1,8 @@
 //! Turns one received measure into its analysis, or into a rejection. The module `pump` does the
 //! I/O around it.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use bytes::Bytes;
 use resources_core::bus::{Delivery, Message};
 use resources_core::service::{RejectionLog, now_ms};
@@ -84,7 +86,7 @@ impl Processor {
         rejections: &mut RejectionLog,
     ) -> Outcome {
         let span = Span::after(delivery.trace);
-        match self.analyse(&delivery, &span) {
+        match reject_on_panic(|| self.analyse(&delivery, &span)) {
             Ok(analysis) => {
                 span.end_process(&delivery, None);
                 analysis
@@ -125,6 +127,14 @@ impl Processor {
     }
 }
 
+/// Turns a panic into a rejection. A classic queue has no delivery limit, so a measure that ended
+/// the analyzer would come first again at each start, and stop the measures of all hosts.
+fn reject_on_panic<T>(analyse: impl FnOnce() -> Result<T, Rejection>) -> Result<T, Rejection> {
+    catch_unwind(AssertUnwindSafe(analyse)).unwrap_or_else(|_| {
+        Err(Rejection::Unhandled("it hit a bug in the analyzer; report it with the log".to_owned()))
+    })
+}
+
 /// The levels of a measure, and the body of its analysis.
 fn analysis(
     received: &ReceivedMeasure<'_>,
@@ -132,4 +142,15 @@ fn analysis(
 ) -> Result<(Levels, Vec<u8>), Rejection> {
     let levels = classify_message(received, thresholds);
     received.analysis(&levels).map(|body| (levels, body))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_panic_becomes_a_rejection() {
+        let outcome = reject_on_panic::<()>(|| panic!("as a bug would"));
+        assert_eq!(outcome.unwrap_err().kind(), "unhandled");
+    }
 }

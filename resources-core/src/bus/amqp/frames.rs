@@ -16,6 +16,10 @@ const HEADER_FRAME: u8 = 2;
 const BODY_FRAME: u8 = 3;
 const HEARTBEAT_FRAME: u8 = 8;
 
+/// The class and the method with which `basic.deliver` and `basic.get-ok` begin.
+const DELIVER: u32 = 60 << 16 | 60;
+const GET_OK: u32 = 60 << 16 | 71;
+
 /// Bytes in a frame before its payload: type, channel and the size of the payload.
 pub(super) const FRAME_HEAD_BYTES: usize = 7;
 const FRAME_END: u8 = 0xce;
@@ -75,7 +79,10 @@ impl FrameFilter {
                         put_frame(output, kind, channel, &payload[..kept]);
                     }
                 }
-                _ => put_frame(output, kind, channel, payload),
+                _ => {
+                    let repaired = with_readable_key(payload);
+                    put_frame(output, kind, channel, repaired.as_deref().unwrap_or(payload));
+                }
             }
         }
         input.len() - rest.len()
@@ -92,6 +99,23 @@ fn put_frame(output: &mut Vec<u8>, kind: u8, channel: u16, payload: &[u8]) {
 fn put_sized(output: &mut Vec<u8>, bytes: &[u8]) {
     output.put_u32(bytes.len().try_into().unwrap_or(u32::MAX));
     output.put_slice(bytes);
+}
+
+/// If `method` delivers a message whose routing key is not UTF-8, returns it with `?` in that key.
+/// lapin would end the connection, and the broker would deliver the same message to the next one.
+fn with_readable_key(method: &[u8]) -> Option<Vec<u8>> {
+    let mut rest = method;
+    let _consumer_tag = match rest.try_get_u32().ok()? {
+        DELIVER => short_string(&mut rest)?,
+        GET_OK => &[],
+        _ => return None,
+    };
+    let _delivery_tag_and_flags = rest.split_off(..9)?;
+    let _exchange = short_string(&mut rest)?;
+    let key = short_string(&mut rest)?;
+    str::from_utf8(key).err()?;
+    let readable: Vec<u8> = key.iter().map(|&it| if it.is_ascii() { it } else { b'?' }).collect();
+    Some([&method[..method.len() - rest.len() - key.len()], &readable, rest].concat())
 }
 
 /// Rewrites the payload of a header frame. Also returns the size of the body after cutting.
@@ -177,10 +201,12 @@ fn put_short_string(output: &mut Vec<u8>, text: &[u8]) {
     output.put_slice(text);
 }
 
-/// Filters `bytes` as frames, and as the payload of a header frame, which must come out small.
+/// Filters `bytes` as frames, as a delivery, and as a header frame, which must come out small.
 #[cfg(any(test, fuzzing))]
 pub(crate) fn filter_any(bytes: &[u8]) {
     assert!(FrameFilter::default().filter(bytes, &mut Vec::new()) <= bytes.len());
+    let method = [&DELIVER.to_be_bytes(), bytes].concat();
+    assert!(with_readable_key(&method).is_none_or(|it| with_readable_key(&it).is_none()));
     let (header, body_bytes) = content_header(bytes);
     assert!(header.len() < 6 * MAX_VALUE_BYTES && body_bytes <= MAX_MESSAGE_BYTES);
     assert_eq!(content_header(&header).0, header);

@@ -106,3 +106,21 @@ proptest! {
         as_lapin_reads(&header);
     }
 }
+
+#[test]
+fn a_routing_key_that_is_not_utf8_is_made_readable() {
+    for (start, end) in [(&b"\0\x3c\0\x3c\x01c"[..], &b""[..]), (b"\0\x3c\0\x47", b"\0\0\0\xff")] {
+        let frame = |key: &[u8]| {
+            let (mut method, mut frame) = ([start, &[0xff; 9], b"\x01e"].concat(), Vec::new());
+            put_short_string(&mut method, key);
+            put_frame(&mut frame, METHOD_FRAME, 1, &[&method, end].concat());
+            frame
+        };
+        for (key, read) in [(&b"b\xfcro.measure"[..], "b?ro.measure"), ("büro".as_bytes(), "büro")]
+        {
+            let mut output = Vec::new();
+            FrameFilter::default().filter(&frame(key), &mut output);
+            assert_eq!(output, frame(read.as_bytes()));
+        }
+    }
+}
