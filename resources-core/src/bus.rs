@@ -32,6 +32,7 @@ mod pattern;
 mod publisher;
 pub(crate) mod relay;
 mod remote;
+mod restart_advice;
 mod session;
 mod settings;
 mod settings_error;
@@ -45,6 +46,8 @@ use std::num::NonZeroU16;
 
 use tokio::sync::watch;
 
+#[doc(hidden)]
+pub use amqp::{MeasuresQueue, QueueType};
 pub use backoff::{Backoff, BackoffError};
 pub use broker_url::{BrokerUrl, BrokerUrlError, Protocol};
 pub use catch_up::CatchUp;

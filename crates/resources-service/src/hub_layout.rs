@@ -12,6 +12,10 @@ pub const ISSUED_CERTIFICATES: &str = "/etc/resources/tls/issued.pem";
 /// than this time, its renewal has failed.
 pub const RENEWAL_OVERDUE: std::time::Duration = std::time::Duration::from_secs(14 * 24 * 3_600);
 
+/// The port of the hub's own NATS server. It is not the usual 4222, because the distribution's
+/// `nats-server.service` occupies that one.
+pub const NATS_PORT: u16 = 4223;
+
 /// A file that only the package installs.
 const PACKAGE_UNIT: &str = "/usr/lib/systemd/system/resources-broker-login.service";
 

@@ -11,6 +11,7 @@ mod declare;
 mod delivery;
 pub(crate) mod frames;
 mod inspect;
+mod measures_queue;
 mod publisher;
 mod socket;
 mod subscription;
@@ -24,6 +25,7 @@ use lapin::Connection;
 
 pub(super) use connect::greet;
 pub(super) use inspect::Inspector;
+pub use measures_queue::{MeasuresQueue, QueueType};
 pub(super) use publisher::Publisher;
 pub(super) use subscription::Subscription;
 

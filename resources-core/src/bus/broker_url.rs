@@ -158,6 +158,13 @@ impl BrokerUrl {
         self.server().is_none_or(|url| url.hosts.iter().all(is_local))
     }
 
+    /// Whether it names several nodes of a cluster.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_several_hosts(&self) -> bool {
+        self.server().is_some_and(|url| url.hosts.len() > 1)
+    }
+
     /// The port of the first host; `None` for an in-process broker.
     #[must_use]
     pub fn port(&self) -> Option<u16> {

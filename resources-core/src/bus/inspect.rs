@@ -118,6 +118,18 @@ impl Inspector {
         }
     }
 
+    /// Whether this NATS account has streams of other programs. AMQP cannot list queues.
+    ///
+    /// # Errors
+    /// When the connection breaks, or the broker is RabbitMQ.
+    #[doc(hidden)]
+    pub async fn has_foreign_streams(&mut self) -> Result<bool, InspectError> {
+        match &self.0 {
+            Client::Amqp(_) => Err(InspectError::Refused("AMQP cannot list queues".to_owned())),
+            Client::Nats(inspector) => inspector.has_foreign_streams().await,
+        }
+    }
+
     /// The state of the queue of the named `listener`.
     ///
     /// # Errors

@@ -38,7 +38,7 @@ impl Names {
         &self.exchange
     }
 
-    /// The quorum queue of measures, shared by the analyzers.
+    /// The queue of measures, shared by the analyzers.
     #[must_use]
     pub fn measures(&self) -> String {
         format!("{}.measures", self.exchange)

@@ -12,6 +12,7 @@ mod large_messages;
 mod link;
 mod logins;
 mod manual;
+mod measures_queue;
 mod nats;
 mod other_brokers;
 mod refusals;

@@ -177,8 +177,7 @@ pub(super) async fn declare_exchange(
 
 /// The queues that every service declares, with their names and arguments.
 pub(super) fn queues(names: &Names) -> [(Queue, String, FieldTable); 4] {
-    let measures =
-        work_queue_arguments(MEASURES_MAX_BYTES, MEASURES_DELIVERY_LIMIT, &names.rejected());
+    let measures = quorum_measures_arguments(names);
     let analyses = stream_arguments(ANALYSES_MAX_AGE, ANALYSES_MAX_BYTES, ANALYSES_SEGMENT_BYTES);
     let alerts = stream_arguments(ALERTS_MAX_AGE, ALERTS_MAX_BYTES, ALERTS_SEGMENT_BYTES);
     let rejected = quorum_arguments(REJECTED_MAX_BYTES, REJECTED_DELIVERY_LIMIT);
@@ -189,6 +188,23 @@ pub(super) fn queues(names: &Names) -> [(Queue, String, FieldTable); 4] {
         (Queue::Analyses, names.analyses(), analyses),
         (Queue::Alerts, names.alerts(), alerts),
     ]
+}
+
+/// The arguments of the queue of measures on a hub's own single node; see `measures_queue`.
+pub(super) fn classic_measures_arguments(names: &Names) -> FieldTable {
+    table([
+        ("x-queue-type", text("classic")),
+        // Before RabbitMQ 4, the default is version 1, which holds a backlog in memory.
+        ("x-queue-version", AMQPValue::LongLongInt(2)),
+        ("x-max-length-bytes", AMQPValue::LongLongInt(MEASURES_MAX_BYTES)),
+        ("x-overflow", text("drop-head")),
+        ("x-dead-letter-exchange", text(&names.rejected())),
+    ])
+}
+
+/// The arguments with which services declare the queue of measures.
+pub(super) fn quorum_measures_arguments(names: &Names) -> FieldTable {
+    work_queue_arguments(MEASURES_MAX_BYTES, MEASURES_DELIVERY_LIMIT, &names.rejected())
 }
 
 /// The arguments of a named listener's queue.

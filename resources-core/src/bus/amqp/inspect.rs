@@ -15,7 +15,9 @@ use resources_model::clock::now_ms;
 use tokio::time::{Instant, timeout, timeout_at};
 
 use super::connect::{connect, protocol_error, reason};
-use super::declare::{declare_exchange, named_arguments, queues, table, text};
+use super::declare::{
+    classic_measures_arguments, declare_exchange, named_arguments, queues, table, text,
+};
 use super::delivery::received;
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::findings::{
@@ -42,12 +44,12 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 /// A connection that is only used for inspection.
 #[derive(Debug)]
 pub(in crate::bus) struct Inspector {
-    connection: Connection,
-    names: Names,
+    pub(super) connection: Connection,
+    pub(super) names: Names,
 }
 
 /// The broker's response to a request that it may refuse.
-enum BrokerResponse<T> {
+pub(super) enum BrokerResponse<T> {
     Done(T),
     /// Refused with this code and message. The channel is then closed.
     Refused(AMQPSoftError, String),
@@ -77,10 +79,19 @@ impl Inspector {
             self.part(Part::Exchange, exchange, None).await?,
             self.part(Part::RejectedExchange, rejected, None).await?,
         ];
+        let classic = classic_measures_arguments(&self.names);
         for (queue, name, arguments) in queues(&self.names) {
-            parts.push(self.part(queue.into(), name, Some(&arguments)).await?);
+            let is_classic = queue == Queue::Measures && self.has_measures(&classic).await?;
+            let arguments = if is_classic { &classic } else { &arguments };
+            parts.push(self.part(queue.into(), name, Some(arguments)).await?);
         }
         Ok(parts)
+    }
+
+    /// Whether the queue of measures exists with these `arguments`.
+    pub(super) async fn has_measures(&self, arguments: &FieldTable) -> Result<bool, InspectError> {
+        let state = self.part(Part::Measures, self.names.measures(), Some(arguments)).await?;
+        Ok(matches!(state.presence, Presence::There { declaration: Declaration::Same, .. }))
     }
 
     pub(in crate::bus) async fn named(
@@ -117,7 +128,7 @@ impl Inspector {
 
     /// Declares a queue with `queue_arguments`, or an exchange if they are `None`. With `passive`,
     /// only checks that it exists. Returns a queue's numbers of messages and consumers.
-    async fn declare(
+    pub(super) async fn declare(
         &self,
         name: &str,
         queue_arguments: Option<&FieldTable>,
@@ -267,12 +278,12 @@ impl Inspector {
     }
 
     /// Opens a new channel. Each request needs its own, because a refusal closes the channel.
-    async fn channel(&self) -> Result<Channel, InspectError> {
+    pub(super) async fn channel(&self) -> Result<Channel, InspectError> {
         self.connection.create_channel().await.map_err(broken)
     }
 }
 
-fn broken(error: lapin::Error) -> InspectError {
+pub(super) fn broken(error: lapin::Error) -> InspectError {
     SessionError::from(error).into()
 }
 

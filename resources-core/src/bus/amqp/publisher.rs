@@ -42,7 +42,7 @@ const MAX_REPLACE_DELAY: Duration = Duration::from_secs(5);
 const EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The AMQP delivery mode that makes the broker write a message to disk.
-const DELIVERY_MODE_PERSISTENT: u8 = 2;
+pub(super) const DELIVERY_MODE_PERSISTENT: u8 = 2;
 
 #[derive(Debug, Clone)]
 pub(in crate::bus) struct Publisher {

@@ -84,6 +84,12 @@ impl Inspector {
         Ok(faults::find(&self.connection).await?)
     }
 
+    pub(in crate::bus) async fn has_foreign_streams(&self) -> Result<bool, InspectError> {
+        let ours = Stream::ALL.map(|stream| stream.name(self.connection.names()));
+        let all = api::streams_taking(&self.connection, ">").await?;
+        Ok(all.iter().any(|name| !ours.contains(name)))
+    }
+
     async fn presence(&self, stream: Stream) -> Result<Presence, ApiError> {
         let names = self.connection.names();
         let Some(found) = api::stream(&self.connection, &stream.name(names)).await? else {
