@@ -89,6 +89,8 @@ pub enum AlertSubject<'a> {
     HubCertificate,
     /// The web server, which passes the pings of jobs on to the observer.
     HubPings,
+    /// The observers, of which only one may run.
+    HubObservers,
 }
 
 impl<'a> AlertSubject<'a> {
@@ -110,6 +112,7 @@ impl<'a> AlertSubject<'a> {
             (_, ("", AlertMessage::HUB_DATABASE)) => Self::HubDatabase,
             (_, ("", AlertMessage::HUB_CERTIFICATE)) => Self::HubCertificate,
             (_, ("", AlertMessage::HUB_PINGS)) => Self::HubPings,
+            (_, ("", AlertMessage::HUB_OBSERVERS)) => Self::HubObservers,
             (_, ("", AlertMessage::SHARED_NAME)) => Self::SharedName,
             (_, ("", AlertMessage::CUT_OFF)) => Self::CutOff,
             (_, (AlertMessage::UNKNOWN_LIST, kind)) => Self::List(kind),
@@ -157,6 +160,7 @@ impl<'a> AlertSubject<'a> {
                 | Self::HubDatabase
                 | Self::HubCertificate
                 | Self::HubPings
+                | Self::HubObservers
         )
     }
 

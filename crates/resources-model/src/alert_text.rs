@@ -247,6 +247,7 @@ impl<'a> Phrases<'a> {
                 Subject::SharedName => "two hosts use this name".to_owned(),
                 Subject::Channel(_) => format!("{name} keep failing"),
                 Subject::HubDisk => format!("{name} is nearly full"),
+                Subject::HubObservers => "more than one observer is running".to_owned(),
                 Subject::HubPings => format!("{name} is down"),
                 Subject::Certificate(_) | Subject::Domain(_) => format!("{name} needs renewal"),
                 Subject::CutOff => "cut off".to_owned(),
@@ -257,8 +258,10 @@ impl<'a> Phrases<'a> {
             AlertKind::Restarted => "restarted".to_owned(),
             AlertKind::Clock => "the clock is wrong".to_owned(),
             // A note names the part of the hub that failed. Samples may then still be reaching the
-            // broker, so don't claim that none arrive.
-            AlertKind::Pipeline if alert.note.is_some() && alert.end_reason().is_none() => {
+            // broker, so don't claim that none arrive. With an item, the note is only advice.
+            AlertKind::Pipeline
+                if alert.note.is_some() && alert.item.is_none() && alert.end_reason().is_none() =>
+            {
                 "monitoring is down".to_owned()
             }
             AlertKind::Pipeline => "no samples are arriving from any host".to_owned(),

@@ -60,7 +60,7 @@ pub use decode::object as parse_object;
 pub use decode::{JsonError, classified_object};
 pub use display_name::{DisplayName, DisplayNameError};
 pub use earlier::{Earlier, Skipped};
-pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat, PendingAlert};
+pub use heartbeat::{ChannelStatus, CheckRule, ConfigError, Heartbeat, Instance, PendingAlert};
 pub use host::{HostName, HostNameError, MAX_HOST_BYTES};
 pub use labels::{LabelError, Labels};
 pub use level::{Level, Thresholds, ThresholdsError};

@@ -184,6 +184,10 @@ impl Engine {
         alerts: &mut Vec<AlertMessage>,
     ) {
         let (earlier, newest_ms) = (message.earlier.len(), message.newest.analysis.timestamp_ms);
+        self.fleet.reread_until_ms.take_if(|until_ms| newest_ms >= now_ms.min(*until_ms));
+        if self.fleet.reread_until_ms.is_some() {
+            return;
+        }
         for (index, mut sample) in message.into_samples().enumerate() {
             let mut sample = ReceivedSample::from_message(&mut sample, index < earlier, newest_ms);
             sample.was_evaluated = self.fleet.was_evaluated(sample.analysis);
@@ -341,7 +345,10 @@ impl Engine {
     }
 
     /// Records that the broker has lost its stream of samples, and so those that were not read yet.
-    pub(super) const fn record_lost_samples(&mut self, now_ms: u64) {
+    /// After a power cut it has lost only the end, and delivers the rest again.
+    pub(super) fn record_lost_samples(&mut self, now_ms: u64) {
+        let newest_ms = self.hosts.values().map(Host::sampled_ms).max().unwrap_or(0);
+        self.fleet.reread_until_ms = Some(newest_ms.min(self.fleet.received_ms).min(now_ms));
         self.fleet.samples_lost_ms = now_ms;
     }
 
@@ -349,6 +356,12 @@ impl Engine {
     /// makes the engine forget hosts as old.
     pub(super) fn record_system_time(&mut self, now_ms: u64) {
         self.fleet.steady.advance(now_ms);
+    }
+
+    /// Records that this new state follows an observer that last ran at `predecessor_ms`. Samples up
+    /// to `adopted_ms` then only show which hosts exist.
+    pub(super) const fn take_over(&mut self, predecessor_ms: u64, adopted_ms: u64) {
+        (self.fleet.predecessor_ms, self.fleet.adopted_ms) = (Some(predecessor_ms), adopted_ms);
     }
 
     /// Takes over `alert` from an earlier engine whose state is lost, to clear it when its problem
@@ -365,7 +378,6 @@ impl Engine {
         if is_about_hub && alert.kind != AlertKind::Pipeline {
             return;
         }
-        self.fleet.adopted_ms = self.fleet.adopted_ms.max(raised.message_ms);
         if is_about_hub {
             self.fleet.pipeline.adopt(raised);
             self.fleet.is_pipeline_published = true;
@@ -423,10 +435,9 @@ impl Engine {
         self.fleet.steady.cap(u64::MAX)
     }
 
-    /// The time of the newest message among the adopted alerts, or 0. Older samples cannot show
-    /// that those alerts are over.
-    pub(super) const fn adopted_ms(&self) -> u64 {
-        self.fleet.adopted_ms
+    /// See [`Fleet::predecessor_ms`].
+    pub(super) const fn predecessor_ms(&self) -> Option<u64> {
+        self.fleet.predecessor_ms
     }
 
     /// How far back the engine knows alerts. It does not know an alert whose last message is older

@@ -109,8 +109,8 @@ impl PastAlerts {
         if !self.lacks(alert.timestamp_ms) {
             return;
         }
-        if self.lacking.is_some() && Alert::is_id_of_observer(&alert.id) {
-            self.later.ids.insert(alert.id.clone());
+        if Alert::is_id_of_observer(&alert.id) {
+            self.later.ids.extend(self.lacking.is_some().then(|| alert.id.clone()));
             self.later.last_alert_ms = self.later.last_alert_ms.max(alert.timestamp_ms);
         }
         if alert.state == AlertState::Cleared {

@@ -28,9 +28,9 @@ use crate::notifications::Channels;
 /// which trackers send once a minute.
 const FIRST_LOOK_BACK: Duration = Duration::from_secs(60);
 
-/// When the broker is asked for the messages from some time on, it may deliver messages that are up
-/// to this much older. It counts in whole seconds, and in whole segments of its stream.
-const LOOK_BACK_ERROR: Duration = Duration::from_secs(2);
+/// A first start also reads this far back from the last heartbeat of a predecessor, to find the hosts
+/// that had died, but were not yet reported as offline.
+const PREDECESSOR_LOOK_BACK: Duration = Duration::from_mins(5);
 
 /// The engine with its database. Alerts are stored here before they are published.
 #[derive(Debug)]
@@ -142,23 +142,25 @@ impl PersistentEngine {
         let (raised, mut alerts) = (past.active(), Vec::new());
         past.later.apply_to(&mut self.engine, &raised, now_ms, &mut alerts);
         self.add(alerts, None);
+        let last_ms = past.later.last_ms.max(past.later.last_alert_ms).min(now_ms);
+        if self.checkpoint.is_new && last_ms > 0 {
+            let recent_ms = now_ms.saturating_sub(FIRST_LOOK_BACK.as_secs() * 1_000);
+            self.engine.take_over(last_ms, past.later.last_alert_ms.clamp(recent_ms, now_ms));
+        }
         if !raised.is_empty() {
             let count = raised.len();
             tracing::info!(count, "adopted {count} alerts that an earlier observer raised");
         }
     }
 
-    /// Where to start reading the stream of analyses. Without a stored position, reading never
-    /// starts before the last message of an adopted alert, as older samples cannot show whether
-    /// that alert is over.
+    /// Where to start reading the stream of analyses.
     pub(super) fn start(&self, now_ms: u64) -> Start {
-        if let Some(position) = self.checkpoint.position {
-            return Start::After(position);
-        }
-        let adopted_ago = Duration::from_millis(now_ms.saturating_sub(self.engine.adopted_ms()));
-        match adopted_ago.saturating_sub(LOOK_BACK_ERROR).min(FIRST_LOOK_BACK) {
-            short if short < Duration::from_secs(1) => Start::Next,
-            look_back => Start::Ago(look_back),
+        let since_predecessor =
+            |last_ms: u64| Duration::from_millis(now_ms.saturating_sub(last_ms));
+        match (self.checkpoint.position, self.engine.predecessor_ms()) {
+            (Some(position), _) => Start::After(position),
+            (None, Some(last_ms)) => Start::Ago(since_predecessor(last_ms) + PREDECESSOR_LOOK_BACK),
+            (None, None) => Start::Ago(FIRST_LOOK_BACK),
         }
     }
 

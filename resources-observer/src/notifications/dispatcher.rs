@@ -113,6 +113,11 @@ impl<T: Transport> Dispatcher<T> {
         })
     }
 
+    /// Sets how notifications say that the broker is restarted.
+    pub(super) fn set_restart_advice(&mut self, advice: Option<String>) {
+        self.notifier.set_restart_advice(advice);
+    }
+
     /// From where to read the stream of alerts.
     pub(super) fn start(&self) -> Start {
         self.notifier.start()

@@ -19,6 +19,7 @@
 
 mod catch_up;
 mod hub_alerts;
+mod other_observers;
 mod publish_queue;
 mod receiver;
 mod receivers;
@@ -44,6 +45,7 @@ use resources_store::{
 };
 
 use self::catch_up::CatchUp;
+use self::other_observers::OtherObservers;
 use self::receivers::Receivers;
 use self::routing::Router;
 pub(crate) use self::store::REPAIR;
@@ -71,6 +73,7 @@ pub(super) struct Notifier {
     receivers: Receivers,
     hub: HubState,
     catch_up: CatchUp,
+    other_observers: OtherObservers,
     store: Store,
     started_ms: u64,
     /// The position of the last message that was received from the stream of alerts.
@@ -91,7 +94,8 @@ pub(super) struct Notifier {
 /// The stages of the pipeline.
 impl Notifier {
     /// Takes an alert through stages 1 to 4.
-    fn process_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
+    fn process_alert(&mut self, mut alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
+        self.hub.alerts.add_restart_advice(&mut alert);
         let notified = self.triage.receive_alert(alert, trace, now_ms);
         self.route_and_group(notified, now_ms);
     }
@@ -254,6 +258,7 @@ impl Notifier {
     fn advance_position(&mut self, delivery: &Delivery) {
         if is_new_stream(self.position, delivery.offset) {
             self.hub.publish_queue.republish(&self.triage.episodes);
+            self.other_observers.reset();
         }
         self.position = delivery.position().or(self.position);
         let is_report = &*delivery.topic == Report::KEY;
@@ -263,13 +268,14 @@ impl Notifier {
 
     fn receive_published(
         &mut self,
-        alert: AlertMessage,
+        mut alert: AlertMessage,
         trace: TraceParent,
         now_ms: u64,
     ) -> Vec<NotifiedAlert> {
         self.alert_lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
         self.hub.alerts.adopt(&alert, &self.triage, self.started_ms);
         self.hub.publish_queue.observe(&alert, &self.triage.episodes);
+        self.hub.alerts.add_restart_advice(&mut alert);
         self.triage.receive_alert(alert, Some(trace), now_ms)
     }
 
@@ -287,6 +293,7 @@ impl Notifier {
             }
             ReportContent::Heartbeat(heartbeat) => {
                 self.adopt_heartbeat(&heartbeat);
+                self.evaluate_observers(&heartbeat, now_ms);
                 self.triage.receive_report(&report, now_ms)
             }
             _ => self.triage.receive_report(&report, now_ms),
@@ -365,6 +372,17 @@ impl Notifier {
         self.announce(alert, now_ms);
     }
 
+    pub(super) fn set_restart_advice(&mut self, advice: Option<String>) {
+        self.hub.alerts.restart_advice = advice;
+    }
+
+    fn evaluate_observers(&mut self, heartbeat: &Heartbeat, now_ms: u64) {
+        if let Some(count) = self.other_observers.receive(heartbeat.instance.as_deref(), now_ms) {
+            let alerts = self.hub.alerts.evaluate_observers(&count, &self.triage.episodes, now_ms);
+            self.announce(alerts, now_ms);
+        }
+    }
+
     pub(super) fn clear_orphans(&mut self, now_ms: u64) {
         let ends = self.hub.alerts.clear_orphans(&self.triage, now_ms);
         self.announce(ends, now_ms);
@@ -425,6 +443,7 @@ impl Notifier {
         triage.episodes.shift_waits(0, now_ms);
         let mut notifier = Self {
             catch_up: CatchUp::new(receivers.last_attempt_ms().max(triage.since_ms)),
+            other_observers: OtherObservers::new(now_ms),
             config,
             triage,
             receivers,
@@ -492,6 +511,7 @@ impl Notifier {
     pub(super) fn take_heartbeat(&mut self) -> Heartbeat {
         let mut heartbeat = self.receivers.take_heartbeat();
         heartbeat.uptime_requests = self.hub.summaries.uptime_requests();
+        heartbeat.instance = Some(self.other_observers.own.clone().into());
         heartbeat
     }
 

@@ -8,7 +8,7 @@ use resources_core::service::Failure;
 use resources_core::telemetry::begin_trace;
 use resources_model::contract::{AlertMessage, Heartbeat, Kind, RoutingKey};
 use resources_rules::Rules;
-use resources_service::hub_layout::ISSUED_CERTIFICATES;
+use resources_service::hub_layout::{HubLayout, ISSUED_CERTIFICATES};
 use resources_store::{Chunk, Disk, Location, Stopped, StreamReader};
 use tokio::sync::{mpsc, watch};
 use tokio::time::sleep_until;
@@ -91,9 +91,11 @@ pub(crate) async fn run_with(
     let (failures, mut failed) = mpsc::channel(1);
     let pool = DeliveryPool::new(Network, mode, bus.clone(), to_notifier, failures, stop.clone());
     let location = state_location(state);
-    let dispatcher =
+    let mut dispatcher =
         Dispatcher::open((rules, Arc::clone(&config)), &location, pool, has_engine, Now::read())
             .map_err(|error| error.failure(&error))?;
+    let advice = bus.inspectable().and_then(|bus| bus.url.restart_advice(HubLayout::detect()));
+    dispatcher.set_restart_advice(advice);
     let start = dispatcher.start();
     log_start(&config, &location);
 

@@ -172,6 +172,10 @@ impl Triage {
     fn update(&mut self, alert: &AlertMessage, step: &mut Step) {
         self.revise(alert, step.now_ms);
         let Some(episode) = self.episodes.active.get_mut(&alert.id) else { return };
+        if episode.is_inherited(alert, self.since_ms) {
+            episode.announced.retain(|_| !alert.progress().is_dormant());
+            return;
+        }
         if self.silences.cover(&episode.raised, step.now_ms) {
             return;
         }
@@ -206,8 +210,12 @@ impl Triage {
     }
 
     /// Handles `end`, the message that clears an alert. Its `episode` is no longer active.
-    fn end(&mut self, episode: Option<Episode>, end: AlertMessage, step: &mut Step) {
+    fn end(&mut self, mut episode: Option<Episode>, end: AlertMessage, step: &mut Step) {
         let (id, trace) = (end.id.clone(), step.trace);
+        // A predecessor has notified of an end from before the first start.
+        if let Some(episode) = episode.as_mut().filter(|it| it.is_inherited(&end, self.since_ms)) {
+            *episode = Episode::new(episode.current().clone(), trace, Notified::Never, step.now_ms);
+        }
         self.episodes.newly_cleared.push(id.clone());
         // Count the problem for the summaries, with two exceptions. A dormant alert was already
         // counted when its last outage ended. And the name of a removed host must not reappear in a

@@ -48,6 +48,7 @@ fn a_summary_names_the_subject_without_its_host() {
         ("db", "failed", "host-name", "Two hosts use this name"),
         ("db", "failed", "cut-off", "Cut off"),
         (Alert::CHECKS, "failed", "check:my-check", "Check is down"),
+        (Alert::PIPELINE, "failed", "hub-observers", "More than one observer is running"),
         (Alert::PIPELINE, "failed", "hub-pings", "The hub's web server is down"),
         (Alert::PIPELINE, "failed", "notification:a", "Notifications to a keep failing"),
         (Alert::PIPELINE, "failed", "hub-disk", "The hub's disk is nearly full"),

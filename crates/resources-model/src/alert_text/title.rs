@@ -141,6 +141,7 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (_, Subject::Channel(_)) => format!("{subject} are being delivered again"),
         (_, Subject::HubDisk) => format!("{subject} has enough free space again"),
         (_, Subject::HubDatabase) => "the hub's databases are working again".to_owned(),
+        (_, Subject::HubObservers) => "only one observer is running again".to_owned(),
         (_, Subject::HubPings) => format!("{subject} is running again"),
         _ => format!("{subject} is back to normal"),
     }

@@ -129,6 +129,10 @@ impl AlertMessage {
     /// The `resource` of the hub's alert while jobs exist but no web server receives their pings.
     pub const HUB_PINGS: &str = "hub-pings";
 
+    /// The `resource` of the hub's alert while several observers use one exchange. The note says
+    /// where two of them run.
+    pub const HUB_OBSERVERS: &str = "hub-observers";
+
     /// The `resource` prefix of the `failed` alert of [`Alert::CHECKS`] about a check that is down.
     /// The check's name follows.
     pub const CHECK: &str = "check:";

@@ -65,6 +65,7 @@ impl AlertResource {
             Self::new(AlertMessage::HUB_DATABASE, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_CERTIFICATE, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_PINGS, "", &[Failed], Pipeline),
+            Self::new(AlertMessage::HUB_OBSERVERS, "", &[Failed], Pipeline),
         ]
     };
 

@@ -34,6 +34,21 @@ pub struct Heartbeat {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uptime_requests: Vec<[u64; 2]>,
+    /// The process that sent it. Older observers leave this out.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instance: Option<Box<Instance>>,
+}
+
+/// One observer process.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Instance {
+    /// The hostname of its host or container.
+    pub host: Box<str>,
+    /// Its process id.
+    pub pid: u32,
+    /// When it started.
+    pub started_ms: u64,
 }
 
 /// An alert that will be raised if a resource stays beyond its threshold.
@@ -64,6 +79,7 @@ impl Heartbeat {
             deliveries: Vec::new(),
             pending: Vec::new(),
             uptime_requests: Vec::new(),
+            instance: None,
         }
     }
 

@@ -77,6 +77,10 @@ pub(in crate::alerts) struct Fleet {
     pub(super) listening_since_ms: u64,
     /// When the observer last found that the broker has lost its stream of samples, or 0.
     pub(super) samples_lost_ms: u64,
+    /// While a stream is read again from its beginning: samples are skipped until one is this new.
+    /// Those of a tracker's former runs would look like restarts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) reread_until_ms: Option<u64>,
     /// If the observer's clock is wrong according to most hosts: the delay of their samples.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) agreed_delay_ms: Option<i64>,
@@ -99,8 +103,11 @@ pub(in crate::alerts) struct Fleet {
     pub(super) pings: AlertSlot,
     /// Whether the last tick was the first one after a pause of the observer.
     pub(super) is_catching_up: bool,
-    /// The time of the newest message among the *adopted* alerts, which were taken over from an
-    /// earlier process.
+    /// If this state began empty after another observer: when that one sent its last message.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) predecessor_ms: Option<u64>,
+    /// Samples up to this time are too old for such a state to raise an alert, or to end one that it
+    /// has *adopted* from its predecessor.
     pub(super) adopted_ms: u64,
     /// How far back the engine knows alerts. An alert whose last message is older than this was
     /// raised by an earlier process whose state is lost, and was not adopted.
@@ -212,6 +219,7 @@ impl Fleet {
             *time_ms = now_ms.min(*time_ms);
         }
         self.samples_lost_ms = self.samples_lost_ms.min(now_ms);
+        self.adopted_ms = self.adopted_ms.min(now_ms);
         self.evaluated.end = self.evaluated.end.min(now_ms);
         self.link_down_ms = self.link_down_ms.map(|since_ms| since_ms.min(now_ms));
         self.events_up_ms = self.events_up_ms.map(|since_ms| since_ms.min(now_ms));
@@ -259,9 +267,16 @@ impl Fleet {
         }
     }
 
-    /// Whether this state was outdated, and the other process has already evaluated this sample.
+    /// Whether this state was outdated or empty, and the other process has already evaluated this sample.
     pub(super) fn was_evaluated(&self, sample: &Analysis) -> bool {
         let offset_ms = self.clock_offsets_ms.get(&sample.host).copied().unwrap_or(0);
         self.evaluated.contains(&sample.timestamp_ms.saturating_add_signed(offset_ms))
+            || self.is_before_takeover(sample.timestamp_ms)
+    }
+
+    /// Whether a sample is from before `adopted_ms`. Once the backlog is read, none is: its host's
+    /// clock is behind.
+    pub(super) fn is_before_takeover(&self, sampled_ms: u64) -> bool {
+        self.predecessor_ms.is_some() && sampled_ms.max(self.known_until_ms) <= self.adopted_ms
     }
 }

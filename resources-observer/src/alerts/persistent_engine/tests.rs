@@ -1,3 +1,5 @@
+mod old_samples;
+
 use std::path::Path;
 
 use resources_core::bus::Message;

@@ -61,7 +61,11 @@ impl CatchUp {
             };
             let is_ambiguous = router.receivers.indexes_of(&delivery.channel).len() > 1
                 && heartbeat.targets.iter().any(is_failing);
-            if !delivery.failed && !is_ambiguous && is_missing(delivery.at_ms) {
+            // A state that began empty lacks all deliveries of its predecessor. Those about open
+            // alerts decide who is sent their ends.
+            let is_inherited = delivery.at_ms <= router.triage.since_ms
+                && router.triage.episodes.current(&delivery.id).is_some();
+            if !delivery.failed && !is_ambiguous && (is_inherited || is_missing(delivery.at_ms)) {
                 adopt_delivery(delivery, router, queue);
                 if !is_known(&delivery.id, &router.triage.episodes)
                     && self.early_deliveries.len() < MAX_EARLY_DELIVERIES
@@ -134,6 +138,7 @@ fn record_as_sent(
         end_channels.insert(config.channel().name.clone(), target.group_ms);
     }
     let (episodes, id) = (&mut router.triage.episodes, &delivery.id);
+    episodes.record_inherited(id);
     episodes.add_end_channels(id, end_channels);
     episodes.record_beginning(id, config.key(), Beginning::InGroup(0));
     episodes.record_announcement(id, config.key());

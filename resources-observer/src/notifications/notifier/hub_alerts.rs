@@ -1,9 +1,9 @@
 //! Raises and clears the alerts about the hub itself, which the engine cannot raise.
 //!
 //! They cover a channel that keeps failing, a full disk, a damaged database, an expiring
-//! certificate and a broker that is down. The engine reports a broker's outage too, but only while
-//! it expects samples from some host. The methods here return the messages. The notifier notifies
-//! of them at once, and publishes them when it can.
+//! certificate, a second observer and a broker that is down. The engine reports a broker's outage
+//! too, but only while it expects samples from some host. The methods here return the messages.
+//! The notifier notifies of them at once, and publishes them when it can.
 
 use resources_model::alert_subject::{AlertSubject, hub_host};
 use resources_model::contract::{
@@ -13,6 +13,7 @@ use resources_model::remedy;
 use resources_store::{Disk, FallbackReason};
 use serde::{Deserialize, Serialize};
 
+use super::other_observers::ObserverCount;
 use super::receivers::Receivers;
 use super::status::as_note;
 use crate::broker::BrokerState;
@@ -30,6 +31,9 @@ pub(super) struct HubAlerts {
     /// Since when the broker has a problem, and its description.
     #[serde(skip)]
     broker_problem: Option<(u64, Box<str>)>,
+    /// How to restart the broker; `None` without one.
+    #[serde(skip)]
+    pub(super) restart_advice: Option<String>,
     #[serde(skip)]
     pub(super) has_changes: bool,
 }
@@ -148,6 +152,45 @@ impl HubAlerts {
             && matches!(alert.kind, AlertKind::Pipeline | AlertKind::Silent)
         {
             alert.note = Some(cause.clone());
+        }
+    }
+
+    /// Adds the advice to restart the broker to the alert that no samples arrive. The observer cannot
+    /// tell whether the broker is the cause, as NATS may stop one stream and serve the others.
+    pub(super) fn add_restart_advice(&self, alert: &mut AlertMessage) {
+        let is_stalled = (alert.kind, alert.state) == (AlertKind::Pipeline, AlertState::Raised);
+        let Some(advice) = self.restart_advice.as_ref().filter(|_| is_stalled) else { return };
+        if let Some(cause) = &alert.note {
+            alert.note = Some(as_note(&remedy::join(&format!("{cause:.300}"), advice)));
+        } else {
+            let note = &remedy::join("check the analyzer and the network", advice);
+            Cause { note, problem: Some("receives no samples") }.describe(alert);
+        }
+    }
+
+    /// Raises or clears the alert about a second observer. Either observer may raise it, and the one
+    /// that stays clears it.
+    pub(super) fn evaluate_observers(
+        &mut self,
+        count: &ObserverCount,
+        episodes: &Episodes,
+        now_ms: u64,
+    ) -> Vec<AlertMessage> {
+        let host = hub_host();
+        let known = episodes.raised_of(&host).chain(&self.raised).map(|it| it.alert.clone());
+        let mut open: Vec<_> =
+            known.filter(|alert| AlertSubject::of(alert) == AlertSubject::HubObservers).collect();
+        open.dedup_by(|one, other| one.id == other.id);
+        match count {
+            ObserverCount::Several(note) if open.iter().all(|it| episodes.is_over(&it.id)) => {
+                self.raised.retain(|alert| AlertSubject::of(alert) != AlertSubject::HubObservers);
+                let cause = Some(Cause::of(note));
+                Vec::from_iter(self.evaluate(AlertMessage::HUB_OBSERVERS, cause, true, now_ms))
+            }
+            ObserverCount::Several(_) => Vec::new(),
+            ObserverCount::One => {
+                open.into_iter().map(|it| self.clear(it, EndReason::Recovered, now_ms)).collect()
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 mod catch_up;
 mod heartbeat;
+mod observers;
 mod related;
 mod resend;
 mod stream;
@@ -362,4 +363,24 @@ async fn alerts_are_published_again_when_the_broker_has_lost_their_stream() {
         notifier.confirm(&again);
     }
     assert_eq!(notifier.unpublished(), None);
+}
+
+#[test]
+fn the_notification_that_no_samples_arrive_says_how_to_restart_the_broker() {
+    for (note, title) in [
+        (None, "No samples are arriving from any host"),
+        (Some("the broker is unreachable"), "Monitoring is down"),
+    ] {
+        let mut notifier = Notifier::open(config(RULES), &Location::Memory, 0).unwrap();
+        notifier.set_restart_advice(Some("restart NATS".to_owned()));
+        let fields = serde_json::json!({
+            "host": Alert::PIPELINE, "kind": "pipeline", "resource": null, "note": note,
+        });
+        let key = format!("{}.alert", Alert::PIPELINE);
+        notifier.receive(&resend::delivery(&key, &resend::alert("a", 1, fields)), 1);
+        notifier.tick(1);
+        let alert = notifier.take_notifications().remove(0).1.notification.alerts.remove(0).alert;
+        assert_eq!(resources_model::alert_text::title(&alert), title);
+        assert!(alert.note.unwrap().ends_with("; restart NATS"));
+    }
 }

@@ -75,6 +75,11 @@ pub(crate) struct Episode {
 }
 
 impl Episode {
+    /// Whether both this alert and its `message` are from before the first start at `since_ms`.
+    pub(super) fn is_inherited(&self, message: &AlertMessage, since_ms: u64) -> bool {
+        self.raised.timestamp_ms.max(message.timestamp_ms) < since_ms
+    }
+
     pub(super) fn new(
         raised: AlertMessage,
         trace: Option<TraceParent>,

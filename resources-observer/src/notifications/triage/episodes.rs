@@ -138,6 +138,14 @@ impl Episodes {
         }
     }
 
+    /// Records that people know of the active alert `id`, even if it is from before the first start.
+    pub(crate) fn record_inherited(&mut self, id: &str) {
+        if let Some(episode) = self.active.get_mut(id).filter(|it| it.notified == Notified::Never) {
+            episode.notified = Notified::Yes;
+            self.changed.insert(id.into());
+        }
+    }
+
     /// Records that an earlier process has escalated the active alert `id` after `waited_ms`.
     pub(crate) fn record_escalation(&mut self, id: &str, waited_ms: u64) {
         if let Some(episode) = self.active.get_mut(id) {

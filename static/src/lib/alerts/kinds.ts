@@ -76,6 +76,9 @@ export const HUB_CERTIFICATE = 'hub-certificate';
 /** The resource of the `failed` alert while no web server runs. */
 export const HUB_PINGS = 'hub-pings';
 
+/** The resource of the `failed` alert while more than one observer runs. */
+export const HUB_OBSERVERS = 'hub-observers';
+
 /** The resource family of the `failed` alert about a notification channel. */
 export const NOTIFICATION = 'notification';
 

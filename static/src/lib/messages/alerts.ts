@@ -9,6 +9,7 @@ import {
   DOMAIN,
   HUB_CERTIFICATE,
   HUB_DISK,
+  HUB_OBSERVERS,
   HUB_PINGS,
   jobOf,
   LIST,
@@ -45,6 +46,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === SHARED_NAME) return 'Duplicate host name';
   if (resource === HUB_DISK) return 'The hub’s disk';
   if (resource === HUB_CERTIFICATE) return 'The hub’s certificate';
+  if (resource === HUB_OBSERVERS) return 'Second observer';
   if (resource === HUB_PINGS) return 'Web server';
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);

@@ -60,6 +60,15 @@ impl Stream {
         }
     }
 
+    /// Drops the samples of the last 30 s, as a power cut does.
+    pub(crate) fn lose_unwritten(&mut self, now_ms: u64) {
+        let written_ms = now_ms - 30_000;
+        let is_lost = |(at_ms, delivery): &mut (u64, Delivery)| {
+            *at_ms > written_ms && delivery.topic.ends_with(".analysis")
+        };
+        while self.messages.pop_back_if(is_lost).is_some() {}
+    }
+
     fn next_offset(&self) -> u64 {
         self.first_offset + self.messages.len() as u64
     }

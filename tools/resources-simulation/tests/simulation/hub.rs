@@ -178,6 +178,10 @@ impl<'a> Hub<'a> {
         let before = std::mem::replace(&mut self.state, &world.states[self.next_state].1);
         (self.next_state, self.changed_at) = (self.next_state + 1, now);
         set_disk_fault(self.state.disk_fault);
+        for host in Host::ALL {
+            self.trackers[host as usize].has_lost_link |=
+                !(self.state.host(host).is_online() && self.state.runs(Component::Broker));
+        }
         self.observer.take_if(|_| !self.state.runs(Component::Observer));
         self.web.take_if(|_| !self.state.runs(Component::Web));
         world.events.iter().filter(|event| event.end() == now).for_each(|event| self.finish(event));
@@ -226,7 +230,11 @@ impl<'a> Hub<'a> {
                 let removal = removal(&self.state.name(host), None, now_ms);
                 self.bus.analyses.publish(&removal, now_ms);
             }
-            EventKind::BrokerLosesData => self.bus.lose_data(),
+            EventKind::BrokerLosesData => {
+                self.bus.lose_data();
+                self.trackers.iter_mut().for_each(|tracker| tracker.has_lost_link = true);
+            }
+            EventKind::PowerCut => self.bus.analyses.lose_unwritten(now_ms),
             EventKind::Restore => {
                 for name in FILES {
                     copy_database(&self.file(name), &backup_of(&self.file(name)))

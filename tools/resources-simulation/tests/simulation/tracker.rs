@@ -14,6 +14,9 @@ use crate::world::{EPOCH_MS, STARTING, State};
 /// observer ignores a backlog of any length.
 const BUFFERED: usize = 6;
 
+/// How many confirmed samples it sends again after a broken link: 90 s at the shortest interval.
+const RECENT: usize = 9;
+
 #[derive(Debug)]
 pub(crate) struct Tracker {
     host: Host,
@@ -22,6 +25,9 @@ pub(crate) struct Tracker {
     /// The last result of each check.
     checks: Vec<CheckResult>,
     unsent: VecDeque<Message>,
+    recent: VecDeque<Message>,
+    /// Whether its link has broken since it last sent.
+    pub(crate) has_lost_link: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -44,12 +50,14 @@ pub(crate) struct Sampling {
 impl Tracker {
     pub(crate) fn new(host: Host, setup: &Setup) -> Self {
         let checks = vec![CheckResult::default(); if host == Host::Hub { setup.checks } else { 0 }];
-        Self { host, run: 0, sequence: 0, checks, unsent: VecDeque::new() }
+        let (unsent, recent) = Default::default();
+        Self { host, run: 0, sequence: 0, checks, unsent, recent, has_lost_link: false }
     }
 
     pub(crate) fn restart(&mut self) {
         (self.run, self.sequence) = (self.run + 1, 0);
         self.unsent.clear();
+        self.recent.clear();
     }
 
     /// Like [`restart`](Self::restart), but the checker starts again too.
@@ -133,8 +141,14 @@ impl Tracker {
     }
 
     /// Takes the unsent samples: the newest first, and then the backlog from its oldest sample on.
-    pub(crate) fn send(&mut self) -> impl Iterator<Item = Message> {
-        self.unsent.pop_front().into_iter().chain(self.unsent.drain(..).rev())
+    /// After a broken link, the recent samples follow.
+    pub(crate) fn send(&mut self) -> Vec<Message> {
+        let Some(newest) = self.unsent.pop_front() else { return Vec::new() };
+        let sent: Vec<_> = std::iter::once(newest).chain(self.unsent.drain(..).rev()).collect();
+        let resent = std::mem::take(&mut self.has_lost_link).then(|| self.recent.clone());
+        self.recent.extend(sent.iter().cloned());
+        self.recent.drain(..self.recent.len().saturating_sub(RECENT));
+        sent.into_iter().chain(resent.into_iter().flatten()).collect()
     }
 }
 

@@ -78,7 +78,8 @@ impl Host {
     /// on from the previous sample. In a backlog, a host's first sample is dated by the host's
     /// clock, but no earlier than the samples that came before it.
     fn date(&self, sampled_ms: u64, has_restarted: bool, fleet: &Fleet, now_ms: u64) -> u64 {
-        if self.timestamp_ms == 0 && fleet.known_until_ms > 0 && !fleet.has_all_samples(now_ms) {
+        let is_backlog = fleet.known_until_ms > 0 && !fleet.has_all_samples(now_ms);
+        if self.timestamp_ms == 0 && (is_backlog || fleet.is_before_takeover(sampled_ms)) {
             return sampled_ms.max(fleet.known_until_ms);
         }
         let has_new_clock =
@@ -88,6 +89,11 @@ impl Host {
             (None, Some(passed_ms)) if !has_new_clock => self.seen_ms().saturating_add(passed_ms),
             _ => now_ms,
         }
+    }
+
+    /// When the newest sample was taken, by the host's clock.
+    pub(in super::super) const fn sampled_ms(&self) -> u64 {
+        self.timestamp_ms
     }
 
     /// When the newest sample was taken, by the observer's clock.

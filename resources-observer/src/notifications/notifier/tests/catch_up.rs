@@ -209,3 +209,17 @@ fn a_first_start_sends_none_of_the_older_alerts_in_the_stream() {
     replay(&mut stage, "a", cleared());
     assert_eq!(stage.calls(), NONE);
 }
+
+#[test]
+fn a_new_state_sends_the_end_of_an_open_alert_that_its_predecessor_has_delivered() {
+    let rules = hook("one");
+    let mut stage = Stage::new(&rules);
+    stage.now_ms = STARTED_MS;
+    stage.notifier = Notifier::open(config(&rules), &Location::Memory, STARTED_MS).unwrap();
+    ["open", "over", "unsent"].into_iter().for_each(|id| replay(&mut stage, id, json!({})));
+    report(&mut stage, ["open", "over"].map(|id| delivered("one", id, json!({}))));
+    replay(&mut stage, "over", cleared());
+    assert_eq!(stage.calls(), NONE);
+    ["open", "unsent"].into_iter().for_each(|id| stage.receive(id, cleared()));
+    assert_eq!(stage.calls(), ["one open Recovered"]);
+}
