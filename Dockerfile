@@ -210,6 +210,12 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=30s --retries=3 \
 ENTRYPOINT ["resources-web"]
 
 
+# tini reaps orphaned processes. With -s it also does so when it is not PID 1, as with
+# `docker run --init`.
+FROM debian:bookworm-slim AS init
+RUN apt-get update && apt-get install -y --no-install-recommends tini
+
+
 FROM $RABBITMQ_IMAGE AS broker
 LABEL org.opencontainers.image.title="resources-broker" \
     org.opencontainers.image.description="RabbitMQ with TLS, and the command that adds machines"
@@ -222,7 +228,8 @@ RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resou
     && groupadd --gid 10011 resources-page
 ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
-ENTRYPOINT ["resources", "hub", "run", "--", "docker-entrypoint.sh"]
+COPY --from=init /usr/bin/tini /usr/bin/
+ENTRYPOINT ["tini", "-s", "--", "resources", "hub", "run", "--", "docker-entrypoint.sh"]
 CMD ["rabbitmq-server"]
 
 
@@ -262,7 +269,7 @@ LABEL org.opencontainers.image.title="resources-all-in-one" \
     org.opencontainers.image.description="A whole hub in one container, with NATS"
 # Root keeps the key of the certificate authority, and starts each service as its own user.
 USER root
-RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -r /var/lib/apt/lists/*
+COPY --from=init /usr/bin/tini /usr/bin/
 # Users, groups and paths have the same names as in the package, so that a backup can move between
 # the two. The ids are fixed, because volumes store them.
 RUN for group in settings-analyzer:10012 settings-checker:10013 settings-observer:10014 \
@@ -286,8 +293,6 @@ COPY deploy/trackers /usr/lib/resources/trackers
 VOLUME /data
 EXPOSE 8888
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD ["resources", "hub", "health"]
-# tini reaps orphaned processes. With -s it also does so when it is not PID 1, as with
-# `docker run --init`.
 ENTRYPOINT ["tini", "-s", "--", "resources"]
 CMD ["hub", "run"]
 

@@ -150,3 +150,8 @@ lose_broker_data() {
   quiet on "$hub" find "$broker_data" -mindepth 1 -delete
   quiet on "$hub" systemctl start "$broker_unit"
 }
+
+# has_queue TYPE: whether RabbitMQ's queue of measures has that type.
+has_queue() {
+  [ "$BROKER" != rabbitmq ] || on "$hub" rabbitmqctl list_queues --vhost resources name type | grep "measures.$1"
+}

@@ -15,7 +15,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . scripts/machines.sh
 
 if [ $# = 0 ]; then
-  set -- quick-start first-hour from-make-run proxy one-container ${PREVIOUS_COMMIT:+upgrade}
+  set -- quick-start first-hour from-make-run proxy one-container full-disk ${PREVIOUS_COMMIT:+upgrade}
   [ -n "${PREVIOUS_COMMIT-}" ] || step 'skipping the upgrade, as PREVIOUS_COMMIT names no commit'
 fi
 for test; do

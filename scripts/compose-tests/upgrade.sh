@@ -23,6 +23,7 @@ wait_for 60 anna "docker compose exec -T resources-tracker find $spool -type f -
 step upgrading
 check_out HEAD "${PROGRAMS-}"
 quiet anna 'docker compose up --build -d --wait'
+wait_for 120 anna "docker compose exec -T rabbitmq rabbitmqctl list_queues name type | grep 'measures.classic'"
 wait_for_all_samples hub 2
 wait_for_all_samples web-01 1
 fail_unit hub nightly-backup

@@ -36,10 +36,12 @@ quiet on hub curl -fsS --oauth2-bearer "$(on hub resources user token silences -
   --json '{"host": "db", "for_ms": 3600000}' "$page/api/v1/silences"
 
 step 'turning the setting on'
+wait_for 120 has_queue classic
 quiet on hub resources setup --flash-storage </dev/null
 check_hub
 has_streams $memory || fail 'the streams are not in memory'
 ! has_streams "$broker_data" || fail 'the streams are still on disk'
+wait_for 120 has_queue quorum
 
 step 'killing the broker'
 first=$(sequence web-01)
@@ -49,6 +51,7 @@ wait_for_all_samples web-01 1 "$first"
 step 'rebooting'
 reboot hub
 check_hub
+wait_for_all_samples web-01 1 "$first"
 has_streams $memory || fail 'the streams are not in memory after a reboot'
 fail_unit web-01 second
 wait_for 120 alert_id web-01 second
@@ -57,4 +60,5 @@ step 'turning the setting off'
 quiet on hub resources setup --no-flash-storage </dev/null
 check_hub
 has_streams "$broker_data" || fail 'the streams are not on disk'
+wait_for 120 has_queue classic
 ! on hub mountpoint --quiet $memory || fail 'the tmpfs is still mounted'

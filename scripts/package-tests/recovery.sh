@@ -142,14 +142,6 @@ quiet on hub systemctl restart resources-{analyzer,observer,web}
 wait_for 60 signs_in_through_proxies
 wait_for 60 reports 'disk.* full'
 on hub rm /filler /rest
-# RabbitMQ's queues stop for good if they have written to the full disk. The doctor then says so.
-if [ "$BROKER" = rabbitmq ]; then
-  wait_for 180 reports 'restart the broker|new measures are being analysed'
-  if reports 'restart the broker' >/dev/null; then
-    step 'restarting the broker, whose queues have stopped'
-    quiet on hub systemctl restart rabbitmq-server
-  fi
-fi
 wait_for_all_samples web-01 1
 wait_for_all_samples shop-01 1
 wait_for 180 on hub resources doctor

@@ -53,6 +53,7 @@ step 'upgrading the hub'
 install_hub
 [ "$before" = "$(kept)" ] || fail 'settings were changed'
 ! reaches web-01 4369 && ! reaches web-01 25672 || fail "Erlang's ports are open to other machines"
+wait_for 120 has_queue classic
 wait_for_all_samples hub 2
 wait_for_all_samples web-01 1
 wait_for_all_samples shop-01 2

@@ -16,7 +16,7 @@ use crate::hub::layout::LocalHub;
 use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::prepare::rabbitmq::{self, Opening};
 use crate::hub::prepare::{self, container, nats};
-use crate::hub::{all_in_one, closure};
+use crate::hub::{all_in_one, closure, package};
 use crate::output::print;
 
 /// Configure the hub's broker (the package and Compose do this for you).
@@ -43,7 +43,8 @@ enum Action {
     /// Add, rename and remove hosts on behalf of the dashboard, until stopped.
     ///
     /// Handles the requests that the web server writes to --settings-dir, as `resources host`
-    /// would. --via, --checker and --no-inspector apply to every host.
+    /// would. --via, --checker and --no-inspector apply to every host. With the package, it also
+    /// restarts a broker that does not recover from a full disk.
     Serve(Box<ServeArgs>),
 
     /// Let other hosts connect over TLS to a RabbitMQ that is shared with other programs. Restarts
@@ -80,7 +81,7 @@ enum Action {
         arguments: Vec<String>,
     },
 
-    /// The maintenance task that runs next to the broker in its container.
+    /// Maintains the broker in its container, as `run` does, without starting it.
     #[command(hide = true)]
     Maintain,
 
@@ -91,15 +92,24 @@ enum Action {
 
 pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Failure> {
     let config = || broker::config(&args.bus);
-    let (tls_dir, is_package) = (&args.tls_dir, HubLayout::detect() == Some(HubLayout::Package));
+    let tls_dir = &args.tls_dir;
+    let is_package =
+        HubLayout::detect() == Some(HubLayout::Package) && tls_dir == Path::new(TLS_DIR);
     let work = async {
         match &args.action {
-            Action::Prepare if is_package && tls_dir == Path::new(TLS_DIR) => {
+            Action::Prepare if is_package => {
                 LocalHub::find()?;
                 prepare::package().await
             }
             Action::Prepare => prepare::synchronize(tls_dir, &config()?).await,
-            Action::Serve(own) => serve::run(own, &args.bus, tls_dir, stop.clone()).await,
+            Action::Serve(own) => {
+                let serve = async || serve::run(own, &args.bus, tls_dir, stop.clone()).await;
+                if is_package {
+                    package::maintain_during(serve, &stop).await
+                } else {
+                    serve().await
+                }
+            }
             Action::Open => {
                 let _lock = LocalHub::find()?.lock_rabbitmq()?;
                 rabbitmq::open(Opening::Always).await
@@ -117,7 +127,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
             }
             Action::Nats { port, dir, group } => nats::make(dir, *port, group),
             Action::Run { program: Some(program), arguments } => {
-                container::start(program, arguments).await
+                container::start(program, arguments, config, &stop).await
             }
             Action::Run { program: None, .. } => {
                 if LocalHub::find()?.layout != HubLayout::Container {
@@ -135,7 +145,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
         }
     };
     // These actions handle `stop` themselves, because they must shut down in order.
-    if matches!(args.action, Action::Serve(_) | Action::Run { program: None, .. }) {
+    if matches!(args.action, Action::Serve(_) | Action::Run { .. }) {
         return work.await;
     }
     stop.run_until_cancelled(work).await.unwrap_or_else(|| Err(failure!("stopped")))

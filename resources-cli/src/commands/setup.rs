@@ -106,8 +106,8 @@ pub(crate) struct SetupArgs {
 
     /// Reduce wear on an SD card or eMMC by keeping the broker's messages in memory.
     ///
-    /// A power cut then loses about the last minute of samples. Changing this setting restarts the
-    /// broker, and deletes its queued messages.
+    /// A power cut then loses about a minute of the hub's own samples. Changing this setting
+    /// restarts the broker, and deletes its queued messages.
     #[arg(long, overrides_with = "no_flash_storage")]
     flash_storage: bool,
 

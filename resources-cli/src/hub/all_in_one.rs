@@ -3,10 +3,9 @@
 //!
 //! The image has the same programs, paths and groups as the Debian package, so a backup of either
 //! can be restored in the other. `volume` prepares the files, `parts` describes the processes (each
-//! is called a *part*), and `supervisor` replaces systemd.
+//! is called a *part*), and `hub::supervisor` replaces systemd.
 
 mod parts;
-mod supervisor;
 pub(crate) mod volume;
 
 use std::path::Path;
@@ -26,13 +25,15 @@ use tokio_util::sync::CancellationToken;
 
 use self::parts::{NATS, RUNTIME_DIR, WEB, WEB_PORT};
 pub(crate) use self::parts::{PARTS, Part};
-use self::supervisor::{Control, Supervisor};
 use self::volume::{HOST, LOCAL_NAMES};
 use super::certificate_authority::{CertificateAuthority, TLS_DIR};
+use super::paths::{BROKER_URL_FILE, read_bus_config};
 use super::prepare::NATS_PORT;
 use super::record::{Record, RecordEditor};
 use super::renewal::{DASHBOARD_CERTIFICATE, certify_dashboard, keep_renewing};
+use super::supervisor::{Control, Supervisor};
 use super::variables::variable;
+use super::watchdog::{OwnBroker, watch};
 use crate::http::{ApiClient, parse_base};
 use crate::output::say;
 
@@ -47,13 +48,15 @@ pub(crate) async fn run(stop: CancellationToken) -> Result<(), Failure> {
     let url = configured_url()?;
     let _lock = volume::lock()?;
     volume::prepare(url.as_ref().map(Via::host)).await?;
+    let broker = OwnBroker::new(read_bus_config(BROKER_URL_FILE)?);
     let mut supervisor = Supervisor::new(control());
     let running = async {
         let code = start(&mut supervisor).await;
         announce(url, &code).await;
         keep_renewing().await;
     };
-    stop.run_until_cancelled(running).await;
+    let watching = watch(&broker, async || control().restart(NATS.name).await);
+    stop.run_until_cancelled(async { tokio::join!(running, watching) }).await;
     supervisor.stop().await;
     Ok(())
 }

@@ -32,6 +32,12 @@ pub(crate) const HUB_SERVICE: &str = "resources-hub";
 /// The service of the hub's own NATS server.
 pub(crate) const NATS_SERVICE: &str = "resources-nats";
 
+/// The service of the distribution's RabbitMQ.
+pub(crate) const RABBITMQ_UNIT: &str = "rabbitmq-server";
+
+/// RabbitMQ's data directory, which has a subdirectory for each node.
+pub(crate) const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
+
 /// All services except the broker, in the stop order that leaves no message unprocessed.
 pub(crate) const SERVICES: [&str; 6] = [
     HUB_SERVICE,

@@ -4,10 +4,11 @@
 //! The modules `rabbitmq` and `nats` write each broker's configuration, and `flash` makes a broker
 //! keep its messages in memory. In the Debian package, [`package`] runs at boot, and whenever
 //! RabbitMQ starts. With Compose, the module `container` is the entry point of the broker's
-//! container: it prepares the broker, and then executes it.
+//! container: it prepares the broker, and then runs it.
 
 pub(crate) mod container;
 pub(crate) mod flash;
+pub(crate) mod measures_queue;
 pub(crate) mod nats;
 pub(crate) mod rabbitmq;
 
@@ -18,6 +19,7 @@ use std::path::{Path, PathBuf};
 use resources_accounts::Secret;
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
+pub(super) use resources_service::hub_layout::NATS_PORT;
 
 use self::rabbitmq::{Opening, erlang_ports, erlang_threads};
 use super::certificate_authority::TLS_DIR;
@@ -32,10 +34,6 @@ use super::paths::{
 use super::record::Record;
 use super::renewal::{Renew, renew};
 use super::system::has_program;
-
-/// The port of the hub's own NATS server. It is not the usual 4222, because the distribution's
-/// `nats-server.service` occupies that one.
-pub(super) const NATS_PORT: u16 = 4223;
 
 /// The file that is locked while the hub is being prepared. It is on a tmpfs, as the disk may be
 /// full.
@@ -110,16 +108,21 @@ pub(crate) async fn package() -> Result<(), Failure> {
             }
             let contents = RabbitMqInventory::read().await?;
             contents.create_user(&password).await?;
-            // Only warn, as on a full disk. The services do not depend on this limit.
-            if let Err(failure) = rabbitmq::limit_messages(&contents) {
-                tracing::warn!("RabbitMQ's limit on the size of messages is not set: {failure}");
+            // Only warn, as on a full disk. The services do not depend on these limits.
+            if let Err(failure) = rabbitmq::limit_messages(&contents).and(rabbitmq::limit_wal()) {
+                tracing::warn!("RabbitMQ's size limits are not set: {failure}");
             }
             erlang_threads::prepare(contents.is_shared()).await;
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
             prepare_queues(VIRTUAL_HOST, max_bytes).await?;
-            synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
+            let config = read_bus_config(BROKER_URL_FILE)?;
+            synchronize(tls_dir, &config).await?;
             if Record::read(tls_dir)?.relay {
                 rabbitmq::disable_guest(&contents).await?;
+            }
+            // Only warn, as `resources hub serve` keeps trying.
+            if let Err(failure) = measures_queue::prepare(&config, flash::is_on()).await {
+                tracing::warn!("the queue of measures keeps its type for now: {failure}");
             }
         }
         PackageBroker::Nats => {

@@ -24,6 +24,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("resources::commands::host::add::relay", "resources::commands::host::provisioner"),
     ("resources::commands::host::add::upgrade", "resources::commands::host::upgrade"),
     ("resources::commands::host::serve::answers", "resources::commands::host::serve::handler"),
+    ("resources::hub::all_in_one::supervisor", "resources::hub::supervisor"),
     ("resources::hub::backup::placing", "resources::hub::backup::staging"),
     ("resources::hub::logins", "resources::hub::credentials"),
     ("resources::hub::offer", "resources::hub::install_command"),

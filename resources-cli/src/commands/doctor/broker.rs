@@ -5,6 +5,7 @@
 //! A *measure* is a sample as a tracker sends it. An analyzer takes it from the queue of measures,
 //! adds the levels, and publishes it as an *analysis*.
 
+mod cluster;
 mod terms;
 
 use std::path::Path;
@@ -17,6 +18,7 @@ use resources_core::bus::inspect::{
 use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;
 use resources_model::quantity::{counted, size};
+use resources_service::hub_layout::HubLayout;
 
 use self::terms::{BrokerTerms, cause_and_remedy};
 use super::findings::Findings;
@@ -45,6 +47,10 @@ const LOW_MB: u64 = 1_000;
 /// The first RabbitMQ version that checks a publisher's permissions for the headers `CC` and `BCC`.
 /// These headers list further routing keys, under which the broker delivers copies of the message.
 const CHECKS_COPIES: [u32; 3] = [4, 0, 3];
+
+/// The checks that fail when a full disk has stopped the broker's queues. Which of them does depends
+/// on the broker, and on what it was writing.
+const SYMPTOMS: [&str; 5] = ["broker", "topology", "analyzers", "measures", "store"];
 
 /// Runs all checks that use the broker. This takes little longer than `watch`.
 pub(super) async fn check(
@@ -75,7 +81,7 @@ pub(super) async fn check(
                 _ => "rejected the credentials",
             };
             findings.wrong("broker", format!("{url} {verdict}: {cause}"), remedy);
-            return;
+            return advise_restart(url, findings);
         }
     };
     findings.ok("broker", format!("{url} is reachable and accepts the credentials"));
@@ -97,11 +103,18 @@ pub(super) async fn check(
         findings.wrong(
             "broker",
             format!("the connection broke during the checks: {error}"),
-            "run this again; if the problem persists, read the broker's log, and restart the broker, \
-             as its queues may have stopped at a full disk",
+            "run this again; if the problem persists, read the broker's log",
         );
     }
     inspector.close().await;
+    advise_restart(url, findings);
+}
+
+/// Names the broker and the command that restarts it, if it may be stuck.
+fn advise_restart(url: &BrokerUrl, findings: &mut Findings) {
+    if let Some(advice) = url.restart_advice(HubLayout::detect()) {
+        findings.add_advice(&SYMPTOMS, &advice);
+    }
 }
 
 /// Runs the checks that need the open connection of `inspector`.
@@ -115,6 +128,7 @@ async fn inspect(
     let terms = BrokerTerms::of(&config.url);
     let (parts, faults) = (inspector.topology().await?, inspector.faults().await?);
     check_topology(&parts, &faults, terms, findings);
+    cluster::check(config, findings).await;
     let exists =
         |part| parts.iter().any(|seen| seen.part == part && seen.presence != Presence::Missing);
     if exists(Part::Exchange) {

@@ -77,6 +77,15 @@ impl Findings {
         self.list.push(Finding { check, status: Status::Wrong, text: text.into(), advice });
     }
 
+    /// Adds to the advice of the first of these `checks` that has found something wrong.
+    pub(super) fn add_advice(&mut self, checks: &[&str], more: &str) {
+        let mut wrong = self.list.iter_mut().filter(|finding| finding.status == Status::Wrong);
+        let first = wrong.find(|finding| checks.contains(&finding.check));
+        if let Some(advice) = first.and_then(|finding| finding.advice.as_mut()) {
+            advice.extend(["; ", more]);
+        }
+    }
+
     pub(super) fn remove(&mut self, check: &str) {
         self.list.retain(|finding| finding.check != check);
     }

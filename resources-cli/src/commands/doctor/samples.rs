@@ -186,7 +186,7 @@ pub(super) fn check_analysed(
         findings.wrong(
             "measures",
             format!("{} published, but nothing was analysed", were(count, "measure")),
-            "read the log of the analyzers, or restart them",
+            "the broker does not store them, or the analyzers hang: read the logs of both",
         );
     }
 }

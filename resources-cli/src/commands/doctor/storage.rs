@@ -49,9 +49,9 @@ pub(super) async fn check(client: &ApiClient, findings: &mut Findings) {
     }
 }
 
-/// Reports active alerts about the hub's disk and databases. `alerts` are in stream order.
+/// Reports active alerts about the hub's disk, databases and observers. `alerts` are in stream order.
 pub(super) fn check_alerts(alerts: &[AlertMessage], findings: &mut Findings) {
-    for subject in [AlertSubject::HubDisk, AlertSubject::HubDatabase] {
+    for subject in [AlertSubject::HubDisk, AlertSubject::HubDatabase, AlertSubject::HubObservers] {
         let last = alerts.iter().rfind(|alert| AlertSubject::of(alert) == subject);
         if let Some(alert) = last.filter(|alert| alert.state == AlertState::Raised) {
             report_alert(subject, alert.note.as_deref(), findings);
@@ -65,6 +65,11 @@ fn report_alert(subject: AlertSubject<'_>, note: Option<&str>, findings: &mut Fi
             StorageProblemKind::DiskLow
         }
         AlertSubject::HubDatabase => StorageProblemKind::Damaged,
+        AlertSubject::HubObservers if !findings.has(|found| found.check == "observers") => {
+            let (cause, remedy) = remedy::split(note.unwrap_or_default());
+            let text = format!("more than one observer is running: {cause}");
+            return findings.wrong("observers", text, remedy.unwrap_or("stop all but one"));
+        }
         _ => return,
     };
     report(kind, note.unwrap_or_default(), findings);

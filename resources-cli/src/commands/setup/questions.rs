@@ -32,7 +32,7 @@ Certificate";
 
 const FLASH_STORAGE: &str =
     "On an SD card, the broker should keep its messages in memory. A power cut then loses about
-the last minute of samples. A change restarts the broker, and deletes its queued messages.
+a minute of the hub's own samples. A change restarts the broker, and deletes its queued messages.
 Is this hub on an SD card or similar flash storage?";
 
 pub(super) struct Questions<'a> {

@@ -1,6 +1,7 @@
 //! Starts and maintains the broker's container in Docker Compose.
 
 use std::fs::{self, Permissions};
+use std::io;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
@@ -11,8 +12,9 @@ use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
 use tokio::net::TcpStream;
 use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
 
-use super::{flash, nats, rabbitmq, synchronize};
+use super::{flash, measures_queue, nats, rabbitmq, synchronize};
 use crate::hub::address;
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
 use crate::hub::credentials::rabbitmq::services::{GUEST, administrator, prepare_queues};
@@ -22,8 +24,10 @@ use crate::hub::platform::TRACKERS;
 use crate::hub::record::Record;
 use crate::hub::renewal::{certify_dashboard, keep_renewing};
 use crate::hub::stored_credential::StoredCredential;
+use crate::hub::supervisor::{Control, Supervisor};
 use crate::hub::system::{IdTable, run, write_for};
 use crate::hub::variables::variable;
+use crate::hub::watchdog::{OwnBroker, disk_of_broker, watch};
 
 const NATS_PORT: u16 = 4222;
 
@@ -53,6 +57,13 @@ const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
 /// The delay before `resources hub serve` is restarted, as under systemd.
 const RESTART: Duration = Duration::from_secs(5);
 
+/// The name of the broker's process in the log, and the directory of its pid file.
+const BROKER: &str = "broker";
+const RUNTIME_DIR: &str = "/dev/shm";
+
+/// How long the broker may take to stop, as `stop_grace_period` in `docker-compose.yml`.
+const STOP_TIMEOUT: Duration = Duration::from_secs(60);
+
 /// Explains why the RabbitMQ of Compose is closed to other hosts, and what to do.
 pub(in crate::hub) fn why_closed() -> &'static str {
     if !has_default_password() {
@@ -81,9 +92,14 @@ fn check_unopened(record: &Record) -> Result<(), Failure> {
     ))
 }
 
-/// Replaces this process with `program`. If that is a broker, it is first prepared, and a second
-/// process is started to [`maintain`] it.
-pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Failure> {
+/// Replaces this process with `program`, unless that is a broker. A broker is prepared, and then
+/// supervised until `stop`. `config` is called after the preparation, which may write its file.
+pub(crate) async fn start(
+    program: &str,
+    arguments: &[String],
+    config: impl FnOnce() -> Result<BusConfig, Failure>,
+    stop: &CancellationToken,
+) -> Result<(), Failure> {
     let mut command = Command::new(program);
     command.args(arguments);
     // The RabbitMQ image starts the broker through a script, so its name may be the first argument.
@@ -118,12 +134,43 @@ pub(crate) async fn start(program: &str, arguments: &[String]) -> Result<(), Fai
     } else {
         false
     };
-    if is_broker {
-        prepare_services().await;
-        let own = std::env::current_exe().map_err(Failure::failed)?;
-        Command::new(own).args(["hub", "maintain"]).spawn().map_err(Failure::failed)?;
+    if !is_broker {
+        return Err(failure!("cannot start {program}: {}", command.exec()));
     }
-    Err(failure!("cannot start {program}: {}", command.exec()))
+    prepare_services().await;
+    supervise(command, is("nats-server"), config(), stop).await;
+    Ok(())
+}
+
+/// Runs and maintains the broker until `stop`. Its container must outlive it, because Docker gives
+/// up on a container that it cannot restart on a full disk.
+async fn supervise(
+    mut command: Command,
+    is_nats: bool,
+    config: Result<BusConfig, Failure>,
+    stop: &CancellationToken,
+) {
+    command.process_group(0);
+    let mut command = tokio::process::Command::from(command);
+    let control = Control::new(Path::new(RUNTIME_DIR));
+    let mut supervisor = Supervisor::new(control.clone());
+    supervisor.start(BROKER, STOP_TIMEOUT, move || {
+        // A broker that starts on a full disk may damage its data.
+        if disk_of_broker(is_nats, 0).is_some_and(|disk| disk.is_full()) {
+            return Err(io::ErrorKind::StorageFull.into());
+        }
+        command.spawn()
+    });
+    match config {
+        Ok(config) => {
+            let broker = OwnBroker::new(config.clone());
+            let watching = watch(&broker, async || control.restart(BROKER).await);
+            stop.run_until_cancelled(async { tokio::join!(maintain(&config), watching) }).await;
+        }
+        Err(failure) => tracing::error!("the broker is not maintained: {failure}"),
+    }
+    stop.cancelled().await;
+    supervisor.stop().await;
 }
 
 /// Prepares the dashboard's certificate and the tracker's directories, as the other containers
@@ -183,6 +230,7 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
     rabbitmq::configure(rabbitmq::DISK)?;
     rabbitmq::configure(rabbitmq::SIZE)?;
     rabbitmq::configure(rabbitmq::LOG)?;
+    rabbitmq::limit_wal()?;
     if let Err(failure) = rabbitmq::make_certificate() {
         tracing::warn!("the certificate of the broker was not renewed: {failure}");
     }
@@ -210,13 +258,15 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
 /// Waits for RabbitMQ to start, and gives it the hosts' credentials. With either broker, it then
 /// serves the dashboard's requests about hosts, and renews the certificates daily.
 pub(crate) async fn maintain(config: &BusConfig) {
-    if config.url.protocol() == Some(Protocol::Amqp) {
+    let is_rabbitmq = config.url.protocol() == Some(Protocol::Amqp);
+    let is_flash = flash::is_on_in_container().unwrap_or(false);
+    if is_rabbitmq {
         // Wait until RabbitMQ has started. If `rabbitmqctl` ran earlier, it would create an Erlang
         // cookie that only root can read.
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
         }
-        let max_bytes = flash::is_on_in_container().unwrap_or(false).then_some(flash::QUEUE_BYTES);
+        let max_bytes = is_flash.then_some(flash::QUEUE_BYTES);
         while let Err(failure) = prepare_queues("/", max_bytes).await {
             tracing::warn!("the broker's queues are not prepared: {failure}");
             sleep(RESTART).await;
@@ -231,7 +281,12 @@ pub(crate) async fn maintain(config: &BusConfig) {
             sleep(RETRY_AFTER_FAILURE).await;
         }
     }
-    tokio::join!(keep_serving(), keep_renewing());
+    let preparing_queue = async {
+        if is_rabbitmq {
+            measures_queue::retry(async || measures_queue::prepare(config, is_flash).await).await;
+        }
+    };
+    tokio::join!(preparing_queue, keep_serving(), keep_renewing());
 }
 
 /// Runs `resources hub serve`, and restarts it when it exits, as the container has no systemd.

@@ -14,7 +14,9 @@ use resources_model::text::parse_switch;
 use super::{PackageBroker, nats, rabbitmq};
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{cannot_write, create_dir, delete, empty, list, read, update};
-use crate::hub::paths::{BROKER_URL_FILE, NATS_SERVICE, SETTINGS_DIR};
+use crate::hub::paths::{
+    BROKER_URL_FILE, NATS_SERVICE, RABBITMQ_DATA, RABBITMQ_UNIT, SETTINGS_DIR,
+};
 use crate::hub::system::{IdTable, systemctl};
 use crate::hub::variables::variable;
 
@@ -23,10 +25,6 @@ pub(crate) const DIRECTORY: &str = "/run/resources/broker";
 
 const UNITS: &str = "/etc/systemd/system";
 const MOUNT_UNIT: &str = "run-resources-broker.mount";
-const RABBITMQ_UNIT: &str = "rabbitmq-server";
-
-/// RabbitMQ's data directory, which has a subdirectory for each node.
-const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
 
 /// A node's directories that hold messages, with the environment variables that relocate them.
 const RABBITMQ_MESSAGES: [(&str, &str); 2] =
@@ -147,12 +145,11 @@ pub(super) fn rabbitmq_environment() -> [(&'static str, String); 2] {
     RABBITMQ_MESSAGES.map(|(name, variable)| (variable, format!("{DIRECTORY}/{name}")))
 }
 
-/// Writes or removes RabbitMQ's configuration for the setting. RabbitMQ must be stopped.
+/// Prepares RabbitMQ's files for the setting. RabbitMQ must be stopped.
 pub(super) fn configure_rabbitmq(is_on: bool) -> Result<(), Failure> {
     if !is_on {
-        return rabbitmq::remove(rabbitmq::FLASH);
+        return Ok(());
     }
-    rabbitmq::configure(rabbitmq::FLASH)?;
     // Delete the messages on disk, which would be delivered again once the setting is turned off.
     for node in list(Path::new(RABBITMQ_DATA))?.iter().filter(|path| path.is_dir()) {
         RABBITMQ_MESSAGES.iter().try_for_each(|(name, _)| delete(&node.join(name)))?;

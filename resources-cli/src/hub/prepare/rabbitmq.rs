@@ -32,6 +32,9 @@ const PREFIX: &str = "15-resources-";
 /// The key that the part [`SIZE`] sets.
 const SIZE_KEY: &str = "max_message_size";
 
+/// The key that the part [`WAL`] sets.
+const WAL_KEY: &str = "wal_max_size_bytes";
+
 /// A file for `conf.d`: its name without the prefix, and its text.
 pub(super) type Part<'a> = (&'a str, &'a str);
 
@@ -44,9 +47,11 @@ pub(super) const DISK: Part<'_> =
 /// Makes RabbitMQ refuse messages that no reader would accept.
 pub(super) const SIZE: Part<'_> =
     ("size.conf", include_str!("../../../../deploy/broker/15-resources-size.conf"));
-/// Shrinks the write-ahead log, so that it fits into the tmpfs of the flash storage setting.
-pub(super) const FLASH: Part<'_> =
-    ("flash.conf", include_str!("../../../../deploy/broker/15-resources-flash.conf"));
+/// Shrinks the write-ahead log, which takes as much memory as disk space.
+pub(super) const WAL: Part<'_> =
+    ("wal.conf", include_str!("../../../../deploy/broker/15-resources-wal.conf"));
+/// Up to version 0.5.0, only the flash storage setting had that limit, in this file.
+const FORMER_WAL: Part<'_> = ("flash.conf", "");
 /// Keeps routine messages out of the output of Compose.
 pub(super) const LOG: Part<'_> =
     ("log.conf", include_str!("../../../../deploy/broker/15-resources-log.conf"));
@@ -99,6 +104,7 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
             }
             parts.push(LOOPBACK);
             parts.extend((!has(&[SIZE_KEY])).then_some(SIZE));
+            parts.extend((!has(&[WAL_KEY])).then_some(WAL));
         }
     }
     // Keep a disk limit that the operator has configured.
@@ -120,6 +126,12 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
 pub(super) fn limit_messages(contents: &RabbitMqInventory) -> Result<(), Failure> {
     let is_ours = !contents.is_shared() && !is_configured(Path::new(RABBITMQ_DIR), &[SIZE_KEY]);
     if is_ours { configure(SIZE) } else { remove(SIZE) }
+}
+
+/// Limits the write-ahead log from RabbitMQ's next start, unless the operator has set a limit.
+pub(super) fn limit_wal() -> Result<(), Failure> {
+    if is_configured(Path::new(RABBITMQ_DIR), &[WAL_KEY]) { remove(WAL) } else { configure(WAL) }?;
+    remove(FORMER_WAL)
 }
 
 /// Issues the broker's certificate, and lets RabbitMQ read it. Call this before adding the part

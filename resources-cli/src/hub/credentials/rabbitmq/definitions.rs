@@ -20,6 +20,8 @@ pub(super) struct Definitions {
     pub(super) topic_permissions: Vec<Granted<TopicPermissions>>,
     #[serde(skip_serializing)]
     pub(super) queues: Vec<Queue>,
+    #[serde(skip_serializing)]
+    pub(super) bindings: Vec<Binding>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -30,6 +32,15 @@ pub(super) struct Named {
 #[derive(Debug, Deserialize)]
 pub(super) struct Queue {
     pub(super) vhost: String,
+    #[serde(default)]
+    pub(super) name: String,
+}
+
+#[derive(Debug, Deserialize)]
+pub(super) struct Binding {
+    pub(super) source: String,
+    pub(super) destination: String,
+    pub(super) routing_key: String,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

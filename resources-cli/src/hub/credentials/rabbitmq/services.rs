@@ -1,10 +1,12 @@
 //! Manages the RabbitMQ user, virtual host and queues of the hub's own services, and detects
 //! whether other programs use the same RabbitMQ.
 
+use resources_core::bus::{BusConfig, Names};
 use resources_core::service::Failure;
+use resources_model::contract::Kind;
 use serde::Deserialize;
 
-use super::control::{run, run_json};
+use super::control::{parse, run, run_json};
 use super::definitions::{Definitions, Named};
 use super::{delete, export, import};
 use crate::hub::credentials::PREFIX;
@@ -40,6 +42,22 @@ impl RabbitMqInventory {
 
     pub(crate) fn has_foreign_queues(&self) -> bool {
         self.0.queues.iter().any(|queue| queue.vhost != VIRTUAL_HOST)
+    }
+
+    /// Whether all queues belong to the hub of `config`. With Compose, other programs may use the
+    /// same virtual host.
+    pub(crate) fn has_only_queues_of(&self, config: &BusConfig) -> bool {
+        let prefix = format!("{}.", config.names.exchange());
+        self.0.queues.iter().all(|queue| {
+            config.url.virtual_host() == Some(&queue.vhost) && queue.name.starts_with(&prefix)
+        })
+    }
+
+    /// Whether the operator has bound the queue of measures to further keys or exchanges.
+    pub(crate) fn has_custom_binding(&self, names: &Names) -> bool {
+        let mut bindings = self.0.bindings.iter().filter(|it| it.destination == names.measures());
+        bindings
+            .any(|it| it.source != names.exchange() || it.routing_key != Kind::Measure.pattern())
     }
 
     /// Whether the well-known `guest` credentials may still work.
@@ -128,19 +146,40 @@ pub(crate) async fn prepare_queues(
     }
 }
 
-/// Whether RabbitMQ is the only Erlang node: it is not in a cluster, and no other Erlang program is
-/// registered with this host's port mapper (`epmd`).
-pub(crate) async fn is_only_node() -> Result<bool, Failure> {
+/// The number of measures in their queue, including those that analyzers have not acknowledged.
+pub(crate) async fn count_measures(config: &BusConfig) -> Result<u64, Failure> {
+    let (virtual_host, name) = (config.url.virtual_host().unwrap_or("/"), config.names.measures());
+    // For a quorum queue, `list_queues` has only statistics, which are seconds old.
+    let code = format!(
+        "{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<{virtual_host:?}>>, queue, <<{name:?}>>)), \
+         case amqqueue:get_type(Q) of \
+           rabbit_quorum_queue -> \
+             {{ok, N, _}} = ra:consistent_query(amqqueue:get_pid(Q), \
+               {{rabbit_fifo, query_messages_total, []}}), N; \
+           _ -> proplists:get_value(messages, rabbit_amqqueue:info(Q, [messages])) \
+         end."
+    );
+    parse("eval", &run(&["eval", &code]).await?)
+}
+
+/// Whether RabbitMQ is in a cluster, even if the other nodes are down.
+pub(crate) async fn is_in_cluster() -> Result<bool, Failure> {
     #[derive(Deserialize)]
     struct Cluster {
         disk_nodes: Vec<String>,
         #[serde(default)]
         ram_nodes: Vec<String>,
     }
+    let Cluster { disk_nodes, ram_nodes } = run_json(&["cluster_status"]).await?;
+    Ok(disk_nodes.len() + ram_nodes.len() > 1)
+}
+
+/// Whether RabbitMQ is the only Erlang node: it is not in a cluster, and no other Erlang program is
+/// registered with this host's port mapper (`epmd`).
+pub(crate) async fn is_only_node() -> Result<bool, Failure> {
     const LOCAL_NODES: &str = r#"{ok, Nodes} = erl_epmd:names(),
         length([Name || {Name, _} <- Nodes, not lists:prefix("rabbitmqcli", Name)])."#;
-    let Cluster { disk_nodes, ram_nodes } = run_json(&["cluster_status"]).await?;
-    Ok(disk_nodes.len() + ram_nodes.len() == 1 && run(&["eval", LOCAL_NODES]).await?.trim() == "1")
+    Ok(!is_in_cluster().await? && run(&["eval", LOCAL_NODES]).await?.trim() == "1")
 }
 
 /// The definitions that RabbitMQ loads at startup to make `user` its administrator.
@@ -175,6 +214,28 @@ mod tests {
         assert!(is_shared(json!({"vhosts": [{"name": "shop"}]})));
         assert!(is_shared(json!({"users": [user("shop")]})));
         assert!(is_shared(json!({"queues": [{"vhost": "/"}]})));
+    }
+
+    #[test]
+    fn queues_and_bindings_of_others_are_found_in_the_hubs_virtual_host() {
+        let url = resources_core::bus::BrokerUrl::parse("amqp://localhost/%2f").unwrap();
+        let config = BusConfig { url, ..BusConfig::in_memory("test") };
+        let inventory =
+            |definitions| RabbitMqInventory(serde_json::from_value(definitions).unwrap());
+        for (vhost, name, is_ours) in [
+            ("/", "resources.on.pager", true),
+            ("/", "orders", false),
+            ("shop", "resources.a", false),
+        ] {
+            let found = inventory(json!({"queues": [{"vhost": vhost, "name": name}]}));
+            assert_eq!(found.has_only_queues_of(&config), is_ours, "{name}");
+        }
+        for (source, is_custom) in [("resources", false), ("amq.topic", true)] {
+            let found = inventory(json!({"bindings": [
+                {"source": source, "destination": "resources.measures", "routing_key": "#.measure"},
+            ]}));
+            assert_eq!(found.has_custom_binding(&config.names), is_custom);
+        }
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Restarts the container's processes (its *parts*) when they exit, and stops them in order. The
+//! Restarts a container's processes (its *parts*) when they exit, and stops them in order. The
 //! image's init process reaps orphans.
 
 use std::fs;
@@ -8,7 +8,7 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use resources_core::service::Failure;
-use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+use rustix::process::{Pid, Signal, kill_process, kill_process_group, test_kill_process};
 use tokio::process::Child;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
@@ -169,6 +169,15 @@ impl Control {
                 .map_err(|_| failure!("{name} does not stop; restart the container"))?;
         }
         Ok(())
+    }
+
+    /// Ends a part, which the supervisor then starts again. A part that hangs is killed, together
+    /// with its process group.
+    pub(super) async fn restart(&self, name: &str) -> Result<(), Failure> {
+        if self.pause(&[name]).await.is_err() {
+            self.process(name).map(|pid| kill_process_group(pid, Signal::KILL));
+        }
+        self.resume(&[name])
     }
 
     pub(crate) fn resume(&self, names: &[&str]) -> Result<(), Failure> {
