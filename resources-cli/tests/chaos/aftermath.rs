@@ -1,5 +1,4 @@
-//! Brings a run to its end after the last fault: waits for the backlog, and adds one more outage of
-//! a host. On a busy test host the backlog may outlast all planned outages.
+//! Waits until the hub has recovered from its faults, so that a calm period can begin.
 
 use std::num::NonZeroU16;
 use std::time::Duration;
@@ -7,11 +6,9 @@ use std::time::Duration;
 use resources_core::bus::{Bus, Pattern, Source, Subscription};
 use resources_core::service::now_ms;
 use resources_core::test_support::{in_time, open_bus};
-use resources_model::contract::{Alert, AlertKind, AlertState};
 
 use super::faults::Span;
 use super::ledger::Reading;
-use super::processes::Program;
 
 /// An older analysis, or a longer gap between two, indicates a backlog. `--send-every` is added to
 /// this.
@@ -42,31 +39,6 @@ pub(crate) async fn backlog(url: &str, send_every: Duration) -> Span {
         }
     };
     in_time("the backlog is over; stop other work, or lower CHAOS_HOSTS", steady).await;
-    bus.close().await;
-    span
-}
-
-/// Freezes `tracker` until its host is reported offline. Returns the span of that outage.
-pub(crate) async fn absence(url: &str, tracker: &mut Program) -> Span {
-    let bus = open_bus(url, "resources");
-    let mut alerts = subscribe(&bus, &format!("{}.alert", tracker.name)).await;
-    let frozen_ms = now_ms();
-    tracker.signal("STOP").await;
-    let silent = async {
-        loop {
-            let delivery = alerts.next().await.expect("the bus is open");
-            alerts.acknowledge_through(delivery.receipt).await;
-            let alert = Alert::decode(&delivery.topic, &delivery.body).expect("an alert");
-            if (alert.kind, alert.state) == (AlertKind::Silent, AlertState::Raised)
-                && alert.timestamp_ms >= frozen_ms
-            {
-                return alert;
-            }
-        }
-    };
-    let alert = in_time("the frozen tracker is called silent", silent).await;
-    let span = Span::since(alert.since_ms.min(frozen_ms));
-    tracker.signal("CONT").await;
     bus.close().await;
     span
 }

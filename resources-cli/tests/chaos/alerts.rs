@@ -18,7 +18,7 @@ use super::faults::say;
 use super::hook::{self, Hook};
 
 pub(crate) use levels::Levels;
-pub(crate) use verify::{Verdict, verify};
+pub(crate) use verify::{Verdict, offline_due_ms, verify};
 
 /// The rules of a run: short holds, and no alert that depends on chance.
 const RULES: &str = r#"
@@ -38,11 +38,12 @@ after = "5s"
 hosts = ["tracker-*"]
 rules.cpu = { enabled = false }
 
-[host.end-of-alerts]
-cpu = { raise = 90, clear = 80, hold = "0s", clear_hold = "0s" }
+[[group]]
+hosts = ["end-of-alerts-*"]
+rules.cpu = { raise = 90, clear = 80, hold = "0s", clear_hold = "0s" }
 
 [[route]]
-where = "host!=end-of-alerts"
+where = "host!=end-of-alerts-*"
 to = ["hook"]
 group = "0s"
 "#;
@@ -56,8 +57,8 @@ pub(crate) fn rules(hook_url: &str) -> String {
 /// How long alerts may take to be cleared after the last fault and episode.
 const CLEAR_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// The host whose alert marks the end of the stream.
-const END: &str = "end-of-alerts";
+/// The prefix of the hosts whose alerts mark the present end of the stream.
+pub(crate) const END: &str = "end-of-alerts";
 
 /// The prefix of the ids of the notifier's own alerts. The engine's pipeline alert may replace such
 /// an alert, and either may be published first.
@@ -83,6 +84,9 @@ pub(crate) struct Alerts {
 impl Alerts {
     /// Adds one message; panics unless raised and cleared alternate.
     fn add(&mut self, alert: Alert) {
+        if alert.host.as_str().starts_with(END) {
+            return;
+        }
         let is_raised = alert.state == AlertState::Raised;
         if !self.seen.insert((alert.id.clone(), is_raised, alert.repeat)) {
             self.repeated += 1;
@@ -173,16 +177,17 @@ pub(crate) async fn read(url: &str) -> Alerts {
     let mut stream = bus.subscribe(Source::Alerts(Start::First), NonZeroU16::MAX);
     let mut alerts = Alerts::default();
     let run = now_ms().to_string();
+    let host = format!("{END}-{run}");
     // Two alerts mark the end. Alerts of different hosts are published concurrently, but this
     // host's second alert waits until its first and all earlier ones are confirmed.
     for (sequence, cpu) in [99.0, 1.0].into_iter().enumerate() {
         let body = json!({
-            "host": END, "run": run, "sequence": sequence,
+            "host": host, "run": run, "sequence": sequence,
             "timestamp_ms": now_ms(), "cpu_percentage": cpu, "cpu_result": "LOW", "level": "LOW",
             "resources": [{"name": "cpu", "percentage": cpu, "level": "LOW"}],
         });
         let message = Message {
-            topic: Topic::new(&format!("{END}.analysis")).expect("a topic"),
+            topic: Topic::new(&format!("{host}.analysis")).expect("a topic"),
             body: body.to_string().into(),
             timestamp_ms: now_ms(),
             trace: TraceParent::begin(),
@@ -193,7 +198,7 @@ pub(crate) async fn read(url: &str) -> Alerts {
             let delivery = next.expect("the observer reads to the end").expect("the bus is open");
             stream.acknowledge_through(delivery.receipt).await;
             let alert = decode(&delivery.topic, &delivery.body);
-            if alert.host.as_str() == END {
+            if alert.host.as_str() == host {
                 break;
             }
             alerts.add(alert);

@@ -8,13 +8,12 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use resources_core::service::now_ms;
-use tokio::sync::Barrier;
 use tokio::time::Instant;
 
 use super::broker::Broker;
 use super::pass;
 use super::processes::Program;
-use super::settings::{Calms, Settings};
+use super::settings::Settings;
 use super::stage::{Line, Stage};
 use resources_core::test_support::{Mode, Proxy};
 
@@ -110,7 +109,10 @@ pub(crate) struct Faults {
     duration: Duration,
     /// Longest fault of this run.
     longest: Duration,
-    calms: Calms,
+    /// The number of calm periods between rounds.
+    calms: u32,
+    /// The faults of each sequence that come before any is repeated.
+    bags: (Vec<AtBroker>, Vec<Elsewhere>, Vec<AtObserver>),
     rng: Rng,
 }
 
@@ -118,41 +120,50 @@ impl Faults {
     pub(crate) fn new(settings: &Settings) -> Self {
         let longest = (settings.duration / 15).clamp(Duration::from_secs(1), MAX_FAULT_DURATION);
         let rng = Rng::with_seed(settings.seed);
-        Self { duration: settings.duration, longest, calms: settings.calms(), rng }
+        Self {
+            duration: settings.duration,
+            longest,
+            calms: settings.calms(),
+            bags: Default::default(),
+            rng,
+        }
     }
 
-    /// Causes faults until the time is over. All have ended when this returns.
+    /// Causes faults until the time is over, with calm periods between rounds. All faults have ended
+    /// when this returns.
     pub(crate) async fn run(mut self, stage: &mut Stage) {
-        let (longest, calms) = (self.longest, self.calms);
-        let round = self.duration / (calms.count + 1);
-        let end = Instant::now() + round;
-        let all_paused = &Barrier::new(3);
-        let mut sequence = |longest_pause: Duration| {
-            let rng = self.rng.fork();
-            let spans = Vec::new();
-            FaultSequence { rng, round, end, calms, all_paused, longest, longest_pause, spans }
+        for _ in 0..self.calms {
+            self.run_round(stage).await;
+            stage.be_calm().await;
+        }
+        self.run_round(stage).await;
+    }
+
+    async fn run_round(&mut self, stage: &mut Stage) {
+        let (longest, end) = (self.longest, Instant::now() + self.duration / (self.calms + 1));
+        let mut sequence = |longest_pause: Duration| FaultSequence {
+            rng: self.rng.fork(),
+            end,
+            longest,
+            longest_pause,
+            spans: Vec::new(),
         };
         let Stage { broker, programs, lines, faults, .. } = stage;
         let (observer, others) = programs.split_last_mut().expect("there are some");
         let (one, two, three) = tokio::join!(
-            sequence(longest / 2).at_broker(broker),
-            sequence(longest / 2).elsewhere(others, lines),
+            sequence(longest / 2).at_broker(broker, &mut self.bags.0),
+            sequence(longest / 2).elsewhere(others, lines, &mut self.bags.1),
             // Longer pauses, in which the observer can detect offline hosts.
-            sequence(longest * 3 / 2).at_observer(observer, lines),
+            sequence(longest * 3 / 2).at_observer(observer, lines, &mut self.bags.2),
         );
         faults.extend([one, two, three].concat());
     }
 }
 
-struct FaultSequence<'a> {
+struct FaultSequence {
     rng: Rng,
-    /// How long faults occur between two calm times.
-    round: Duration,
     /// The end of this round.
     end: Instant,
-    /// The calm times that are still to come.
-    calms: Calms,
-    all_paused: &'a Barrier,
     longest: Duration,
     /// Longest time between two faults.
     longest_pause: Duration,
@@ -160,14 +171,13 @@ struct FaultSequence<'a> {
     spans: Vec<Span>,
 }
 
-impl FaultSequence<'_> {
-    async fn at_broker(mut self, broker: &mut Broker) -> Vec<Span> {
-        let mut bag = Vec::new();
+impl FaultSequence {
+    async fn at_broker(mut self, broker: &mut Broker, bag: &mut Vec<AtBroker>) -> Vec<Span> {
         let all = match broker {
             Broker::RabbitMq(_) => &AT_RABBITMQ[..],
             Broker::Nats(_) => &AT_NATS[..],
         };
-        while let Some((fault, time)) = self.next(&mut bag, all).await {
+        while let Some((fault, time)) = self.next(bag, all).await {
             let from_ms = now_ms();
             match fault {
                 AtBroker::Kill => {
@@ -200,9 +210,13 @@ impl FaultSequence<'_> {
         self.spans
     }
 
-    async fn at_observer(mut self, observer: &mut Program, lines: &[(Line, Proxy)]) -> Vec<Span> {
-        let mut bag = Vec::new();
-        while let Some((fault, time)) = self.next(&mut bag, &AT_OBSERVER).await {
+    async fn at_observer(
+        mut self,
+        observer: &mut Program,
+        lines: &[(Line, Proxy)],
+        bag: &mut Vec<AtObserver>,
+    ) -> Vec<Span> {
+        while let Some((fault, time)) = self.next(bag, &AT_OBSERVER).await {
             say(&format_args!("observer: {fault:?} for {time:.1?}"));
             let from_ms = now_ms();
             match fault {
@@ -215,9 +229,13 @@ impl FaultSequence<'_> {
         self.spans
     }
 
-    async fn elsewhere(mut self, programs: &mut [Program], lines: &[(Line, Proxy)]) -> Vec<Span> {
-        let mut bag = Vec::new();
-        while let Some((fault, time)) = self.next(&mut bag, &ELSEWHERE).await {
+    async fn elsewhere(
+        mut self,
+        programs: &mut [Program],
+        lines: &[(Line, Proxy)],
+        bag: &mut Vec<Elsewhere>,
+    ) -> Vec<Span> {
+        while let Some((fault, time)) = self.next(bag, &ELSEWHERE).await {
             say(&format_args!("elsewhere: {fault:?} for {time:.1?}"));
             let from_ms = now_ms();
             match fault {
@@ -246,12 +264,7 @@ impl FaultSequence<'_> {
         }
         pass(pause).await;
         if Instant::now() >= self.end {
-            self.calms.count = self.calms.count.checked_sub(1)?;
-            if self.all_paused.wait().await.is_leader() {
-                say(&format_args!("calm for {:.1?}", self.calms.time));
-            }
-            pass(self.calms.time).await;
-            self.end = Instant::now() + self.round;
+            return None;
         }
         bag.pop().map(|fault| (fault, time))
     }

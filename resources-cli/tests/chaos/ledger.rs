@@ -1,16 +1,19 @@
-//! Compares the whole stream of analyses with the ledger, without the code of `resources audit`.
+//! Compares the ledger with history, and with the whole stream of analyses. The second comparison
+//! does not use the code of `resources audit`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU16;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use resources_core::bus::{Message, Source, Start};
 use resources_core::test_support::{in_time, open_bus};
 use resources_model::contract::{Topic, TraceParent};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use tokio::process::Command;
 
-use super::alerts::Levels;
+use super::alerts::{END, Levels};
+use super::faults::say;
 
 /// One sample, in a line of the ledger and in an analysis.
 #[derive(Debug, Deserialize)]
@@ -58,6 +61,17 @@ pub(crate) fn sampled(path: &Path) -> Samples {
     samples
 }
 
+/// Panics unless history has every sample exactly once `within` this time.
+pub(crate) async fn audit(dashboard: &str, ledgers: &[PathBuf], within: &str) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_resources"));
+    command.args(["audit", "--within", within, "--web", dashboard]).args(ledgers).env_clear();
+    let audit = command.kill_on_drop(true).output().await.expect("the program starts");
+    let (table, verdict) =
+        (String::from_utf8_lossy(&audit.stdout), String::from_utf8_lossy(&audit.stderr));
+    say(&format_args!("{table}{verdict}"));
+    assert!(audit.status.success(), "{verdict} see {ledgers:?}");
+}
+
 /// Marks the end of the stream.
 const END_OF_STREAM: &str = "end-of-stream.analysis";
 
@@ -82,7 +96,9 @@ impl Stream {
             if &*delivery.topic == END_OF_STREAM {
                 break;
             }
-            this.add(&delivery.body);
+            if !delivery.topic.starts_with(END) {
+                this.add(&delivery.body);
+            }
         }
         bus.close().await;
         this

@@ -3,19 +3,21 @@
 //! runs this for minutes; see `docs/internals/guarantees.md`.
 //!
 //! The expected CPU alerts are computed independently from the stream. A busy period must raise its
-//! alert if it contains 20 s without a fault, and an offline period if it contains 42 s. A stall of
-//! the test host of over 2 s counts as a fault. A host may be reported offline only during its
-//! outage or while it shared a slow connection, and the `pipeline` alert may be raised only after a
-//! fault. The rejected queue must be empty, and no program may have exited by itself.
+//! alert if it contains 20 s without a fault, and an outage if that alert is due in a calm period. A
+//! stall of the test host of over 2 s counts as a fault. A host may be reported offline only during
+//! its outage or while it shared a slow connection, and the `pipeline` alert may be raised only after
+//! a fault. The rejected queue must be empty, and no program may have exited by itself.
 
 mod aftermath;
 mod alerts;
 mod broker;
 mod cluster;
+mod disk;
 mod faults;
 mod hook;
 mod ledger;
 mod links;
+mod power_cut;
 mod present;
 mod processes;
 mod settings;

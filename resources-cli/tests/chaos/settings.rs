@@ -15,14 +15,8 @@ pub(crate) enum BrokerKind {
 /// needs only one.
 pub(crate) const LONG_RUN: Duration = Duration::from_secs(5 * 60);
 
-/// The times without any fault in the middle of a run.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct Calms {
-    pub(crate) count: u32,
-    /// A calm period is long enough that each outage in it must have its alert, unless a backlog
-    /// lasts into it.
-    pub(crate) time: Duration,
-}
+/// About how long a calm period takes.
+const CALM: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Clone)]
 pub(crate) struct Settings {
@@ -83,14 +77,12 @@ impl Settings {
     /// Adds planned episodes, which continue for a while after the last fault.
     pub(crate) fn with_episodes(self) -> Self {
         let after = after(self.duration);
-        let calms = self.calms();
-        Self { episodes: Some(self.duration + calms.time * calms.count + after), ..self }
+        Self { episodes: Some(self.duration + CALM * self.calms() + after), ..self }
     }
 
-    /// A short run has no calm time: most of its episodes are after the last fault.
-    pub(crate) fn calms(&self) -> Calms {
-        let count = if self.duration + after(self.duration) >= LONG_RUN { 2 } else { 0 };
-        Calms { count, time: Duration::from_secs(45) + 2 * self.send_every.max_period() }
+    /// The number of calm periods between faults. Another one follows the last fault.
+    pub(crate) fn calms(&self) -> u32 {
+        if self.duration + after(self.duration) >= LONG_RUN { 2 } else { 0 }
     }
 }
 

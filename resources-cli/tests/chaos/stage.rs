@@ -11,14 +11,13 @@ use resources_core::service::now_ms;
 use resources_core::test_support::{Proxy, free_port, in_time, open_bus};
 use resources_tracker::SendEvery;
 use serde_json::json;
-use tokio::process::Command;
 
 use super::aftermath;
 use super::alerts::{self, Verdict};
 use super::broker::Broker;
 use super::faults::{Span, say};
 use super::hook::Hook;
-use super::ledger::{Stream, sampled};
+use super::ledger::{Stream, audit, sampled};
 use super::pass;
 use super::processes::Program;
 use super::settings::{LONG_RUN, Settings};
@@ -52,6 +51,8 @@ pub(crate) struct Stage {
     pub(crate) programs: Vec<Program>,
     /// Faults that may keep analyses from the observer.
     pub(crate) faults: Vec<Span>,
+    /// The times in which there was neither a fault nor a backlog.
+    calms: Vec<Span>,
     stalls: Stalls,
     /// The list of planned episodes, if there are any.
     episodes: Option<PathBuf>,
@@ -103,6 +104,7 @@ impl Stage {
             lines,
             programs,
             faults,
+            calms: Vec::new(),
             stalls,
             episodes,
             episodes_end,
@@ -160,9 +162,17 @@ impl Stage {
         self.faults.extend(self.stalls.so_far());
         let episodes = self.episodes.as_deref();
         let (faults, period) = (&self.faults, self.send_every);
-        let verdict = alerts::verify(&alerts, &stream.levels, episodes, faults, period, ended_ms);
+        let verdict = alerts::verify(
+            &alerts,
+            &stream.levels,
+            episodes,
+            faults,
+            &self.calms,
+            period,
+            ended_ms,
+        );
         alerts::must_reach(&self.hook, &alerts).await;
-        self.audit(&ledgers).await;
+        audit(&self.dashboard, &ledgers, "5m").await;
         for name in ["analyzer-0", "analyzer-1", "web", "observer"] {
             self.program(name).end().await;
         }
@@ -182,15 +192,34 @@ impl Stage {
         verdict
     }
 
-    /// Adds an outage that no fault can hide, and waits until all episodes and their alerts are
-    /// over.
+    /// Waits until the hub has caught up, and then takes each tracker offline for just so long that
+    /// its alert is due.
+    pub(crate) async fn be_calm(&mut self) {
+        let url = self.broker.url();
+        let backlog = aftermath::backlog(&url, self.send_every).await;
+        alerts::read(&url).await;
+        let began_ms = now_ms();
+        self.faults.push(Span { until_ms: began_ms, ..backlog });
+        say(&format_args!("calm, after a backlog of {} ms", began_ms - backlog.from_ms));
+        for host in ["tracker-1", "tracker-0"] {
+            let from_ms = now_ms();
+            self.program(host).signal("STOP").await;
+            let due_ms = alerts::offline_due_ms(now_ms(), began_ms, self.send_every);
+            pass(Duration::from_millis(due_ms.saturating_sub(now_ms()))).await;
+            let line =
+                json!({"host": host, "kind": "away", "from_ms": from_ms, "until_ms": now_ms()});
+            self.program(host).signal("CONT").await;
+            let list = File::options().append(true).open(self.dir.join(EPISODES));
+            writeln!(list.expect("a list"), "{line}").expect("room on the disk");
+        }
+        self.receive_analyses_of_all().await;
+        self.calms.push(Span::since(began_ms));
+    }
+
+    /// Adds a last calm period, and waits until all episodes and their alerts are over.
     async fn end_episodes(&mut self, end: Instant) {
-        let (url, host) = (self.broker.url(), "tracker-1");
-        self.faults.push(aftermath::backlog(&url, self.send_every).await);
-        let Span { from_ms, until_ms, .. } = aftermath::absence(&url, self.program(host)).await;
-        let line = json!({"host": host, "kind": "away", "from_ms": from_ms, "until_ms": until_ms});
-        let mut list = File::options().append(true).open(self.dir.join(EPISODES)).expect("a list");
-        writeln!(list, "{line}").expect("room on the disk");
+        let url = self.broker.url();
+        self.be_calm().await;
         pass(end.saturating_duration_since(Instant::now())).await;
         self.receive_analyses_of_all().await;
         alerts::all_cleared(&url).await;
@@ -215,20 +244,6 @@ impl Stage {
             in_time(&waited, analyses.next()).await.expect("the bus is open");
         }
         bus.close().await;
-    }
-
-    /// Panics unless history has every sample exactly once.
-    async fn audit(&self, ledgers: &[PathBuf]) {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_resources"));
-        command
-            .args(["audit", "--within", "5m", "--web", &self.dashboard])
-            .args(ledgers)
-            .env_clear();
-        let audit = command.kill_on_drop(true).output().await.expect("the program starts");
-        let (table, verdict) =
-            (String::from_utf8_lossy(&audit.stdout), String::from_utf8_lossy(&audit.stderr));
-        say(&format_args!("{table}{verdict}"));
-        assert!(audit.status.success(), "{verdict} see {}", self.dir.display());
     }
 
     /// Waits until the analyzers have acknowledged every measure.

@@ -30,14 +30,8 @@ const BUSY_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + 8_000;
 /// of its backlog, before it reports any host as offline.
 const COMPARING_MS: u64 = 30_000;
 
-/// After this long without a fault, an outage must have its alert, unless a backlog lasted longer.
-const OUTAGE_NOTICED_AFTER_MS: u64 = RECOVERED_AFTER_MS + COMPARING_MS;
-
-/// An alert that comes this much later than its sample can be sent shows a backlog.
-const BEHIND_MS: u64 = 3_000;
-
-/// A backlog that ends later than this after a fault excuses nothing.
-const LONGEST_BACKLOG_MS: u64 = 60_000;
+/// The observer checks once a second, and needs a later sample of another host.
+const NOTICE_MS: u64 = 4_000;
 
 /// Engine and notifier may both raise an alert about the pipeline within this time.
 const SAME_TICK_MS: u64 = 1_000;
@@ -72,6 +66,7 @@ pub(crate) fn verify(
     levels: &Levels,
     plan: Option<&Path>,
     faults: &[Span],
+    calms: &[Span],
     send_every: Duration,
     ended_ms: u64,
 ) -> Verdict {
@@ -80,8 +75,7 @@ pub(crate) fn verify(
         text.lines().map(|line| serde_json::from_str(line).expect("a line of it")).collect()
     });
     let busy = verify_threshold_alerts(alerts, levels, plan.is_some().then_some(&planned), faults);
-    let backlogs = backlogs(alerts, levels, faults, send_every);
-    let away = verify_offline_alerts(alerts, &planned, faults, &backlogs, send_every, ended_ms);
+    let away = verify_offline_alerts(alerts, &planned, faults, calms, send_every, ended_ms);
     let pipeline = verify_pipeline_alerts(alerts, faults, ended_ms);
     for ((host, _, kind), episodes) in &alerts.episodes {
         let is_expected = ["Level", "Silent", "Pipeline"].contains(&kind.as_str());
@@ -145,40 +139,35 @@ fn verify_threshold_alerts(
     format!("{seen} of {} busy times have one alert each, the others arrived too late", busy.len())
 }
 
-/// When faults left the observer behind: from each sample that raised or cleared a threshold alert
-/// late, to that alert. How long a backlog outlasts its fault depends on the speed of the machine.
-fn backlogs(alerts: &Alerts, levels: &Levels, faults: &[Span], send_every: Duration) -> Vec<Span> {
-    let mut spans = Vec::new();
-    for host in levels.hosts() {
-        let episodes = alerts.of(host, AlertKind::Level);
-        for (episode, busy) in episodes.iter().zip(levels.busy_times(host)) {
-            spans.push((busy.raised_ms, episode.raised.timestamp_ms));
-            spans.extend(busy.ended_ms.zip(episode.cleared.as_ref().map(|it| it.timestamp_ms)));
-        }
-    }
-    let late_ms = BEHIND_MS + send_every.as_millis() as u64;
-    let late = spans.into_iter().filter(|&(from_ms, until_ms)| {
-        from_ms + late_ms < until_ms
-            && faults.iter().any(|fault| fault.touches(until_ms - LONGEST_BACKLOG_MS, until_ms))
-    });
-    late.map(|(from_ms, until_ms)| Span { from_ms, until_ms, starves: false }).collect()
+/// When a host that is offline since `from_ms` must have its alert, in a calm period that began at
+/// `calm_ms`.
+pub(crate) fn offline_due_ms(from_ms: u64, calm_ms: u64, send_every: Duration) -> u64 {
+    // The last samples before an outage wait for one send period, the observer waits for another,
+    // and the samples of other hosts for a third.
+    let sending_ms = 3 * send_every.as_millis() as u64;
+    (from_ms + OFFLINE_AFTER_MS).max(calm_ms + COMPARING_MS) + NOTICE_MS + sending_ms
 }
 
-/// Each outage must have one alert, unless faults hid it. No other host may be reported offline.
+/// An outage is *binding* if its alert is due within a calm period. Those must have one alert, and
+/// the others at most one. No other host may be reported offline.
 fn verify_offline_alerts(
     alerts: &Alerts,
     planned: &[Planned],
     faults: &[Span],
-    backlogs: &[Span],
+    calms: &[Span],
     send_every: Duration,
     ended_ms: u64,
 ) -> String {
-    // The last samples before an outage wait for one send period, and the observer waits for
-    // another.
-    let sending_ms = 2 * send_every.as_millis() as u64;
-    let noticed_after_ms = OUTAGE_NOTICED_AFTER_MS + sending_ms;
-    let noticed_after_backlog_ms = COMPARING_MS + 2 * BEHIND_MS + sending_ms;
-    let disturbed = [faults, backlogs].concat();
+    let is_binding = |absence: &Planned| {
+        calms.iter().any(|calm| {
+            // The only fault within a calm period is a stall of the test host.
+            let before =
+                faults.iter().filter(|it| it.from_ms < absence.until_ms.min(calm.until_ms));
+            let calm_ms = before.map(|fault| fault.until_ms).fold(calm.from_ms, u64::max);
+            offline_due_ms(absence.from_ms, calm_ms, send_every)
+                <= absence.until_ms.min(calm.until_ms)
+        })
+    };
     let absences_of = |host: &str| {
         let is = |planned: &&Planned| planned.kind == "away" && planned.host == host;
         planned.iter().filter(is).cloned().collect::<Vec<_>>()
@@ -190,9 +179,8 @@ fn verify_offline_alerts(
         .collect();
     let is_after_a_fault = |at_ms: u64| {
         faults.iter().any(|fault| fault.touches(at_ms.saturating_sub(AFTERMATH_MS), at_ms))
-            || backlogs.iter().any(|backlog| backlog.touches(at_ms - BEHIND_MS, at_ms))
     };
-    let (mut seen, mut all) = (0, 0);
+    let (mut seen, mut binding, mut all) = (0, 0, 0);
     for host in hosts {
         let absences = absences_of(host);
         let mut alert_counts = vec![0; absences.len()];
@@ -230,20 +218,18 @@ fn verify_offline_alerts(
         }
         for (absence, alert_count) in absences.iter().zip(alert_counts) {
             assert!(alert_count <= 1, "{absence:?} has {alert_count} alerts");
-            let must_be_seen = longest_time_without_fault(absence, faults) >= noticed_after_ms
-                && longest_time_without_fault(absence, &disturbed) >= noticed_after_backlog_ms;
-            let is_seen = alert_count == 1;
-            assert!(
-                is_seen || !must_be_seen,
-                "{absence:?} has no alert; faults {faults:?}; backlogs {backlogs:?}"
-            );
+            if is_binding(absence) {
+                assert_eq!(alert_count, 1, "{absence:?} has no alert; calm periods {calms:?}");
+                binding += 1;
+            }
             seen += alert_count;
             all += 1;
         }
     }
     let away: Vec<&Planned> = planned.iter().filter(|planned| planned.kind == "away").collect();
     assert_enough("away", seen, &away);
-    format!("{seen} of {all} absences have one alert each, the others were hidden by faults")
+    assert!(binding > 0 || planned.is_empty(), "no outage was binding; faults {faults:?}");
+    format!("{seen} of {all} outages have one alert each, and {binding} were binding")
 }
 
 /// A run in which hardly any planned episode has an alert proves nothing.
