@@ -34,6 +34,7 @@ mod jobs;
 mod maintenance;
 mod name_list;
 mod new_hours;
+mod old_samples;
 mod outdated;
 mod pipeline;
 mod sample;
@@ -184,13 +185,13 @@ impl Engine {
         alerts: &mut Vec<AlertMessage>,
     ) {
         let (earlier, newest_ms) = (message.earlier.len(), message.newest.analysis.timestamp_ms);
-        self.fleet.reread_until_ms.take_if(|until_ms| newest_ms >= now_ms.min(*until_ms));
-        if self.fleet.reread_until_ms.is_some() {
+        if self.skips_as_reread(&message.newest.analysis, now_ms) {
             return;
         }
         for (index, mut sample) in message.into_samples().enumerate() {
             let mut sample = ReceivedSample::from_message(&mut sample, index < earlier, newest_ms);
-            sample.was_evaluated = self.fleet.was_evaluated(sample.analysis);
+            sample.was_evaluated = self.fleet.was_evaluated(sample.analysis)
+                || self.may_precede_adopted_absence(sample.analysis, now_ms);
             self.evaluate_sample(&sample, now_ms, alerts);
         }
     }
@@ -346,9 +347,8 @@ impl Engine {
 
     /// Records that the broker has lost its stream of samples, and so those that were not read yet.
     /// After a power cut it has lost only the end, and delivers the rest again.
-    pub(super) fn record_lost_samples(&mut self, now_ms: u64) {
-        let newest_ms = self.hosts.values().map(Host::sampled_ms).max().unwrap_or(0);
-        self.fleet.reread_until_ms = Some(newest_ms.min(self.fleet.received_ms).min(now_ms));
+    pub(super) const fn record_lost_samples(&mut self, now_ms: u64) {
+        self.fleet.rereading_since_ms = Some(now_ms);
         self.fleet.samples_lost_ms = now_ms;
     }
 

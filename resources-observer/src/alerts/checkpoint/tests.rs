@@ -300,37 +300,16 @@ async fn a_clock_years_ahead_forgets_no_host_also_after_a_restart() {
 }
 
 #[test]
-fn a_new_state_starts_after_the_newest_adopted_alert() {
+fn a_new_state_starts_before_the_last_heartbeat_of_its_predecessor() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.sqlite");
-    let (now_ms, looks_back) = (1_000_000_000, |start: Start| match start {
-        Start::Next => 0,
-        Start::Ago(look_back) => look_back.as_secs(),
-        start => panic!("{start:?}"),
-    });
+    let (now_ms, ago) = (1_000_000_000, |s| Start::Ago(std::time::Duration::from_secs(s)));
     let mut persistent = open(&path);
-    assert_eq!(looks_back(persistent.start(now_ms)), 60);
-    // The newest alert decides. An alert from the future counts as raised now.
-    for (raised_s_ago, look_back_s) in [(3_600, 60), (20, 18), (40, 18), (2, 0), (-5, 0)] {
-        let timestamp_ms = now_ms.saturating_add_signed(-raised_s_ago * 1_000);
-        let raised = Alert {
-            id: format!("{timestamp_ms:016x}").into(),
-            host: HostName::new("web").unwrap(),
-            resource: None,
-            state: AlertState::Raised,
-            kind: AlertKind::Silent,
-            level: None,
-            percentage: None,
-            details: None,
-            repeat: None,
-            since_ms: timestamp_ms,
-            timestamp_ms,
-        };
-        persistent.engine.adopt(&raised.into(), now_ms);
-        assert_eq!(looks_back(persistent.start(now_ms)), look_back_s, "{raised_s_ago}");
-    }
+    assert_eq!(persistent.start(now_ms), ago(60));
+    persistent.engine.take_over(now_ms - 20_000, now_ms - 60_000);
+    assert_eq!(persistent.start(now_ms), ago(320));
     persistent.store().unwrap();
     drop(persistent);
     // That also holds if no message was evaluated before the restart.
-    assert_eq!(looks_back(open(&path).start(now_ms + 10_000)), 8);
+    assert_eq!(open(&path).start(now_ms + 10_000), ago(330));
 }

@@ -77,10 +77,9 @@ pub(in crate::alerts) struct Fleet {
     pub(super) listening_since_ms: u64,
     /// When the observer last found that the broker has lost its stream of samples, or 0.
     pub(super) samples_lost_ms: u64,
-    /// While a stream is read again from its beginning: samples are skipped until one is this new.
-    /// Those of a tracker's former runs would look like restarts.
+    /// Since when the stream is read again from its beginning, until that yields a new sample.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) reread_until_ms: Option<u64>,
+    pub(super) rereading_since_ms: Option<u64>,
     /// If the observer's clock is wrong according to most hosts: the delay of their samples.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) agreed_delay_ms: Option<i64>,

@@ -5,6 +5,9 @@ use std::collections::VecDeque;
 
 use resources_core::bus::{Delivery, Message, Start};
 
+/// For how many seconds a broker has a confirmed sample only in memory.
+pub(crate) const UNWRITTEN: u64 = 30;
+
 /// The retention of the two streams.
 const ANALYSES_MS: u64 = 24 * 3_600_000;
 const ALERTS_MS: u64 = 7 * ANALYSES_MS;
@@ -60,9 +63,9 @@ impl Stream {
         }
     }
 
-    /// Drops the samples of the last 30 s, as a power cut does.
+    /// Drops the samples of the last [`UNWRITTEN`] seconds, as a power cut does.
     pub(crate) fn lose_unwritten(&mut self, now_ms: u64) {
-        let written_ms = now_ms - 30_000;
+        let written_ms = now_ms - UNWRITTEN * 1_000;
         let is_lost = |(at_ms, delivery): &mut (u64, Delivery)| {
             *at_ms > written_ms && delivery.topic.ends_with(".analysis")
         };

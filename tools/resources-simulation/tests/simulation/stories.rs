@@ -421,6 +421,14 @@ fn a_restore_repeats_no_alert_that_was_delivered_before_it_was_published() {
 }
 
 #[test]
+fn the_boot_of_the_hub_is_reported_although_the_stream_is_shorter() {
+    assert_holds(
+        "day 1 18:55:30 for 771 s: container 1 fails
+         day 1 19:09:49 for 4787 s: the hub loses power",
+    );
+}
+
+#[test]
 fn a_host_has_been_offline_since_the_power_cut() {
     let transcript = assert_holds(
         "day 1 12:00:00 for 20 s: the observer is killed

@@ -190,6 +190,11 @@ impl Host {
         self.offline.alert.is_raised() || self.stopped.is_raised()
     }
 
+    /// Whether it has such an alert, and no sample has shown yet that it is back.
+    pub(in super::super) const fn is_reported_absent(&self) -> bool {
+        self.offline.is_met || self.stopped.is_raised()
+    }
+
     /// When the alert about a stopped tracker is due. After a downtime of the observer it is
     /// postponed until the backlog has been read, as the tracker may have started again in the
     /// meantime.

@@ -199,6 +199,41 @@ fn after_lost_samples_only_a_later_boot_is_a_restart() {
 }
 
 #[test]
+fn a_stream_that_is_read_again_is_skipped_by_the_clock_of_each_host() {
+    // The host's clock is ten minutes ahead, right, or ten minutes behind.
+    for now_s in [400, 1_000, 1_600] {
+        let mut stage = Stage::new("");
+        stage.observe(&after_boot("b", 900, 1_000), now_s * SECOND_MS);
+        let now_ms = START_MS + (now_s + 30) * SECOND_MS;
+        stage.engine.record_lost_samples(now_ms);
+        let skipped = [("a", 900), ("b", 1_000), ("b", 1_030), ("b", 990)].map(|(run, second)| {
+            stage.engine.skips_as_reread(&after_boot(run, 900, second), now_ms)
+        });
+        assert_eq!(skipped, [true, true, false, false], "{now_s}");
+
+        stage.engine.record_lost_samples(now_ms);
+        assert!(!stage.engine.skips_as_reread(&after_boot("c", 5, 5), now_ms + 121 * SECOND_MS));
+    }
+}
+
+#[test]
+fn the_last_samples_of_a_host_whose_clock_was_ahead_do_not_end_an_adopted_alert() {
+    let mut predecessor = Stage::new("");
+    predecessor.observe(&after_boot("a", 900, 40), 0);
+    let mut alerts = Vec::new();
+    (1..60).for_each(|s| predecessor.engine.evaluate_time(START_MS + s * SECOND_MS, &mut alerts));
+    let offline = alerts.iter().find(|it| it.kind == AlertKind::Silent).unwrap();
+
+    let (mut stage, now_ms) = (Stage::new(""), START_MS + 60 * SECOND_MS);
+    stage.engine.evaluate_time(now_ms, &mut Vec::new());
+    stage.engine.adopt(offline, now_ms);
+    stage.engine.take_over(now_ms, offline.timestamp_ms);
+    let may_precede = [40, 60]
+        .map(|s| stage.engine.may_precede_adopted_absence(&after_boot("a", 900, s), now_ms));
+    assert_eq!(may_precede, [true, false]);
+}
+
+#[test]
 fn a_collector_that_only_an_earlier_tracker_had_is_a_warning() {
     let mut stage = Stage::new("default.restarted.enabled = false");
     stage.send(0..10, &[list("raid", [Item::new("md0").with_state(ItemState::Ok)])]);

@@ -9,6 +9,7 @@ use resources_model::contract::{AlertKind, EndReason};
 use super::subject::Subject;
 use super::truth::touches;
 use super::{Excuse, Findings, OUTDATED_FILE, Oracle, WRONG_CLOCK, first_excuse, subject_of_entry};
+use crate::bus::UNWRITTEN;
 use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
 use crate::world::{EPOCH_MS, JobState, State};
 
@@ -228,6 +229,13 @@ fn excuse(
         (
             oracle.happens(&until_read, |it| it == EventKind::BrokerLosesData),
             "the broker loses the samples",
+        ),
+        (
+            real.abs_diff(time) <= UNWRITTEN + tolerance
+                && oracle.happens(&(real - tolerance..real + UNWRITTEN + tolerance), |it| {
+                    it == EventKind::PowerCut
+                }),
+            "a power cut loses the last samples",
         ),
         (
             oracle

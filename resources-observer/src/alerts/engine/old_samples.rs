@@ -1,0 +1,57 @@
+//! Recognizes samples from a part of the stream that was evaluated before. Any host's clock may be
+//! wrong, so a sample is compared only with those of its own host.
+
+use resources_model::contract::Analysis;
+
+use super::{Engine, Host};
+use crate::defaults::ASSUMED_INTERVAL_MS;
+
+/// How long samples are skipped at most, in case no known host ever sends a newer one.
+const MAX_REREAD_MS: u64 = 120_000;
+
+/// A stream that still has a sample this much older than its host's newest one was not emptied.
+const KEPT_STREAM_MS: u64 = 60_000;
+
+/// A sample whose time is this close to the observer's is probably live.
+const LIVE_WITHIN_MS: u64 = 5_000;
+
+impl Engine {
+    /// Whether `sample` is from a shortened stream that is delivered again. The samples of a
+    /// tracker's former runs would look like restarts.
+    pub(super) fn skips_as_reread(&mut self, sample: &Analysis, now_ms: u64) -> bool {
+        let Some(since_ms) = self.fleet.rereading_since_ms else { return false };
+        let known_ms = self.hosts.get(&sample.host).map_or(0, Host::sampled_ms);
+        let is_newer = sample.run.is_some() && (1..sample.timestamp_ms).contains(&known_ms);
+        if is_newer || now_ms.abs_diff(since_ms) > MAX_REREAD_MS {
+            self.fleet.rereading_since_ms = None;
+            return false;
+        }
+        if is_live(sample, now_ms) {
+            return false;
+        }
+        if known_ms.saturating_sub(sample.timestamp_ms) > KEPT_STREAM_MS {
+            self.fleet.samples_lost_ms = 0;
+        }
+        true
+    }
+
+    /// Whether `sample` may be one of the last before an absence that a predecessor has reported.
+    /// Until the backlog is read, only a sample after a gap shows that the host is back.
+    pub(super) fn may_precede_adopted_absence(&self, sample: &Analysis, now_ms: u64) -> bool {
+        let is_taking_over = self.fleet.predecessor_ms.is_some()
+            && now_ms.saturating_sub(self.fleet.adopted_ms) <= MAX_REREAD_MS
+            && !self.fleet.has_all_samples(now_ms);
+        let may_precede = |host: &Host| match host.sampled_ms() {
+            _ if !host.is_reported_absent() => false,
+            0 => !is_live(sample, now_ms),
+            known_ms => {
+                sample.timestamp_ms.abs_diff(known_ms) < host.offline_after_ms(ASSUMED_INTERVAL_MS)
+            }
+        };
+        is_taking_over && self.hosts.get(&sample.host).is_some_and(may_precede)
+    }
+}
+
+const fn is_live(sample: &Analysis, now_ms: u64) -> bool {
+    sample.timestamp_ms.abs_diff(now_ms) <= LIVE_WITHIN_MS
+}
