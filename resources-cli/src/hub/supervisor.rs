@@ -22,6 +22,10 @@ const FIRST_DELAY: Duration = Duration::from_millis(500);
 /// The longest restart delay. After a process has run for longer than this, its delay is reset.
 const MAX_DELAY: Duration = Duration::from_secs(30);
 
+/// The delay while a full disk prevents a start. It is short, as the watchdog counts from the moment
+/// at which space is free.
+const FULL_DISK_DELAY: Duration = Duration::from_secs(3);
+
 /// How long a pause waits for a process to exit. It is longer than any service needs to shut down.
 const PAUSE_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -88,7 +92,10 @@ async fn keep_running(
             let file = control.file(name, "pid");
             let ended = run(spawn(), &file, &stop).await;
             fs::remove_file(file).ok();
-            delay = next_delay(delay, started.elapsed());
+            delay = match &ended {
+                Err(error) if error.kind() == io::ErrorKind::StorageFull => FULL_DISK_DELAY,
+                _ => next_delay(delay, started.elapsed()),
+            };
             if !stop.is_cancelled() && !control.is_paused(name) {
                 let reason = ended.map_or_else(|error| error.to_string(), |end| end.to_string());
                 tracing::warn!("{name} ended ({reason}); it starts again in {delay:?}");

@@ -59,6 +59,7 @@ pub(crate) async fn watch(broker: &impl Watched, restart: impl AsyncFn() -> Resu
     loop {
         // Ask in advance too, as a stuck broker may not respond.
         let asking = async {
+            is_dedicated = broker.is_dedicated().await.or(is_dedicated);
             while is_dedicated.is_none() {
                 sleep(RECOVERY_TIME).await;
                 is_dedicated = broker.is_dedicated().await;
@@ -71,9 +72,10 @@ pub(crate) async fn watch(broker: &impl Watched, restart: impl AsyncFn() -> Resu
         }
         while !recovers(broker, RECOVERY_TIME).await {
             is_dedicated = broker.is_dedicated().await.or(is_dedicated);
-            if is_dedicated != Some(true) {
+            // A broker that has never responded serves nobody else either.
+            if is_dedicated == Some(false) {
                 let advice = broker.advice();
-                tracing::error!("the broker stores nothing, but others may use it; {advice}");
+                tracing::error!("the broker stores nothing, but others use it too; {advice}");
                 break;
             }
             tracing::warn!("restarting the broker, which has not recovered from a full disk");

@@ -17,8 +17,8 @@ use crate::hub::credentials::rabbitmq::services::{
 /// the 15 s after which that raises an alert.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The limit for one attempt, as a broker with an alarm blocks it.
-const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(60);
+/// The limit for each step of an attempt, as a broker with an alarm blocks it.
+const STEP_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The first and the longest wait before another attempt.
 const FIRST_RETRY: Duration = Duration::from_secs(2);
@@ -41,13 +41,12 @@ pub(crate) async fn retry(attempt: impl AsyncFn() -> Result<(), Failure>) {
 /// this at a time.
 pub(crate) async fn prepare(config: &BusConfig, is_flash: bool) -> Result<(), Failure> {
     let queue = MeasuresQueue::connect(config).await.map_err(Failure::failed)?;
-    let attempt = async {
-        let changed = change(&queue, config, is_flash).await;
-        queue.release().await.map_err(Failure::failed).and(changed)
-    };
-    let outcome = timeout(ATTEMPT_TIMEOUT, attempt).await;
+    let changed = timeout(STEP_TIMEOUT, change(&queue, config, is_flash)).await;
+    let released = timeout(STEP_TIMEOUT, queue.release()).await;
     queue.close().await;
-    outcome.unwrap_or_else(|_| Err(failure!("RabbitMQ does not respond, or blocks publishers")))
+    let timed_out = |_| failure!("RabbitMQ does not respond, or blocks publishers");
+    released.map_err(timed_out)?.map_err(Failure::failed)?;
+    changed.map_err(timed_out)?
 }
 
 async fn change(queue: &MeasuresQueue, config: &BusConfig, is_flash: bool) -> Result<(), Failure> {

@@ -76,8 +76,15 @@ async fn missing_samples_without_a_full_disk_cause_no_restart() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_broker_that_others_may_use_is_left_alone() {
+async fn a_broker_that_others_use_is_left_alone() {
     let stuck = || Scripted::stuck_after(&[(100, 106)]);
     assert!(Scripted { is_dedicated: false, ..stuck() }.restarts().await.is_empty());
-    assert!(Scripted { stuck: 0..u64::MAX, ..stuck() }.restarts().await.is_empty());
+    let early = Scripted { is_dedicated: false, full: &[(5, 9)], stuck: 5..u64::MAX, ..stuck() };
+    assert!(early.restarts().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_broker_that_started_on_a_full_disk_is_restarted() {
+    let broker = Scripted { stuck: 0..u64::MAX, ..Scripted::stuck_after(&[(0, 10)]) };
+    assert_eq!(broker.restarts().await, [50]);
 }
