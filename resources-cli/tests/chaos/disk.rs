@@ -39,7 +39,8 @@ impl Disk {
 
     /// Mounts it again; `false` while a process still uses it.
     pub(crate) fn restore_power(&self) -> bool {
-        self.run("umount", &["disk"]) && self.mount()
+        // A mount namespace that was created meanwhile keeps the old image's file system shut down.
+        self.run("sh", &["-c", "umount disk && cp image copy && mv copy image"]) && self.mount()
     }
 
     fn mount(&self) -> bool {
