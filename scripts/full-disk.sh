@@ -21,6 +21,6 @@ survives_full_disks() {
     step "filling the disk, $round of 3"
     fill_disk
     wait_for_all_samples "$1" 1
-    wait_for 180 answers alerting ".last_sign_ms > $(date +%s%3N)"
+    wait_for 180 answers alerting '.state == "on"'
   done
 }
