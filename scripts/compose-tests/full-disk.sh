@@ -5,8 +5,11 @@ set -euo pipefail
 . scripts/compose.sh
 . scripts/full-disk.sh
 
-# count_restarts COMMAND: counts them in the log that it prints.
-count_restarts() { step "restarts of the broker: $(anna "$1 2>&1" | grep -c 'restarting the broker' || true)"; }
+# Reads the log files themselves, as `docker logs` may omit what follows a full disk.
+count_restarts() {
+  local logs=("$machines"/hub/var/lib/docker/containers/*/*-json.log)
+  step "restarts of the broker: $(cat "${logs[@]}" | grep -ac 'restarting the broker' || true)"
+}
 
 boot_hub
 check_out HEAD "${PROGRAMS-}"
@@ -15,7 +18,7 @@ wait_for 120 anna "docker compose exec -T rabbitmq rabbitmqctl list_queues name 
 quiet on_hubs_screen read hub
 survives_full_disks hub
 wait_for 180 anna 'docker compose exec -T rabbitmq resources doctor'
-count_restarts 'docker compose logs rabbitmq'
+count_restarts
 quiet anna 'docker compose down'
 
 follow docs/docker.md 'docker compose build'
@@ -28,4 +31,4 @@ echo insecure >"$machines/hub/root/.curlrc"
 wait_for 60 answers hosts '.hosts[0]'
 survives_full_disks "$(get /api/v1/hosts | jq -r '.hosts[0].host')"
 wait_for 180 anna 'docker exec resources resources doctor'
-count_restarts 'docker logs resources'
+count_restarts
