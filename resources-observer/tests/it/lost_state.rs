@@ -30,8 +30,12 @@ async fn publish(bus: &Bus, topic: String, body: Vec<u8>, timestamp_ms: u64) {
 
 /// Publishes a sample with the current time.
 async fn sample(bus: &Bus, host: &str, sequence: u64, cpu: u8) {
+    sample_at(bus, host, sequence, cpu, now_ms()).await;
+}
+
+async fn sample_at(bus: &Bus, host: &str, sequence: u64, cpu: u8, timestamp_ms: u64) {
     let body = serde_json::json!({
-        "host": host, "run": "r", "sequence": sequence, "timestamp_ms": now_ms(),
+        "host": host, "run": "r", "sequence": sequence, "timestamp_ms": timestamp_ms,
         "interval_ms": 1000, "cpu_result": "LOW", "level": "LOW", "cpu_percentage": cpu,
         "resources": [{"name": "cpu", "percentage": cpu, "level": "LOW"}],
     });
@@ -109,9 +113,8 @@ async fn it_ends_what_was_raised_before(bus: Bus) {
 
 /// A sample from before an alert was raised does not clear it.
 async fn it_evaluates_only_newer_samples(bus: Bus) {
-    for host in ["calm", "silent"] {
-        sample(&bus, host, 0, 1).await;
-    }
+    sample_at(&bus, "silent", 0, 1, now_ms() - 40_000).await;
+    sample(&bus, "calm", 0, 1).await;
     let raised_before = [(AlertKind::Level, "calm", 1), (AlertKind::Silent, "silent", 2)];
     for (kind, host, id) in raised_before {
         let timestamp_ms = now_ms();
