@@ -38,6 +38,9 @@ pub(crate) const RABBITMQ_UNIT: &str = "rabbitmq-server";
 /// RabbitMQ's data directory, which has a subdirectory for each node.
 pub(crate) const RABBITMQ_DATA: &str = "/var/lib/rabbitmq/mnesia";
 
+/// The directory in which `server.conf` tells NATS to store its streams.
+pub(crate) const NATS_DATA: &str = "/var/lib/resources-nats";
+
 /// All services except the broker, in the stop order that leaves no message unprocessed.
 pub(crate) const SERVICES: [&str; 6] = [
     HUB_SERVICE,

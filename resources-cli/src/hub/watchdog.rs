@@ -15,8 +15,7 @@ use tokio::time::{sleep, timeout};
 
 use super::HubLayout;
 use super::credentials::rabbitmq::services::{RabbitMqInventory, is_in_cluster};
-use super::paths::RABBITMQ_DATA;
-use super::prepare::nats;
+use super::paths::{NATS_DATA, RABBITMQ_DATA};
 
 /// How often the free space is read. The kernel has no event for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -131,7 +130,7 @@ impl OwnBroker {
 
 /// The disk with the data of the hub's NATS, or else of its RabbitMQ.
 pub(super) fn disk_of_broker(is_nats: bool, limit: u64) -> Option<Disk> {
-    Disk::of(Path::new(if is_nats { nats::STORE } else { RABBITMQ_DATA }), limit)
+    Disk::of(Path::new(if is_nats { NATS_DATA } else { RABBITMQ_DATA }), limit)
 }
 
 impl Watched for OwnBroker {

@@ -15,10 +15,10 @@ use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{cannot_read, empty, list, name, read_lossy};
 use crate::hub::paths::{
-    BROKER_URL_FILE, NATS_SERVICE, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR, TRACKER_SPOOL_DIR,
-    WEB_STATE_DIR, read_bus_config,
+    BROKER_URL_FILE, NATS_DATA, NATS_SERVICE, OBSERVER_STATE_DIR, SERVICES, SETTINGS_DIR,
+    TRACKER_SPOOL_DIR, WEB_STATE_DIR, read_bus_config,
 };
-use crate::hub::prepare::{self, PackageBroker, nats, rabbitmq};
+use crate::hub::prepare::{self, PackageBroker, rabbitmq};
 use crate::hub::system::{enabled, run, systemctl};
 use crate::hub::variables::set_variables;
 
@@ -144,7 +144,7 @@ async fn delete_messages(broker: &PackageBroker) -> Result<(), Failure> {
     match broker {
         PackageBroker::RabbitMq(_) => RabbitMqInventory::read().await?.delete_messages().await,
         PackageBroker::Nats => {
-            empty(Path::new(nats::STORE)).and(empty(Path::new(prepare::flash::DIRECTORY)))
+            empty(Path::new(NATS_DATA)).and(empty(Path::new(prepare::flash::DIRECTORY)))
         }
         PackageBroker::External => Ok(()),
     }

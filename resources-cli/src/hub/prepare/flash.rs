@@ -15,7 +15,7 @@ use super::{PackageBroker, nats, rabbitmq};
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{cannot_write, create_dir, delete, empty, list, read, update};
 use crate::hub::paths::{
-    BROKER_URL_FILE, NATS_SERVICE, RABBITMQ_DATA, RABBITMQ_UNIT, SETTINGS_DIR,
+    BROKER_URL_FILE, NATS_DATA, NATS_SERVICE, RABBITMQ_DATA, RABBITMQ_UNIT, SETTINGS_DIR,
 };
 use crate::hub::system::{IdTable, systemctl};
 use crate::hub::variables::variable;
@@ -161,7 +161,7 @@ pub(super) fn configure_rabbitmq(is_on: bool) -> Result<(), Failure> {
 pub(in crate::hub) fn configure_nats(is_on: bool) -> Result<(), Failure> {
     edit_nats_files(&Path::new(SETTINGS_DIR).join("nats"), is_on)?;
     // Delete the messages on disk, which would be delivered again once the setting is turned off.
-    if is_on { empty(Path::new(nats::STORE)) } else { Ok(()) }
+    if is_on { empty(Path::new(NATS_DATA)) } else { Ok(()) }
 }
 
 /// Switches the flash storage setting in `accounts.conf` and `server.conf`. Only one setting in
@@ -171,7 +171,7 @@ fn edit_nats_files(directory: &Path, is_on: bool) -> Result<(), Failure> {
     let mut edits = Vec::new();
     for (name, [off, on]) in [
         ("accounts.conf", ["jetstream: enabled".to_owned(), limited]),
-        ("server.conf", [nats::STORE, DIRECTORY].map(|path| format!("store_dir: \"{path}\""))),
+        ("server.conf", [NATS_DATA, DIRECTORY].map(|path| format!("store_dir: \"{path}\""))),
     ] {
         let file = directory.join(name);
         let text = read(&file)?.unwrap_or_default();

@@ -18,9 +18,6 @@ use crate::hub::system::{IdTable, has_program};
 /// The name of both the user and the group that the server runs as.
 pub(crate) const GROUP: &str = "nats";
 
-/// The directory in which `server.conf` tells the server to store its streams.
-pub(crate) const STORE: &str = "/var/lib/resources-nats";
-
 pub(super) const SERVER: &str = include_str!("../../../../deploy/nats/server.conf");
 
 const NO_TRACKERS: &str =
