@@ -289,13 +289,14 @@ impl Outbox {
         while self.buffer.queue.len() > 0 {
             self.step().await?;
         }
-        self.buffer.recent.skip_delay(Instant::now());
-        while self.up_since_ms.is_some()
-            && (self.buffer.recent.resend_at().is_some() || self.backlog_in_flight > 0)
-        {
+        loop {
+            self.buffer.recent.skip_delay(Instant::now());
+            let is_done = self.buffer.recent.resend_at().is_none() && self.backlog_in_flight == 0;
+            if is_done || self.up_since_ms.is_none() {
+                return Ok(());
+            }
             self.step().await?;
         }
-        Ok(())
     }
 
     /// Publishes the remaining samples as fast as it can, for at most 6 s (2 s while the link is
@@ -441,6 +442,9 @@ impl Outbox {
         let now = Instant::now();
         if priority == Priority::Backlog {
             self.backlog_in_flight -= samples.len();
+        }
+        if ids.is_empty() {
+            self.buffer.recent.settle(now);
         }
         let Err(error) = result else {
             for (id, sample) in ids.into_iter().zip(samples) {
