@@ -191,6 +191,7 @@ impl Engine {
         for (index, mut sample) in message.into_samples().enumerate() {
             let mut sample = ReceivedSample::from_message(&mut sample, index < earlier, newest_ms);
             sample.was_evaluated = self.fleet.was_evaluated(sample.analysis)
+                || self.may_precede_takeover(sample.analysis, now_ms)
                 || self.may_precede_adopted_absence(sample.analysis, now_ms);
             self.evaluate_sample(&sample, now_ms, alerts);
         }

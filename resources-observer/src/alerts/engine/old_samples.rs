@@ -9,6 +9,9 @@ use crate::defaults::ASSUMED_INTERVAL_MS;
 /// How long samples are skipped at most, in case no known host ever sends a newer one.
 const MAX_REREAD_MS: u64 = 120_000;
 
+/// What each skipped sample adds to that limit, as a day of samples may take longer to read.
+const REREAD_MS_PER_SAMPLE: u64 = 10;
+
 /// A stream that still has a sample this much older than its host's newest one was not emptied.
 const KEPT_STREAM_MS: u64 = 60_000;
 
@@ -31,8 +34,17 @@ impl Engine {
         }
         if known_ms.saturating_sub(sample.timestamp_ms) > KEPT_STREAM_MS {
             self.fleet.samples_lost_ms = 0;
+            self.fleet.rereading_since_ms = Some(now_ms.min(since_ms + REREAD_MS_PER_SAMPLE));
         }
         true
+    }
+
+    /// Whether `sample` may be from before a takeover, although its time is later. For a host with
+    /// a wrong clock, only the end of the backlog shows that its samples are new.
+    pub(super) fn may_precede_takeover(&self, sample: &Analysis, now_ms: u64) -> bool {
+        self.fleet.is_before_takeover(0)
+            && (sample.timestamp_ms > now_ms + LIVE_WITHIN_MS
+                || self.hosts.get(&sample.host).is_some_and(Host::has_clock_alert))
     }
 
     /// Whether `sample` may be one of the last before an absence that a predecessor has reported.

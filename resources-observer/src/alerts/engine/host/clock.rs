@@ -151,9 +151,13 @@ impl Host {
         self.timestamp_ms.saturating_sub(ahead_ms) > time_ms
     }
 
+    pub(in super::super) const fn has_clock_alert(&self) -> bool {
+        self.clock.alert.is_raised()
+    }
+
     /// How far the host's clock is behind the observer's, if that has raised an alert.
     pub(in super::super) fn clock_offset_ms(&self) -> Option<i64> {
-        self.delay_ms.filter(|_| self.clock.alert.is_raised())
+        self.delay_ms.filter(|_| self.has_clock_alert())
     }
 
     /// The delay, once it has been known for long enough to rely on it.

@@ -46,6 +46,48 @@ fn a_new_state_finds_a_host_that_died_with_its_predecessor_and_no_problem_that_i
 }
 
 #[test]
+fn a_new_state_keeps_the_alert_of_a_host_whose_clock_is_ahead() {
+    for ahead_s in [200, 600, 7_200] {
+        let stored = |second| sample("web", 1, second + ahead_s, if second < 200 { 1 } else { 99 });
+        let (mut predecessor, mut past) = (open(), PastAlerts::default());
+        for second in 0..300 {
+            predecessor.tick(at(second));
+            predecessor.evaluate(&stored(second), at(second));
+        }
+        for (alert, _) in &predecessor.alerts {
+            let message =
+                Message::json("web.alert".parse().unwrap(), alert, 0, TraceParent::begin());
+            past.receive(&Delivery::from(&message.unwrap()));
+        }
+        assert_eq!(past.active().len(), 2, "clock and CPU");
+        let mut persistent = open();
+        persistent.catch_up(&past, at(300));
+        for second in 0..400 {
+            persistent.tick(at(second.max(300)));
+            persistent.evaluate(&stored(second), at(second.max(300)));
+        }
+        assert!(persistent.alerts.iter().all(|(it, _)| it.is_update), "{:?}", persistent.alerts);
+        for second in 400..800 {
+            persistent.tick(at(second));
+            persistent.evaluate(&sample("web", 1, second + ahead_s, 1), at(second));
+        }
+        assert!(persistent.alerts.iter().any(|(it, _)| it.state == AlertState::Cleared));
+    }
+}
+
+#[test]
+fn a_stream_that_takes_minutes_to_read_again_raises_no_old_alert() {
+    let mut persistent = open();
+    let stored = |second| {
+        let cpu = if (19_000..19_100).contains(&second) { 99 } else { 1 };
+        Delivery { offset: Some(second), ..sample("web", second / 10_000, second, cpu) }
+    };
+    (20_000..20_100).for_each(|second| persistent.evaluate(&stored(second), at(second)));
+    (0..20_050).for_each(|second| persistent.evaluate(&stored(second), at(20_200) + second * 10));
+    assert_eq!(alerts(&persistent), []);
+}
+
+#[test]
 fn a_stream_that_is_read_again_after_a_power_cut_raises_no_old_alert() {
     let mut persistent = open();
     let stored = |second| {
