@@ -30,6 +30,9 @@ const RECOVERY_TIME: Duration = Duration::from_secs(40);
 /// The same after a restart, as RabbitMQ starts slowly on a small host.
 const START_TIME: Duration = Duration::from_secs(180);
 
+/// How long analyses must keep coming. A stuck queue of measures still delivers those that it has.
+const DRAIN_TIME: Duration = Duration::from_secs(10);
+
 /// What the watchdog needs to know about a broker.
 pub(crate) trait Watched {
     /// Whether its disk has enough free space.
@@ -77,7 +80,7 @@ pub(crate) async fn watch(broker: &impl Watched, restart: impl AsyncFn() -> Resu
                 tracing::error!("the broker stores nothing, but others use it too; {advice}");
                 break;
             }
-            tracing::warn!("restarting the broker, which has not recovered from a full disk");
+            tracing::warn!("restarting the broker: samples or heartbeats stopped at a full disk");
             if let Err(failure) = restart().await {
                 tracing::error!("the broker was not restarted: {failure}");
             }
@@ -147,6 +150,8 @@ impl Watched for OwnBroker {
         let probing = async {
             let mut alerts = subscribe(Source::Alerts(Start::Next));
             subscribe(Source::Analyses(Start::Next)).next().await?;
+            sleep(DRAIN_TIME).await;
+            subscribe(Source::Analyses(Start::Next)).next().await?;
             alerts.next().await?;
             if !self.is_nats() {
                 return Some(subscribe(Source::Rejected).ready().await);
@@ -162,7 +167,13 @@ impl Watched for OwnBroker {
             return Some(!inspector.has_foreign_streams().await.ok()?);
         }
         let inventory = RabbitMqInventory::read().await.ok()?;
-        Some(inventory.has_only_queues_of(&self.config) && !is_in_cluster().await.ok()?)
+        // Exclusive queues are not listed, so other programs may show only by their users.
+        let is_shared = HubLayout::detect() == Some(HubLayout::Package) && inventory.is_shared();
+        Some(
+            !is_shared
+                && inventory.has_only_queues_of(&self.config)
+                && !is_in_cluster().await.ok()?,
+        )
     }
 
     fn advice(&self) -> String {
