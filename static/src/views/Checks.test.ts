@@ -3,8 +3,20 @@
 import { expect, it } from 'vitest';
 import { sampleCheck } from '../lib/checks/fixtures';
 import type { Checks } from '../lib/generated';
-import { all, button, one, open, text } from '../testing/dashboard';
-import { HOUR_MS, NOW_MS } from '../testing/fixtures';
+import {
+  all,
+  button,
+  click,
+  field,
+  fill,
+  hash,
+  one,
+  open,
+  pass,
+  submit,
+  text,
+} from '../testing/dashboard';
+import { HOUR_MS, LOGINS, NOW_MS, settingsOf } from '../testing/fixtures';
 
 it('a new job is waiting in a neutral colour, and needs no attention', async () => {
   const job = { schedule: 'every day', is_paused: false, next_ms: NOW_MS + HOUR_MS };
@@ -58,4 +70,30 @@ it.each([
   });
   expect(all('main header a[target]')).toHaveLength(count);
   expect(text()).toContain('Interval 30 s');
+});
+
+it('the form for the first check outlives the empty list, and leads to the new check', async () => {
+  const checks: Checks['checks'] = [];
+  await open('#/checks', {
+    login: LOGINS.admin,
+    routes: (api) => {
+      api.on<Checks>('GET checks', () => ({ checks }));
+      api.on('GET checks/site', () => sampleCheck([{}], { name: 'site' }));
+      api.on('GET settings/checks', () => settingsOf());
+      api.on('POST settings/checks/changes', () => ({
+        id: 1,
+        at_ms: NOW_MS,
+        by: 'ada',
+        edits: [],
+      }));
+    },
+  });
+  await click(button('Add check'));
+  await fill(field('Address'), 'example.com');
+  await fill(field('Name'), 'site');
+  checks.push(sampleCheck([{}]));
+  await pass(31_000);
+  expect(all('[data-check]')).toHaveLength(1);
+  await submit();
+  expect(hash()).toBe('#/checks/site');
 });

@@ -4,25 +4,26 @@
 -->
 <script lang="ts">
   import { CHECK_FORM } from '../../lib/messages/check-form';
+  import { openDialog } from '../../lib/open-dialog';
   import { PARTS } from '../../lib/settings/part.svelte';
   import Icon from '../../ui/Icon.svelte';
   import CheckDialog from './CheckDialog.svelte';
 
+  /** `added` receives the name of the check, unless the user has left the view by then. */
   const { added }: { added?: (name: string) => void } = $props();
 
-  let isOpen = $state(false);
+  /** The dialog outlives this button, which an empty list removes when the first check arrives. */
+  async function add() {
+    const [done, view] = [added, location.hash];
+    const names: string[] = [];
+    await openDialog(CheckDialog, { stored: (name: string) => names.push(name) });
+    const [name] = names;
+    if (name !== undefined && location.hash === view) done?.(name);
+  }
 </script>
 
 {#if PARTS.checks.state !== undefined && !PARTS.checks.isLocked}
-  <button type="button" class="primary screen-only" onclick={() => (isOpen = true)}>
+  <button type="button" class="primary screen-only" onclick={add}>
     <span class="cluster not-on-phone"><Icon name="add" /></span>{CHECK_FORM.add}
   </button>
-{/if}
-{#if isOpen}
-  <CheckDialog
-    closed={(name: string | undefined) => {
-      isOpen = false;
-      if (name !== undefined) added?.(name);
-    }}
-  />
 {/if}

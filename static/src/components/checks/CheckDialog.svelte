@@ -18,16 +18,16 @@
 
   interface Props {
     check?: HubCheck | undefined;
-    /** Called with the name of the check if it was saved. */
-    closed: (name: string | undefined) => void;
+    /** Called with the name of the check once it is saved. */
+    stored?: (name: string) => void;
+    closed: (isDone: boolean) => void;
   }
-  const { check, closed }: Props = $props();
+  const { check, stored, closed }: Props = $props();
 
   const id = $props.id();
   const part = PARTS.checks;
   const edited = untrack(() => check);
   let draft = $state(draftOf(edited?.table));
-  let saved: string | undefined;
 
   const running = new Loader<Checks>(() => 'checks');
   const others = $derived(running.response?.checks ?? []);
@@ -98,7 +98,9 @@
       tested.hasAsked = true;
       return false;
     }
-    return (saved = await save(part, draft, edited));
+    const name = await save(part, draft, edited);
+    stored?.(name);
+    return true;
   }
 </script>
 
@@ -107,9 +109,7 @@
   {submit}
   {form}
   submitLabel={tested?.hasAsked ? CHECK_TEST.saveAnyway : FORM.save}
-  closed={() => {
-    closed(saved);
-  }}
+  {closed}
 >
   <Field
     label={MESSAGES.address}
