@@ -74,6 +74,8 @@ pub struct OutboxSettings {
     pub window: usize,
     /// The memory for confirmed samples, which are sent again after a broken link.
     pub recent_bytes: usize,
+    /// Whether they go one message at a time, to spare a slow link. That is too slow for a fleet.
+    pub adapts_to_link: bool,
     /// Where samples are stored on disk; `None` keeps them in memory only.
     pub spool: Option<SpoolSettings>,
 }
@@ -93,7 +95,16 @@ impl OutboxSettings {
         let (replay_rate, window) = (Self::REPLAY_RATE, Self::WINDOW);
         let (replay_together, max_wait) = (1, Duration::ZERO);
         let recent_bytes = Self::RECENT_BYTES;
-        Self { capacity, replay_rate, replay_together, max_wait, window, recent_bytes, spool: None }
+        Self {
+            capacity,
+            replay_rate,
+            replay_together,
+            max_wait,
+            window,
+            recent_bytes,
+            adapts_to_link: true,
+            spool: None,
+        }
     }
 
     /// Adapts the settings to `--send-every`. The backlog samples that are replayed within one
@@ -211,7 +222,11 @@ impl Outbox {
         let publisher = bus.publisher();
         let link = publisher.link();
         Ok(Self {
-            buffer: Buffer::new(settings.capacity, Recent::new(settings.recent_bytes), spool),
+            buffer: Buffer::new(
+                settings.capacity,
+                Recent::new(settings.recent_bytes, settings.adapts_to_link),
+                spool,
+            ),
             publisher,
             link,
             up_since_ms: None,

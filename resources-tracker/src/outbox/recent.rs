@@ -39,6 +39,8 @@ pub(super) struct Recent {
     kept: VecDeque<(Duration, Message)>,
     bytes: usize,
     max_bytes: usize,
+    /// See `OutboxSettings::adapts_to_link`.
+    adapts_to_link: bool,
     /// How long the broker has been confirming samples. It stands still during an outage.
     clock: Duration,
     /// From when the next confirm advances `clock`.
@@ -55,8 +57,8 @@ pub(super) struct Recent {
 }
 
 impl Recent {
-    pub(super) fn new(max_bytes: usize) -> Self {
-        Self { max_bytes, ..Self::default() }
+    pub(super) fn new(max_bytes: usize, adapts_to_link: bool) -> Self {
+        Self { max_bytes, adapts_to_link, ..Self::default() }
     }
 
     /// Adds a sample that was confirmed for the first time.
@@ -116,7 +118,8 @@ impl Recent {
     pub(super) fn take(&mut self, now: Instant) -> Option<Vec<Message>> {
         self.resend_at().filter(|at| *at <= now)?;
         let mut samples = vec![self.due.pop_front()?];
-        let max_bytes = self.bytes_per_second.clamp(MIN_MESSAGE_BYTES, MAX_MESSAGE_BYTES);
+        let rate = if self.adapts_to_link { self.bytes_per_second } else { usize::MAX };
+        let max_bytes = rate.clamp(MIN_MESSAGE_BYTES, MAX_MESSAGE_BYTES);
         let mut bytes = samples[0].body.len();
         while let Some(next) = self.due.pop_front_if(|next| {
             let bytes = bytes + next.body.len();
@@ -127,7 +130,9 @@ impl Recent {
             bytes += next.body.len();
             samples.push(next);
         }
-        (self.in_flight, self.resend_at) = (Some((now, bytes)), Some(now + MAX_PAUSE));
+        if self.adapts_to_link {
+            (self.in_flight, self.resend_at) = (Some((now, bytes)), Some(now + MAX_PAUSE));
+        }
         Some(samples)
     }
 
@@ -165,7 +170,7 @@ mod tests {
         let body = serde_json::json!({"padding": "x".repeat(1_800)});
         let topic = "a.measure".parse().unwrap();
         let sample = Message::json(topic, &body, 0, TraceParent::begin()).unwrap();
-        let (mut recent, start) = (Recent::new(1 << 20), Instant::now());
+        let (mut recent, start) = (Recent::new(1 << 20, true), Instant::now());
         (0..90).for_each(|_| recent.push(sample.clone(), start));
         recent.make_due();
         recent.schedule(start);
