@@ -104,6 +104,7 @@ pub(super) struct StreamState {
     pub(super) bytes: u64,
     pub(super) first_seq: u64,
     pub(super) last_seq: u64,
+    pub(super) consumer_count: u64,
 }
 
 #[derive(Debug, Deserialize)]

@@ -12,11 +12,18 @@ use tokio::time::sleep;
 
 use super::api::{self, ApiError, StreamInfo};
 use super::connection::Connection;
+use super::stream::{close, locate, open};
+use super::subjects::Stream;
+use crate::bus::Start;
 use crate::bus::session::SessionError;
 
 /// How long a consumer must seem to skip messages before it is repaired. A healthy consumer can
 /// briefly look the same, because the server removes an acknowledged message with a short delay.
 const CONFIRM_AFTER: Duration = Duration::from_secs(1);
+
+/// How old an event may be to count as skipped. An older one may be from before the crash, and only
+/// wait for another listener.
+const RECENT: Duration = Duration::from_mins(10);
 
 #[derive(Debug, Deserialize)]
 struct Consumer {
@@ -32,14 +39,14 @@ struct SequenceInfo {
 }
 
 /// Recreates the consumer `name` of `stream` with the same settings, if it would skip messages. A
-/// work queue keeps its messages while the consumer is gone. The consumer of a named listener
-/// continues with the messages that are published afterwards.
+/// work queue keeps its messages while the consumer is gone. A named listener gets the events of
+/// the last [`RECENT`], and otherwise continues with the messages that are published afterwards.
 pub(super) async fn repair(
     connection: &Connection,
     stream: &str,
     name: &str,
 ) -> Result<(), SessionError> {
-    let config = match config_if_ahead(connection, stream, name).await {
+    let mut config = match config_if_ahead(connection, stream, name).await {
         Ok(Some(config)) => config,
         Err(ApiError::Session(error)) => return Err(error),
         // The user may lack the permission, or another reader is repairing it.
@@ -49,8 +56,20 @@ pub(super) async fn repair(
         "the consumer `{name}` is ahead of the stream `{stream}` after a crash of the server, and is \
          created again; update nats-server"
     );
+    let mut holder = None;
+    if stream == Stream::Events.name(connection.names()) {
+        let begin = locate(connection, stream, "events", Start::Ago(RECENT)).await?;
+        begin.set_in(&mut config);
+        // That stream deletes an event together with its last consumer, so an idle reader holds
+        // them meanwhile. A cluster refuses one.
+        holder = open(connection, stream.to_owned(), begin, 1).await.ok();
+    }
     api::run(connection, &format!("CONSUMER.DELETE.{stream}.{name}"), &Value::Null).await?;
-    Ok(api::put_consumer(connection, stream, name, &config).await?)
+    api::put_consumer(connection, stream, name, &config).await?;
+    if let Some(holder) = holder {
+        close(connection, &holder).await;
+    }
+    Ok(())
 }
 
 async fn config_if_ahead(
@@ -62,9 +81,10 @@ async fn config_if_ahead(
     let before: Consumer = api::call(connection, &request, &Value::Null).await?;
     let is_ahead_of_stream = async |consumer: &Consumer| {
         let StreamInfo { config, state, .. } = api::existing_stream(connection, stream).await?;
-        // A work queue removes acknowledged messages. So if it still has a message that counts as
-        // acknowledged, the consumer has skipped that message.
-        let has_skipped = config["retention"] == "workqueue"
+        // A queue removes the messages that its only consumer has acknowledged. So if it still has a
+        // message that counts as acknowledged, the consumer has skipped that message.
+        let has_skipped = config["retention"] != "limits"
+            && state.consumer_count == 1
             && state.messages > 0
             && state.first_seq <= consumer.ack_floor.stream_seq;
         Ok::<_, ApiError>(has_skipped || state.last_seq < consumer.delivered.stream_seq)

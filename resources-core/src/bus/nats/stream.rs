@@ -30,6 +30,21 @@ pub(super) enum Begin {
     Time(SystemTime),
 }
 
+impl Begin {
+    /// Makes a new consumer with `config` begin here.
+    pub(super) fn set_in(self, config: &mut Value) {
+        let (policy, sequence, time) = match self {
+            Self::First => ("all", None, None),
+            Self::Last => ("last", None, None),
+            Self::Sequence(sequence) => ("by_start_sequence", Some(sequence), None),
+            Self::Time(time) => ("by_start_time", None, Some(format_rfc3339_millis(time))),
+        };
+        config["deliver_policy"] = policy.into();
+        config["opt_start_seq"] = sequence.into();
+        config["opt_start_time"] = time.map(|time| time.to_string()).into();
+    }
+}
+
 /// Finds where `start` is in the stream `name`. `kind` names the stream's messages in logs, such as
 /// `alerts`.
 pub(super) async fn locate(
@@ -80,19 +95,7 @@ pub(super) async fn open(
         "mem_storage": true,
         "num_replicas": 1,
     });
-    config["deliver_policy"] = match begin {
-        Begin::First => "all",
-        Begin::Last => "last",
-        Begin::Sequence(sequence) => {
-            config["opt_start_seq"] = sequence.into();
-            "by_start_sequence"
-        }
-        Begin::Time(time) => {
-            config["opt_start_time"] = format_rfc3339_millis(time).to_string().into();
-            "by_start_time"
-        }
-    }
-    .into();
+    begin.set_in(&mut config);
     let mut attempts_left = if connection.is_in_cluster() { PLACEMENTS } else { 0 };
     loop {
         let consumer = format!("reader_{:016x}", fastrand::u64(..));

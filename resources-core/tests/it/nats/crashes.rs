@@ -40,24 +40,39 @@ async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
     }
 }
 
+/// Tests with both fewer and more early events than the consumer has acknowledged.
 #[tokio::test]
-async fn a_named_listener_gets_new_events_after_the_server_forgot_its_sequence() {
-    let mut server = Nats::start();
-    let before = bus(&server);
-    let mut listener = subscribed(&before, named("pager", &["event"])).await;
-    publish(&before, "event", "old").await;
-    bodies(&mut listener, 1).await;
-    before.close().await;
-    server.stop();
-    std::fs::remove_dir_all(server.dir().join("data/jetstream/$G/streams/resources_events/msgs"))
-        .unwrap();
-    server.start_again();
+async fn a_named_listener_gets_every_event_after_the_server_forgot_its_sequence() {
+    for early in [&["a"][..], &["a", "b", "c"]] {
+        let mut server = Nats::start();
+        let before = bus(&server);
+        let mut listener = subscribed(&before, named("pager", &["event"])).await;
+        for _ in 0..2 {
+            publish(&before, "event", "old").await;
+        }
+        bodies(&mut listener, 2).await;
+        eventually("both are acknowledged", async || {
+            let info = operate(&server, "STREAM.INFO.resources_events", Value::Null).await;
+            info["state"]["messages"] == 0
+        })
+        .await;
+        before.close().await;
+        server.stop();
+        let blocks = server.dir().join("data/jetstream/$G/streams/resources_events/msgs");
+        std::fs::remove_dir_all(blocks).unwrap();
+        server.start_again();
 
-    let after = bus(&server);
-    let mut listener = subscribed(&after, named("pager", &["event"])).await;
-    publish(&after, "event", "new").await;
-    assert_eq!(bodies(&mut listener, 1).await, ["new"]);
-    after.close().await;
+        let after = bus(&server);
+        for body in early {
+            publish(&after, "event", body).await;
+        }
+        let mut listener = subscribed(&after, named("pager", &["event"])).await;
+        publish(&after, "event", "later").await;
+        for expected in [early, &["later"]].concat() {
+            assert_eq!(bodies(&mut listener, 1).await, [expected]);
+        }
+        after.close().await;
+    }
 }
 
 #[tokio::test]
