@@ -18,6 +18,7 @@ use resources_core::bus::inspect::{
 use resources_core::bus::{BrokerUrl, BusConfig, ListenerName, Protocol};
 use resources_core::service::now_ms;
 use resources_model::quantity::{counted, size};
+use resources_model::remedy;
 use resources_service::hub_layout::HubLayout;
 
 use self::terms::{BrokerTerms, cause_and_remedy};
@@ -208,11 +209,10 @@ async fn watch_samples(
                 samples::check_analysed(&measures, &analyses, findings);
             }
         }
-        Glimpse::Denied(reason) => findings.warning(
-            "reading",
-            format!("this user cannot read the stream of analyses: {reason}"),
-            "a web server needs this permission; a tracker does not",
-        ),
+        Glimpse::Denied(reason) => {
+            let need = "a web server needs this permission; a tracker does not";
+            report_unreadable("reading", "analyses", &reason, need, findings);
+        }
     }
     Ok(published)
 }
@@ -236,14 +236,30 @@ async fn check_alert_stream(
                 alerts::check_seen(&last, findings);
             }
         }
-        Glimpse::Denied(reason) => findings.warning(
-            "alerts",
-            format!("this user cannot read the stream of alerts: {reason}"),
-            "an observer that sends notifications needs this permission, and so does a web \
-             server",
-        ),
+        Glimpse::Denied(reason) => {
+            let need = "an observer that sends notifications needs this permission, and so does a \
+                        web server";
+            report_unreadable("alerts", "alerts", &reason, need, findings);
+        }
     }
     Ok(())
+}
+
+/// Reports a stream that cannot be read. A `reason` with a remedy of its own is a fault of the broker.
+/// Otherwise a permission is missing, and `need` says who needs it.
+fn report_unreadable(
+    check: &'static str,
+    stream: &str,
+    reason: &str,
+    need: &str,
+    findings: &mut Findings,
+) {
+    if let (cause, Some(remedy)) = remedy::split(reason) {
+        findings.wrong(check, format!("the stream of {stream} does not work: {cause}"), remedy);
+    } else {
+        let text = format!("this user cannot read the stream of {stream}: {reason}");
+        findings.warning(check, text, need);
+    }
 }
 
 /// Warns if the broker URL uses a tracker's credentials, which are recognised by their user name.

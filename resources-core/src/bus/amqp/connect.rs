@@ -92,12 +92,14 @@ fn remedy_for(kind: &AMQPErrorKind, message: &str) -> Option<&'static str> {
         _ if is_limit(message) => {
             Some("raise cluster_queue_limit or cluster_exchange_limit in rabbitmq.conf")
         }
-        _ if message.contains("does not have a") && message.contains("replica") => {
-            Some("use a node that has one, or add one to this node: rabbitmq-streams add_replica")
-        }
-        AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND) if message.contains("home node") => {
-            Some("start that node of the broker")
-        }
+        _ if message.contains("does not have a") && message.contains("replica") => Some(
+            "in a cluster, use a node that has one, or run `rabbitmq-streams add_replica`. If \
+                 this lasts on a single node, see docs/troubleshooting.md#rabbitmqs-data-is-damaged",
+        ),
+        AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND) if message.contains("home node") => Some(
+            "start that node of the broker. If this lasts while it runs, see \
+                 docs/troubleshooting.md#rabbitmqs-data-is-damaged",
+        ),
         AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND) => {
             Some("start an analyzer, which declares all exchanges and queues")
         }

@@ -210,8 +210,10 @@ impl Inspector {
             Ok(seen) if !self.connection.has_ended() => Ok(Glimpse::Seen(seen)),
             Ok(_) => Err(self.connection.reason().into()),
             Err(error) if self.connection.has_ended() => Err(InspectError::from(error)),
-            Err(SessionError::Refused(reason) | SessionError::Unreachable(reason)) => {
-                Ok(Glimpse::Denied(without_remedy(reason)))
+            Err(SessionError::Refused(reason)) => Ok(Glimpse::Denied(without_remedy(reason))),
+            Err(SessionError::Unreachable(reason)) => {
+                let (cause, remedy) = remedy::split(&reason);
+                Ok(Glimpse::Denied(remedy::join(cause, remedy.unwrap_or("read the broker's log"))))
             }
         }
     }
