@@ -38,6 +38,8 @@ async fn a_power_cut_loses_no_sample_and_nothing_that_people_did() {
     let arguments = ["--host=real", "--collectors-exclude=*", &url];
     let _tracker = Program::start(&dir, "tracker", "resources-tracker", &arguments);
     api.wait_until_live().await;
+    // RabbitMQ 3.10 cannot recover a stream that was written to disk before its first message.
+    eventually("the first heartbeat", async || api.get("alerting").await["state"] == "on").await;
     broker.settle();
 
     for cut in 0..CUTS {
