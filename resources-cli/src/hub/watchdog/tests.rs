@@ -1,6 +1,10 @@
 use std::cell::RefCell;
 use std::ops::Range;
 
+use resources_core::bus::Message;
+use resources_core::service::now_ms;
+use resources_core::test_support::{Nats, bus_config};
+use resources_model::contract::{Topic, TraceParent};
 use tokio::time::Instant;
 
 use super::*;
@@ -87,4 +91,29 @@ async fn a_broker_that_others_use_is_left_alone() {
 async fn a_broker_that_started_on_a_full_disk_is_restarted() {
     let broker = Scripted { stuck: 0..u64::MAX, ..Scripted::stuck_after(&[(0, 10)]) };
     assert_eq!(broker.restarts().await, [50]);
+}
+
+/// A stuck queue of measures still delivers its backlog, while the other streams work.
+#[tokio::test]
+async fn real_broker_stores_only_if_analyses_outlast_a_backlog() {
+    let stores = async |analyses_last: Duration| {
+        let server = Nats::start();
+        let broker = OwnBroker::new(bus_config(&server.url(), "resources"));
+        let publish = async |topic: &str| {
+            let (topic, trace) = (Topic::new(topic).unwrap(), TraceParent::begin());
+            let message = Message { topic, body: "{}".into(), timestamp_ms: now_ms(), trace };
+            let publisher = broker.bus.publisher();
+            loop {
+                publisher.publish_until_confirmed(&message).await.unwrap();
+                sleep(POLL_INTERVAL).await;
+            }
+        };
+        let analyzing = timeout(analyses_last, publish("web.analysis"));
+        tokio::select! {
+            stores = broker.stores_within(DRAIN_TIME * 3) => stores,
+            _ = async { tokio::join!(analyzing, publish("web.alert")) } => unreachable!(),
+        }
+    };
+    let outcomes = tokio::join!(stores(DRAIN_TIME / 2), stores(Duration::from_hours(1)));
+    assert_eq!(outcomes, (false, true));
 }
