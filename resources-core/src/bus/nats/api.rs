@@ -104,7 +104,6 @@ pub(super) struct StreamState {
     pub(super) bytes: u64,
     pub(super) first_seq: u64,
     pub(super) last_seq: u64,
-    pub(super) consumer_count: u64,
 }
 
 #[derive(Debug, Deserialize)]
@@ -218,7 +217,7 @@ pub(super) async fn run(
 }
 
 /// Like [`call`], but returns `None` if the stream, consumer or message does not exist.
-async fn find<T: DeserializeOwned>(
+pub(super) async fn find<T: DeserializeOwned>(
     connection: &Connection,
     request: &str,
     body: &Value,

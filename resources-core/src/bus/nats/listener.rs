@@ -152,11 +152,10 @@ async fn put_consumer(
 ) -> Result<(), SessionError> {
     rewind::repair(connection, stream, name).await?;
     let found = api::consumer(connection, stream, name).await?.map(|found| found.config);
-    let mut config = found.clone().unwrap_or_else(|| {
-        let mut config = consumers::config(name);
-        config["deliver_policy"] = "new".into();
-        config
-    });
+    let mut config = found.clone().unwrap_or_else(|| consumers::config(name));
+    if found.is_none() {
+        config["deliver_policy"] = rewind::deliver_policy(connection, stream).await?.into();
+    }
     consumers::check(stream, name, &config)?;
     config["filter_subjects"] = subjects.into();
     if let Some(listener) = listener {

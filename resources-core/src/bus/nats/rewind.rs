@@ -10,24 +10,20 @@ use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use super::api::{self, ApiError, StreamInfo};
+use super::api::{self, ApiError, ConsumerInfo, StreamInfo};
 use super::connection::Connection;
-use super::stream::{close, locate, open};
+use super::stream::{Begin, READER_PREFIX, close, open};
 use super::subjects::Stream;
-use crate::bus::Start;
 use crate::bus::session::SessionError;
 
 /// How long a consumer must seem to skip messages before it is repaired. A healthy consumer can
 /// briefly look the same, because the server removes an acknowledged message with a short delay.
 const CONFIRM_AFTER: Duration = Duration::from_secs(1);
 
-/// How old an event may be to count as skipped. An older one may be from before the crash, and only
-/// wait for another listener.
-const RECENT: Duration = Duration::from_mins(10);
-
 #[derive(Debug, Deserialize)]
 struct Consumer {
     config: Value,
+    created: String,
     delivered: SequenceInfo,
     /// All messages up to here are acknowledged.
     ack_floor: SequenceInfo,
@@ -39,8 +35,9 @@ struct SequenceInfo {
 }
 
 /// Recreates the consumer `name` of `stream` with the same settings, if it would skip messages. A
-/// work queue keeps its messages while the consumer is gone. A named listener gets the events of
-/// the last [`RECENT`], and otherwise continues with the messages that are published afterwards.
+/// work queue keeps its messages while the consumer is gone. So does the stream of events for its
+/// only listener. One of several continues with the events that are published afterwards, as the
+/// stored ones may only be waiting for the others.
 pub(super) async fn repair(
     connection: &Connection,
     stream: &str,
@@ -57,19 +54,47 @@ pub(super) async fn repair(
          created again; update nats-server"
     );
     let mut holder = None;
-    if stream == Stream::Events.name(connection.names()) {
-        let begin = locate(connection, stream, "events", Start::Ago(RECENT)).await?;
-        begin.set_in(&mut config);
-        // That stream deletes an event together with its last consumer, so an idle reader holds
-        // them meanwhile. A cluster refuses one.
-        holder = open(connection, stream.to_owned(), begin, 1).await.ok();
+    if is_events(connection, stream) {
+        if has_one_listener(connection, stream).await? {
+            // That stream deletes an event together with its last consumer, so an idle reader holds
+            // them meanwhile. A cluster refuses one.
+            holder = open(connection, stream.to_owned(), Begin::First, 1).await.ok();
+        }
+        config["deliver_policy"] = if holder.is_some() { "all" } else { "new" }.into();
     }
-    api::run(connection, &format!("CONSUMER.DELETE.{stream}.{name}"), &Value::Null).await?;
+    // Another process may be just ahead with the same repair.
+    api::find::<Value>(connection, &format!("CONSUMER.DELETE.{stream}.{name}"), &Value::Null)
+        .await?;
     api::put_consumer(connection, stream, name, &config).await?;
     if let Some(holder) = holder {
         close(connection, &holder).await;
     }
     Ok(())
+}
+
+/// Where the missing consumer of a named listener begins. It takes over the events that are held
+/// for a repair, which another process is doing or did not finish.
+pub(super) async fn deliver_policy(
+    connection: &Connection,
+    stream: &str,
+) -> Result<&'static str, ApiError> {
+    let is_held = is_events(connection, stream)
+        && api::consumers(connection, stream).await?.iter().any(is_holder);
+    Ok(if is_held { "all" } else { "new" })
+}
+
+fn is_events(connection: &Connection, stream: &str) -> bool {
+    stream == Stream::Events.name(connection.names())
+}
+
+/// Nothing else opens a reader on the stream of events. The server removes one that is left behind.
+fn is_holder(consumer: &ConsumerInfo) -> bool {
+    consumer.config["name"].as_str().is_some_and(|name| name.starts_with(READER_PREFIX))
+}
+
+async fn has_one_listener(connection: &Connection, events: &str) -> Result<bool, ApiError> {
+    let consumers = api::consumers(connection, events).await?;
+    Ok(consumers.iter().filter(|consumer| !is_holder(consumer)).count() <= 1)
 }
 
 async fn config_if_ahead(
@@ -83,15 +108,20 @@ async fn config_if_ahead(
         let StreamInfo { config, state, .. } = api::existing_stream(connection, stream).await?;
         // A queue removes the messages that its only consumer has acknowledged. So if it still has a
         // message that counts as acknowledged, the consumer has skipped that message.
-        let has_skipped = config["retention"] != "limits"
-            && state.consumer_count == 1
-            && state.messages > 0
-            && state.first_seq <= consumer.ack_floor.stream_seq;
+        let has_skipped = state.messages > 0
+            && state.first_seq <= consumer.ack_floor.stream_seq
+            && (config["retention"] == "workqueue"
+                || is_events(connection, stream) && has_one_listener(connection, stream).await?);
         Ok::<_, ApiError>(has_skipped || state.last_seq < consumer.delivered.stream_seq)
     };
     if !is_ahead_of_stream(&before).await? {
         return Ok(None);
     }
     sleep(CONFIRM_AFTER).await;
-    Ok(is_ahead_of_stream(&before).await?.then_some(before.config))
+    if !is_ahead_of_stream(&before).await? {
+        return Ok(None);
+    }
+    // Another process may have repaired it meanwhile.
+    let after: Consumer = api::call(connection, &request, &Value::Null).await?;
+    Ok((after.created == before.created).then_some(after.config))
 }

@@ -21,6 +21,9 @@ const INACTIVE_THRESHOLD: Duration = Duration::from_secs(120);
 const PLACEMENT_TIMEOUT: Duration = Duration::from_secs(1);
 const PLACEMENTS: u32 = 15;
 
+/// How the name of a reader's consumer begins.
+pub(super) const READER_PREFIX: &str = "reader_";
+
 /// Where a reader begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Begin {
@@ -28,21 +31,6 @@ pub(super) enum Begin {
     Last,
     Sequence(u64),
     Time(SystemTime),
-}
-
-impl Begin {
-    /// Makes a new consumer with `config` begin here.
-    pub(super) fn set_in(self, config: &mut Value) {
-        let (policy, sequence, time) = match self {
-            Self::First => ("all", None, None),
-            Self::Last => ("last", None, None),
-            Self::Sequence(sequence) => ("by_start_sequence", Some(sequence), None),
-            Self::Time(time) => ("by_start_time", None, Some(format_rfc3339_millis(time))),
-        };
-        config["deliver_policy"] = policy.into();
-        config["opt_start_seq"] = sequence.into();
-        config["opt_start_time"] = time.map(|time| time.to_string()).into();
-    }
 }
 
 /// Finds where `start` is in the stream `name`. `kind` names the stream's messages in logs, such as
@@ -95,10 +83,22 @@ pub(super) async fn open(
         "mem_storage": true,
         "num_replicas": 1,
     });
-    begin.set_in(&mut config);
+    config["deliver_policy"] = match begin {
+        Begin::First => "all",
+        Begin::Last => "last",
+        Begin::Sequence(sequence) => {
+            config["opt_start_seq"] = sequence.into();
+            "by_start_sequence"
+        }
+        Begin::Time(time) => {
+            config["opt_start_time"] = format_rfc3339_millis(time).to_string().into();
+            "by_start_time"
+        }
+    }
+    .into();
     let mut attempts_left = if connection.is_in_cluster() { PLACEMENTS } else { 0 };
     loop {
-        let consumer = format!("reader_{:016x}", fastrand::u64(..));
+        let consumer = format!("{READER_PREFIX}{:016x}", fastrand::u64(..));
         config["name"] = consumer.as_str().into();
         let limit = if attempts_left > 0 { PLACEMENT_TIMEOUT } else { Duration::MAX };
         if let Ok(put) =

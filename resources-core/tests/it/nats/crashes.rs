@@ -2,7 +2,7 @@
 
 use resources_core::bus::Source;
 use resources_core::test_support::{Mode, Nats, Proxy, eventually, in_time, open_bus};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{bus, operate};
 use crate::bus_suite::{bodies, named, next, publish, subscribed};
@@ -40,10 +40,19 @@ async fn no_measure_is_skipped_after_the_server_forgot_its_sequence() {
     }
 }
 
-/// Tests with both fewer and more early events than the consumer has acknowledged.
+/// Tests with both fewer and more early events than the consumer has acknowledged, and after each
+/// step at which another process can be with its own repair.
 #[tokio::test]
 async fn a_named_listener_gets_every_event_after_the_server_forgot_its_sequence() {
-    for early in [&["a"][..], &["a", "b", "c"]] {
+    let holder =
+        json!({"name": "reader_1", "ack_policy": "none", "inactive_threshold": 60_000_000_000_u64});
+    let holder = json!({"stream_name": "resources_events", "config": holder});
+    let repair = [
+        ("CONSUMER.CREATE.resources_events.reader_1", holder),
+        ("CONSUMER.DELETE.resources_events.on_pager", Value::Null),
+    ];
+    let many = &["a", "b", "c"][..];
+    for (early, steps) in [(&["a"][..], 0), (many, 0), (many, 1), (many, 2)] {
         let mut server = Nats::start();
         let before = bus(&server);
         let mut listener = subscribed(&before, named("pager", &["event"])).await;
@@ -65,6 +74,9 @@ async fn a_named_listener_gets_every_event_after_the_server_forgot_its_sequence(
         let after = bus(&server);
         for body in early {
             publish(&after, "event", body).await;
+        }
+        for (request, body) in &repair[..steps] {
+            operate(&server, request, body.clone()).await;
         }
         let mut listener = subscribed(&after, named("pager", &["event"])).await;
         publish(&after, "event", "later").await;
