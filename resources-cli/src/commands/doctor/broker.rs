@@ -51,7 +51,7 @@ const CHECKS_COPIES: [u32; 3] = [4, 0, 3];
 
 /// The checks that fail when a full disk has stopped the broker's queues. Which of them does depends
 /// on the broker, and on what it was writing.
-const SYMPTOMS: [&str; 5] = ["broker", "topology", "analyzers", "measures", "store"];
+const SYMPTOMS: [&str; 6] = ["broker", "topology", "analyzers", "measures", "store", "reading"];
 
 /// Runs all checks that use the broker. This takes little longer than `watch`.
 pub(super) async fn check(
@@ -255,7 +255,11 @@ fn report_unreadable(
     findings: &mut Findings,
 ) {
     if let (cause, Some(remedy)) = remedy::split(reason) {
-        findings.wrong(check, format!("the stream of {stream} does not work: {cause}"), remedy);
+        findings.wrong(
+            "reading",
+            format!("the stream of {stream} cannot be read: {cause}"),
+            remedy,
+        );
     } else {
         let text = format!("this user cannot read the stream of {stream}: {reason}");
         findings.warning(check, text, need);

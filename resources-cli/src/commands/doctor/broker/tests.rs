@@ -145,5 +145,5 @@ fn a_rabbitmq_before_4_0_3_is_a_warning() {
 fn a_stream_that_is_down_is_wrong_and_a_missing_permission_a_warning() {
     let outcome = |reason: &str| found(|f| report_unreadable("alerts", "alerts", reason, "", f));
     assert_eq!(outcome("ACCESS_REFUSED"), [("alerts", Status::Warning)]);
-    assert_eq!(outcome(&remedy::join("no replica", "add one")), [("alerts", Status::Wrong)]);
+    assert_eq!(outcome(&remedy::join("no replica", "add one")), [("reading", Status::Wrong)]);
 }
