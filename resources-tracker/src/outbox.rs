@@ -74,8 +74,9 @@ pub struct OutboxSettings {
     pub window: usize,
     /// The memory for confirmed samples, which are sent again after a broken link.
     pub recent_bytes: usize,
-    /// Whether they go one message at a time, to spare a slow link. That is too slow for a fleet.
-    pub adapts_to_link: bool,
+    /// Whether the outbox stands for many trackers, and resends at their common pace. A single
+    /// tracker resends one message at a time, to spare a slow link.
+    pub is_for_fleet: bool,
     /// Where samples are stored on disk; `None` keeps them in memory only.
     pub spool: Option<SpoolSettings>,
 }
@@ -102,7 +103,7 @@ impl OutboxSettings {
             max_wait,
             window,
             recent_bytes,
-            adapts_to_link: true,
+            is_for_fleet: false,
             spool: None,
         }
     }
@@ -224,7 +225,7 @@ impl Outbox {
         Ok(Self {
             buffer: Buffer::new(
                 settings.capacity,
-                Recent::new(settings.recent_bytes, settings.adapts_to_link),
+                Recent::new(settings.recent_bytes, settings.is_for_fleet),
                 spool,
             ),
             publisher,

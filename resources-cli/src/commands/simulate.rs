@@ -206,7 +206,7 @@ fn outbox_settings(args: &SimulateArgs) -> OutboxSettings {
         replay_rate: NonZeroU32::new(replay_rate).unwrap_or(args.replay_rate),
         window: usize::from(args.window),
         recent_bytes: OutboxSettings::RECENT_BYTES.saturating_mul(args.hosts as usize),
-        adapts_to_link: false,
+        is_for_fleet: true,
         ..single_tracker.sending_every(args.send_every.unwrap_or(SendEvery::SAMPLE).max_period())
     }
 }

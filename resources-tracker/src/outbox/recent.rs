@@ -2,7 +2,8 @@
 //!
 //! A confirm does not mean that a sample is on the hub's disk, so a power cut there loses the last
 //! half minute or so. A tracker cannot tell a power cut from any other broken link. It therefore
-//! always resends, and the hub drops the duplicates.
+//! always resends, and the hub drops the duplicates. The newest go first, as they are the most
+//! likely to be lost.
 //!
 //! On a slow link, live samples wait behind a resent message. So only one is in flight at a time,
 //! and its round trip decides the size of the next one, and the pause before it.
@@ -20,9 +21,13 @@ use crate::sample::can_join;
 /// How long a sample is kept. History commits every 30 s, and Linux writes back within 35 s more.
 const RETENTION: Duration = Duration::from_secs(90);
 
-/// The wait between the first live sample and resending. It is random, so that a whole fleet is
-/// live again before the hub gets this extra load, and does not get it all at once.
-const DELAY_MS: Range<u64> = 2_000..10_000;
+/// The wait between the first live sample and resending. It lets the hub store the fleet's backlog
+/// first, and it is random, so that the hub does not get this extra load all at once. With a longer
+/// wait, the lost samples could expire here before they are on the hub's disk.
+const DELAY_MS: Range<u64> = 10_000..25_000;
+
+/// An outbox for a fleet resends evenly over this time, about as that many trackers do together.
+const FLEET_PERIOD: Duration = Duration::from_secs(20);
 
 /// A message gets as many bytes as the link carries in a second, within these limits.
 const MIN_MESSAGE_BYTES: usize = 4 * 1024;
@@ -39,8 +44,10 @@ pub(super) struct Recent {
     kept: VecDeque<(Duration, Message)>,
     bytes: usize,
     max_bytes: usize,
-    /// See `OutboxSettings::adapts_to_link`.
-    adapts_to_link: bool,
+    /// See `OutboxSettings::is_for_fleet`.
+    is_for_fleet: bool,
+    /// For a fleet: each due sample's share of [`FLEET_PERIOD`].
+    time_per_sample: Duration,
     /// How long the broker has been confirming samples. It stands still during an outage.
     clock: Duration,
     /// From when the next confirm advances `clock`.
@@ -57,8 +64,8 @@ pub(super) struct Recent {
 }
 
 impl Recent {
-    pub(super) fn new(max_bytes: usize, adapts_to_link: bool) -> Self {
-        Self { max_bytes, adapts_to_link, ..Self::default() }
+    pub(super) fn new(max_bytes: usize, is_for_fleet: bool) -> Self {
+        Self { max_bytes, is_for_fleet, ..Self::default() }
     }
 
     /// Adds a sample that was confirmed for the first time.
@@ -94,6 +101,7 @@ impl Recent {
     pub(super) fn make_due(&mut self) {
         let mut due: Vec<_> = self.kept.iter().map(|(_, sample)| sample.clone()).collect();
         due.sort_unstable_by(|one, other| order(one).cmp(&order(other)));
+        self.time_per_sample = FLEET_PERIOD / due.len().max(1) as u32;
         (self.due, self.resend_at) = (due.into(), None);
         (self.in_flight, self.bytes_per_second) = (None, 0);
     }
@@ -101,12 +109,15 @@ impl Recent {
     /// Lets resending begin soon. Call it when a live sample is confirmed: readers ignore older
     /// samples from then on, so the resent ones reach only history.
     pub(super) fn schedule(&mut self, now: Instant) {
-        self.resend_at.get_or_insert_with(|| now + Duration::from_millis(fastrand::u64(DELAY_MS)));
+        self.resend_at.get_or_insert_with(|| {
+            let delay_ms = if self.is_for_fleet { DELAY_MS.start } else { fastrand::u64(DELAY_MS) };
+            now + Duration::from_millis(delay_ms)
+        });
     }
 
     /// Makes the next message due at `now`, as the tracker stops.
     pub(super) const fn skip_delay(&mut self, now: Instant) {
-        self.resend_at = Some(now);
+        (self.resend_at, self.time_per_sample) = (Some(now), Duration::ZERO);
     }
 
     /// From when samples may be resent; `None` if there are none, or they are not scheduled.
@@ -114,14 +125,14 @@ impl Recent {
         self.resend_at.filter(|_| !self.due.is_empty())
     }
 
-    /// Takes the samples of the next message, if its time has come.
+    /// Takes the samples of the next message, oldest first, if its time has come.
     pub(super) fn take(&mut self, now: Instant) -> Option<Vec<Message>> {
-        self.resend_at().filter(|at| *at <= now)?;
-        let mut samples = vec![self.due.pop_front()?];
-        let rate = if self.adapts_to_link { self.bytes_per_second } else { usize::MAX };
+        let due_at = self.resend_at().filter(|at| *at <= now)?;
+        let mut samples = vec![self.due.pop_back()?];
+        let rate = if self.is_for_fleet { usize::MAX } else { self.bytes_per_second };
         let max_bytes = rate.clamp(MIN_MESSAGE_BYTES, MAX_MESSAGE_BYTES);
         let mut bytes = samples[0].body.len();
-        while let Some(next) = self.due.pop_front_if(|next| {
+        while let Some(next) = self.due.pop_back_if(|next| {
             let bytes = bytes + next.body.len();
             can_join(&samples[0], next)
                 && bytes <= max_bytes
@@ -130,7 +141,10 @@ impl Recent {
             bytes += next.body.len();
             samples.push(next);
         }
-        if self.adapts_to_link {
+        samples.reverse();
+        if self.is_for_fleet {
+            self.resend_at = Some(due_at + self.time_per_sample * samples.len() as u32);
+        } else {
             (self.in_flight, self.resend_at) = (Some((now, bytes)), Some(now + MAX_PAUSE));
         }
         Some(samples)
@@ -146,7 +160,7 @@ impl Recent {
 
     /// Takes back the samples of a message that the broker did not accept.
     pub(super) fn requeue(&mut self, samples: Vec<Message>) {
-        samples.into_iter().rev().for_each(|sample| self.due.push_front(sample));
+        self.due.extend(samples);
     }
 }
 
@@ -164,16 +178,53 @@ mod tests {
 
     use super::*;
 
+    fn sample(host: usize, timestamp_ms: u64) -> Message {
+        let body = serde_json::json!({"padding": "x".repeat(1_800)});
+        let topic = format!("h{host}.measure").parse().unwrap();
+        Message::json(topic, &body, timestamp_ms, TraceParent::begin()).unwrap()
+    }
+
+    /// Keeps 90 samples of each of `hosts`, and has just had its first live sample at `now`.
+    fn reconnected(hosts: usize, now: Instant) -> Recent {
+        let mut recent = Recent::new(usize::MAX, hosts > 1);
+        (0..90).for_each(|at| (0..hosts).for_each(|host| recent.push(sample(host, at), now)));
+        recent.make_due();
+        recent.schedule(now);
+        recent
+    }
+
+    #[test]
+    fn the_newest_go_first_after_the_backlog_had_its_time() {
+        let start = Instant::now();
+        let mut recent = reconnected(1, start);
+        assert!(recent.take(start + Duration::from_secs(9)).is_none());
+        let now = start + Duration::from_secs(25);
+        let times = |samples: &[Message]| Vec::from_iter(samples.iter().map(|it| it.timestamp_ms));
+        let refused = recent.take(now).unwrap();
+        assert_eq!(times(&refused), [88, 89]);
+        recent.settle(now);
+        recent.requeue(refused);
+        assert_eq!(times(&recent.take(now).unwrap()), Vec::from_iter(72..90));
+    }
+
+    #[test]
+    fn a_fleet_resends_evenly_unless_it_stops() {
+        let start = Instant::now();
+        let mut recent = reconnected(100, start);
+        let count_at = |recent: &mut Recent, second| {
+            let now = start + Duration::from_secs(second);
+            std::iter::from_fn(|| recent.take(now)).flatten().count()
+        };
+        assert_eq!([9, 10, 15, 20].map(|at| count_at(&mut recent, at)), [0, 18, 2_250, 2_250]);
+        recent.skip_delay(start + Duration::from_secs(20));
+        assert_eq!(count_at(&mut recent, 20), 4_482);
+    }
+
     /// Resends 90 samples over a link that also carries a live sample each second. Returns the
     /// number of messages, and the longest time that a live sample took.
     fn resend_over(bytes_per_second: f64) -> (usize, Duration) {
-        let body = serde_json::json!({"padding": "x".repeat(1_800)});
-        let topic = "a.measure".parse().unwrap();
-        let sample = Message::json(topic, &body, 0, TraceParent::begin()).unwrap();
-        let (mut recent, start) = (Recent::new(1 << 20, true), Instant::now());
-        (0..90).for_each(|_| recent.push(sample.clone(), start));
-        recent.make_due();
-        recent.schedule(start);
+        let (sample, start) = (sample(0, 0), Instant::now());
+        let mut recent = reconnected(1, start);
         let (mut idle_at, mut confirms) = (start, VecDeque::new());
         let mut send = |count: usize, now: Instant| {
             let seconds = (count * sample.body.len()) as f64 / bytes_per_second;

@@ -141,11 +141,12 @@ impl Tracker {
     }
 
     /// Takes the unsent samples: the newest first, and then the backlog from its oldest sample on.
-    /// After a broken link, the recent samples follow.
+    /// After a broken link, the recent samples follow, in groups from the newest to the oldest.
     pub(crate) fn send(&mut self) -> Vec<Message> {
         let Some(newest) = self.unsent.pop_front() else { return Vec::new() };
         let sent: Vec<_> = std::iter::once(newest).chain(self.unsent.drain(..).rev()).collect();
-        let resent = std::mem::take(&mut self.has_lost_link).then(|| self.recent.clone());
+        let resent = std::mem::take(&mut self.has_lost_link)
+            .then(|| self.recent.make_contiguous().rchunks(3).collect::<Vec<_>>().concat());
         self.recent.extend(sent.iter().cloned());
         self.recent.drain(..self.recent.len().saturating_sub(RECENT));
         sent.into_iter().chain(resent.into_iter().flatten()).collect()
