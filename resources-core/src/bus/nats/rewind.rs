@@ -57,7 +57,7 @@ pub(super) async fn repair(
     if is_events(connection, stream) {
         if has_one_listener(connection, stream).await? {
             // That stream deletes an event together with its last consumer, so an idle reader holds
-            // them meanwhile. A cluster refuses one.
+            // them meanwhile.
             holder = open(connection, stream.to_owned(), Begin::First, 1).await.ok();
         }
         config["deliver_policy"] = if holder.is_some() { "all" } else { "new" }.into();
@@ -72,29 +72,35 @@ pub(super) async fn repair(
     Ok(())
 }
 
-/// Where the missing consumer of a named listener begins. It takes over the events that are held
-/// for a repair, which another process is doing or did not finish.
+/// Where the missing consumer of a named listener begins. It takes over the stored events if they
+/// are held for a repair, which another process is doing or did not finish, or if they have no
+/// consumer at all, because the server lost it.
 pub(super) async fn deliver_policy(
     connection: &Connection,
     stream: &str,
 ) -> Result<&'static str, ApiError> {
-    let is_held = is_events(connection, stream)
-        && api::consumers(connection, stream).await?.iter().any(is_holder);
-    Ok(if is_held { "all" } else { "new" })
+    if !is_events(connection, stream) || connection.is_in_cluster() {
+        return Ok("new");
+    }
+    let consumers = api::consumers(connection, stream).await?;
+    Ok(if consumers.is_empty() || consumers.iter().any(is_holder) { "all" } else { "new" })
 }
 
 fn is_events(connection: &Connection, stream: &str) -> bool {
     stream == Stream::Events.name(connection.names())
 }
 
-/// Nothing else opens a reader on the stream of events. The server removes one that is left behind.
+/// Nothing else opens a reader on the stream of events. The server removes one that is left behind,
+/// and its events with it.
 fn is_holder(consumer: &ConsumerInfo) -> bool {
     consumer.config["name"].as_str().is_some_and(|name| name.starts_with(READER_PREFIX))
 }
 
+/// Never true in a cluster, whose list of consumers can be incomplete.
 async fn has_one_listener(connection: &Connection, events: &str) -> Result<bool, ApiError> {
     let consumers = api::consumers(connection, events).await?;
-    Ok(consumers.iter().filter(|consumer| !is_holder(consumer)).count() <= 1)
+    Ok(!connection.is_in_cluster()
+        && consumers.iter().filter(|consumer| !is_holder(consumer)).count() <= 1)
 }
 
 async fn config_if_ahead(

@@ -88,6 +88,29 @@ async fn a_named_listener_gets_every_event_after_the_server_forgot_its_sequence(
 }
 
 #[tokio::test]
+async fn a_named_listener_gets_its_waiting_events_after_the_server_lost_its_consumer() {
+    let mut server = Nats::start();
+    let before = bus(&server);
+    let _listener = subscribed(&before, named("pager", &["event"])).await;
+    before.close().await;
+    let sender = bus(&server);
+    publish(&sender, "event", "waiting").await;
+    sender.close().await;
+    server.stop();
+    let consumer = server.dir().join("data/jetstream/$G/streams/resources_events/obs/on_pager");
+    std::fs::remove_dir_all(consumer).unwrap();
+    server.start_again();
+
+    let after = bus(&server);
+    let mut listener = subscribed(&after, named("pager", &["event"])).await;
+    publish(&after, "event", "later").await;
+    for expected in ["waiting", "later"] {
+        assert_eq!(bodies(&mut listener, 1).await, [expected]);
+    }
+    after.close().await;
+}
+
+#[tokio::test]
 async fn a_login_outlasts_a_reload_of_the_server() {
     const LOGIN: &str = "authorization { user: web, password: secret, timeout: 60 }";
     let server = Nats::start_with(LOGIN);
