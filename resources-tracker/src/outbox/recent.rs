@@ -8,6 +8,7 @@
 //! On a slow link, live samples wait behind a resent message. So only one is in flight at a time,
 //! and its round trip decides the size of the next one, and the pause before it.
 
+use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::time::Duration;
@@ -24,10 +25,15 @@ const RETENTION: Duration = Duration::from_secs(90);
 /// The wait between the first live sample and resending. It lets the hub store the fleet's backlog
 /// first, and it is random, so that the hub does not get this extra load all at once. With a longer
 /// wait, the lost samples could expire here before they are on the hub's disk.
-const DELAY_MS: Range<u64> = 10_000..25_000;
+const DELAY_MS: Range<u64> = 16_000..22_000;
 
-/// An outbox for a fleet resends evenly over this time, about as that many trackers do together.
-const FLEET_PERIOD: Duration = Duration::from_secs(20);
+/// Resending is spread over this time, so that it fits into a busy hub's spare CPU. Fewer samples
+/// than those of one host at the default interval take less time.
+const PERIOD: Duration = Duration::from_secs(30);
+const USUAL_SAMPLES: usize = RETENTION.as_secs() as usize;
+
+/// The hosts of a fleet take turns with this many samples, which is about one message.
+const SAMPLES_PER_TURN: usize = 16;
 
 /// A message gets as many bytes as the link carries in a second, within these limits.
 const MIN_MESSAGE_BYTES: usize = 4 * 1024;
@@ -46,19 +52,19 @@ pub(super) struct Recent {
     max_bytes: usize,
     /// See `OutboxSettings::is_for_fleet`.
     is_for_fleet: bool,
-    /// For a fleet: each due sample's share of [`FLEET_PERIOD`].
+    /// Each due sample's share of [`PERIOD`].
     time_per_sample: Duration,
     /// How long the broker has been confirming samples. It stands still during an outage.
     clock: Duration,
     /// From when the next confirm advances `clock`.
     counted_until: Option<Instant>,
-    /// The samples to resend, ordered by host and time. They also stay in `kept`, as the hub may lose
-    /// power again, and share their bodies with it.
+    /// The samples to resend, from the back. They also stay in `kept`, as the hub may lose power
+    /// again, and share their bodies with it.
     due: VecDeque<Message>,
     /// When the next message is due; `None` until resending is [scheduled](Self::schedule).
     resend_at: Option<Instant>,
-    /// When the message in flight was taken, and its size.
-    in_flight: Option<(Instant, usize)>,
+    /// When the message in flight was taken, its size, and its share of [`PERIOD`].
+    in_flight: Option<(Instant, usize, Duration)>,
     /// How fast the last message passed; 0 until one has on this connection.
     bytes_per_second: usize,
 }
@@ -99,10 +105,15 @@ impl Recent {
 
     /// Makes the kept samples due, in place of those that are left from an earlier break.
     pub(super) fn make_due(&mut self) {
-        let mut due: Vec<_> = self.kept.iter().map(|(_, sample)| sample.clone()).collect();
-        due.sort_unstable_by(|one, other| order(one).cmp(&order(other)));
-        self.time_per_sample = FLEET_PERIOD / due.len().max(1) as u32;
-        (self.due, self.resend_at) = (due.into(), None);
+        let mut kept: Vec<_> = self.kept.iter().map(|(_, sample)| sample).collect();
+        kept.sort_unstable_by_key(|sample| (sample.topic.as_str(), sample.timestamp_ms));
+        let hosts = kept.chunk_by(|one, other| one.topic == other.topic);
+        let mut turns: Vec<_> =
+            hosts.flat_map(|host| host.rchunks(SAMPLES_PER_TURN).enumerate()).collect();
+        turns.sort_unstable_by_key(|(round, _)| Reverse(*round));
+        self.due = turns.into_iter().flat_map(|(_, turn)| turn).copied().cloned().collect();
+        self.time_per_sample = PERIOD / self.due.len().max(USUAL_SAMPLES) as u32;
+        self.resend_at = None;
         (self.in_flight, self.bytes_per_second) = (None, 0);
     }
 
@@ -142,30 +153,27 @@ impl Recent {
             samples.push(next);
         }
         samples.reverse();
+        let share = self.time_per_sample * samples.len() as u32;
         if self.is_for_fleet {
-            self.resend_at = Some(due_at + self.time_per_sample * samples.len() as u32);
+            self.resend_at = Some(due_at + share);
         } else {
-            (self.in_flight, self.resend_at) = (Some((now, bytes)), Some(now + MAX_PAUSE));
+            (self.in_flight, self.resend_at) = (Some((now, bytes, share)), Some(now + MAX_PAUSE));
         }
         Some(samples)
     }
 
     /// Records that the message in flight was confirmed, or has failed.
     pub(super) fn settle(&mut self, now: Instant) {
-        let Some((taken_at, bytes)) = self.in_flight.take() else { return };
+        let Some((taken_at, bytes, share)) = self.in_flight.take() else { return };
         let round_trip = now - taken_at;
         self.bytes_per_second = bytes * 1_000 / round_trip.as_millis().max(1) as usize;
-        self.resend_at = Some(now + MAX_PAUSE.min(round_trip * PAUSE_FACTOR));
+        self.resend_at = Some(now + MAX_PAUSE.min(round_trip * PAUSE_FACTOR).max(share));
     }
 
     /// Takes back the samples of a message that the broker did not accept.
     pub(super) fn requeue(&mut self, samples: Vec<Message>) {
         self.due.extend(samples);
     }
-}
-
-fn order(sample: &Message) -> (&str, u64) {
-    (sample.topic.as_str(), sample.timestamp_ms)
 }
 
 const fn size_of_sample(sample: &Message) -> usize {
@@ -197,27 +205,38 @@ mod tests {
     fn the_newest_go_first_after_the_backlog_had_its_time() {
         let start = Instant::now();
         let mut recent = reconnected(1, start);
-        assert!(recent.take(start + Duration::from_secs(9)).is_none());
-        let now = start + Duration::from_secs(25);
+        assert!(recent.take(start + Duration::from_secs(15)).is_none());
+        let now = start + Duration::from_secs(22);
         let times = |samples: &[Message]| Vec::from_iter(samples.iter().map(|it| it.timestamp_ms));
         let refused = recent.take(now).unwrap();
         assert_eq!(times(&refused), [88, 89]);
         recent.settle(now);
         recent.requeue(refused);
+        assert!(recent.take(now).is_none());
+        let now = now + Duration::from_secs(1);
         assert_eq!(times(&recent.take(now).unwrap()), Vec::from_iter(72..90));
+        recent.settle(now);
+        assert!(recent.take(now + Duration::from_secs(5)).is_none());
+        assert_eq!(
+            times(&recent.take(now + Duration::from_secs(6)).unwrap()),
+            Vec::from_iter(54..72)
+        );
     }
 
     #[test]
-    fn a_fleet_resends_evenly_unless_it_stops() {
+    fn a_fleet_resends_evenly_and_the_newest_of_all_hosts_first_unless_it_stops() {
         let start = Instant::now();
         let mut recent = reconnected(100, start);
-        let count_at = |recent: &mut Recent, second| {
+        let count_and_oldest_at = |recent: &mut Recent, second| {
             let now = start + Duration::from_secs(second);
-            std::iter::from_fn(|| recent.take(now)).flatten().count()
+            let samples = Vec::from_iter(std::iter::from_fn(|| recent.take(now)).flatten());
+            (samples.len(), samples.iter().map(|sample| sample.timestamp_ms).min())
         };
-        assert_eq!([9, 10, 15, 20].map(|at| count_at(&mut recent, at)), [0, 18, 2_250, 2_250]);
-        recent.skip_delay(start + Duration::from_secs(20));
-        assert_eq!(count_at(&mut recent, 20), 4_482);
+        assert_eq!(count_and_oldest_at(&mut recent, 15), (0, None));
+        assert_eq!(count_and_oldest_at(&mut recent, 21), (1_504, Some(74)));
+        assert_eq!(count_and_oldest_at(&mut recent, 26), (1_504, Some(58)));
+        recent.skip_delay(start + Duration::from_secs(26));
+        assert_eq!(count_and_oldest_at(&mut recent, 26), (5_992, Some(0)));
     }
 
     /// Resends 90 samples over a link that also carries a live sample each second. Returns the
