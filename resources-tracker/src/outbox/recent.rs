@@ -27,8 +27,11 @@ const RETENTION: Duration = Duration::from_secs(90);
 /// wait, the lost samples could expire here before they are on the hub's disk.
 const DELAY_MS: Range<u64> = 16_000..22_000;
 
-/// Resending is spread over this time, so that it fits into a busy hub's spare CPU. Fewer samples
-/// than those of one host at the default interval take less time.
+/// The wait once resending is urgent. It leaves the backlog some time on a link that keeps breaking.
+const URGENT_DELAY_MS: Range<u64> = 2_000..10_000;
+
+/// Resending is spread over this time, so that it fits into a busy hub's spare CPU. Hosts with fewer
+/// samples than at the default interval take less time.
 const PERIOD: Duration = Duration::from_secs(30);
 const USUAL_SAMPLES: usize = RETENTION.as_secs() as usize;
 
@@ -54,6 +57,9 @@ pub(super) struct Recent {
     is_for_fleet: bool,
     /// Each due sample's share of [`PERIOD`].
     time_per_sample: Duration,
+    /// Whether the due samples wait less and are not spread, because they are about to be lost: the
+    /// link broke again before they were sent, or `kept` has no room for them.
+    is_urgent: bool,
     /// How long the broker has been confirming samples. It stands still during an outage.
     clock: Duration,
     /// From when the next confirm advances `clock`.
@@ -79,6 +85,9 @@ impl Recent {
         self.clock += now - self.counted_until.replace(now).unwrap_or(now);
         self.bytes += size_of_sample(&sample);
         self.kept.push_back((self.clock, sample));
+        if self.bytes > self.max_bytes && !std::mem::replace(&mut self.is_urgent, true) {
+            self.resend_at = self.resend_at.map(|at| at.min(now + self.delay()));
+        }
         while self.bytes > self.max_bytes
             || self.kept.front().is_some_and(|(at, _)| *at + RETENTION <= self.clock)
         {
@@ -105,14 +114,16 @@ impl Recent {
 
     /// Makes the kept samples due, in place of those that are left from an earlier break.
     pub(super) fn make_due(&mut self) {
+        self.is_urgent = !self.due.is_empty() && (self.is_urgent || self.resend_at.is_some());
         let mut kept: Vec<_> = self.kept.iter().map(|(_, sample)| sample).collect();
         kept.sort_unstable_by_key(|sample| (sample.topic.as_str(), sample.timestamp_ms));
         let hosts = kept.chunk_by(|one, other| one.topic == other.topic);
+        let usual_samples = USUAL_SAMPLES * hosts.clone().count().max(1);
         let mut turns: Vec<_> =
             hosts.flat_map(|host| host.rchunks(SAMPLES_PER_TURN).enumerate()).collect();
         turns.sort_unstable_by_key(|(round, _)| Reverse(*round));
         self.due = turns.into_iter().flat_map(|(_, turn)| turn).copied().cloned().collect();
-        self.time_per_sample = PERIOD / self.due.len().max(USUAL_SAMPLES) as u32;
+        self.time_per_sample = PERIOD / self.due.len().max(usual_samples) as u32;
         self.resend_at = None;
         (self.in_flight, self.bytes_per_second) = (None, 0);
     }
@@ -120,15 +131,17 @@ impl Recent {
     /// Lets resending begin soon. Call it when a live sample is confirmed: readers ignore older
     /// samples from then on, so the resent ones reach only history.
     pub(super) fn schedule(&mut self, now: Instant) {
-        self.resend_at.get_or_insert_with(|| {
-            let delay_ms = if self.is_for_fleet { DELAY_MS.start } else { fastrand::u64(DELAY_MS) };
-            now + Duration::from_millis(delay_ms)
-        });
+        self.resend_at = self.resend_at.or_else(|| Some(now + self.delay()));
+    }
+
+    fn delay(&self) -> Duration {
+        let range = if self.is_urgent { URGENT_DELAY_MS } else { DELAY_MS };
+        Duration::from_millis(if self.is_for_fleet { range.start } else { fastrand::u64(range) })
     }
 
     /// Makes the next message due at `now`, as the tracker stops.
     pub(super) const fn skip_delay(&mut self, now: Instant) {
-        (self.resend_at, self.time_per_sample) = (Some(now), Duration::ZERO);
+        (self.resend_at, self.is_urgent) = (Some(now), true);
     }
 
     /// From when samples may be resent; `None` if there are none, or they are not scheduled.
@@ -146,6 +159,7 @@ impl Recent {
         while let Some(next) = self.due.pop_back_if(|next| {
             let bytes = bytes + next.body.len();
             can_join(&samples[0], next)
+                && samples.last().is_some_and(|later| next.timestamp_ms <= later.timestamp_ms)
                 && bytes <= max_bytes
                 && Earlier::fits(samples.len() + 1, bytes)
         }) {
@@ -153,7 +167,7 @@ impl Recent {
             samples.push(next);
         }
         samples.reverse();
-        let share = self.time_per_sample * samples.len() as u32;
+        let share = self.time_per_sample * if self.is_urgent { 0 } else { samples.len() as u32 };
         if self.is_for_fleet {
             self.resend_at = Some(due_at + share);
         } else {
@@ -221,6 +235,39 @@ mod tests {
             times(&recent.take(now + Duration::from_secs(6)).unwrap()),
             Vec::from_iter(54..72)
         );
+    }
+
+    #[test]
+    fn a_second_break_or_lack_of_room_makes_resending_urgent() {
+        for breaks_again in [false, true] {
+            let start = Instant::now();
+            let mut recent = reconnected(1, start);
+            if breaks_again {
+                recent.make_due();
+                recent.schedule(start);
+            } else {
+                recent.max_bytes = recent.bytes;
+                recent.push(sample(0, 90), start);
+            }
+            let now = start + Duration::from_secs(10);
+            while recent.take(now).is_some() {
+                recent.settle(now);
+            }
+            assert!(recent.due.is_empty());
+            recent.make_due();
+            recent.schedule(now);
+            assert!(recent.take(now + Duration::from_secs(15)).is_none(), "the next one waits");
+        }
+    }
+
+    #[test]
+    fn refused_messages_are_not_joined_out_of_order() {
+        let start = Instant::now();
+        let mut recent = reconnected(2, start);
+        recent.due.clear();
+        recent.requeue(vec![sample(0, 3), sample(0, 4)]);
+        recent.requeue(vec![sample(0, 1), sample(0, 2)]);
+        assert_eq!(recent.take(start + Duration::from_secs(16)).unwrap().len(), 2);
     }
 
     #[test]

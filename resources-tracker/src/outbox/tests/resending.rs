@@ -66,10 +66,13 @@ async fn a_second_power_cut_soon_after_the_first_loses_none_either() {
 #[tokio::test(start_paused = true)]
 async fn a_link_that_keeps_breaking_piles_up_nothing() {
     let mut tracker = Tracker::new(OutboxSettings::new(3_600));
+    let mut resends = 0;
     for seconds in [3, 12].repeat(40) {
         let resent = tracker.run(LinkState::Up, seconds).await.concat();
         assert!(resent.len() < 120, "{resent:?}");
+        resends += usize::from(!resent.is_empty());
     }
+    assert!(resends >= 30, "{resends}");
     assert_eq!(tracker.outbox.counts().buffered, 0);
     assert_eq!(tracker.run(LinkState::Up, 100).await.len(), 1);
 }
