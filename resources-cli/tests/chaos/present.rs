@@ -86,7 +86,10 @@ impl OpenDashboard {
         let is_up_to_date = async {
             loop {
                 let now_ms = this.dashboard.read(&next_text(&mut this.socket).await);
-                if this.dashboard.furthest_behind(now_ms).0 <= MAX_BEHIND_MS {
+                // A web server that has only just subscribed knows no host yet.
+                if this.dashboard.len() > 0
+                    && this.dashboard.furthest_behind(now_ms).0 <= MAX_BEHIND_MS
+                {
                     break;
                 }
             }
