@@ -208,7 +208,10 @@ async fn send_until_ended(command: Running, bus: &Bus, host: &str) {
 async fn keep_sending(bus: &Bus, host: &str) {
     let publisher = bus.publisher();
     for sequence in 0.. {
-        publish(&publisher, host, sequence).await.expect("a confirm");
+        // NATS can briefly have no route while the command changes its accounts. A tracker then
+        // tries again too, and the command ends only once a sample has arrived.
+        let published = publish(&publisher, host, sequence).await;
+        assert!(matches!(published, Ok(()) | Err(PublishError::Unroutable(_))), "{published:?}");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
