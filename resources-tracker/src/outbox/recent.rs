@@ -9,7 +9,7 @@
 //! and its round trip decides the size of the next one, and the pause before it.
 
 use std::cmp::Reverse;
-use std::collections::VecDeque;
+use std::collections::{HashSet, VecDeque};
 use std::ops::Range;
 use std::time::Duration;
 
@@ -67,6 +67,8 @@ pub(super) struct Recent {
     /// The samples to resend, from the back. They also stay in `kept`, as the hub may lose power
     /// again, and share their bodies with it.
     due: VecDeque<Message>,
+    /// The samples of the latest break, while `due` still has those of an earlier one.
+    due_next: VecDeque<Message>,
     /// When the next message is due; `None` until resending is [scheduled](Self::schedule).
     resend_at: Option<Instant>,
     /// When the message in flight was taken, its size, and its share of [`PERIOD`].
@@ -100,7 +102,9 @@ impl Recent {
         while self.kept.len() > count {
             self.drop_oldest();
         }
-        self.due.drain(..self.due.len().saturating_sub(count));
+        for due in [&mut self.due, &mut self.due_next] {
+            due.drain(..due.len().saturating_sub(count));
+        }
     }
 
     fn drop_oldest(&mut self) {
@@ -112,20 +116,30 @@ impl Recent {
         self.counted_until = Some(now);
     }
 
-    /// Makes the kept samples due, in place of those that are left from an earlier break.
+    /// Makes the kept samples due. Those that are left from the first break stay ahead of them, as a
+    /// link is often unstable after a power cut. The breaks in between leave nothing behind.
     pub(super) fn make_due(&mut self) {
         self.is_urgent = !self.due.is_empty() && (self.is_urgent || self.resend_at.is_some());
+        let left: HashSet<_> = self.due.iter().map(|sample| sample.body.as_ptr()).collect();
         let mut kept: Vec<_> = self.kept.iter().map(|(_, sample)| sample).collect();
+        kept.retain(|sample| !left.contains(&sample.body.as_ptr()));
         kept.sort_unstable_by_key(|sample| (sample.topic.as_str(), sample.timestamp_ms));
         let hosts = kept.chunk_by(|one, other| one.topic == other.topic);
         let usual_samples = USUAL_SAMPLES * hosts.clone().count().max(1);
         let mut turns: Vec<_> =
             hosts.flat_map(|host| host.rchunks(SAMPLES_PER_TURN).enumerate()).collect();
         turns.sort_unstable_by_key(|(round, _)| Reverse(*round));
-        self.due = turns.into_iter().flat_map(|(_, turn)| turn).copied().cloned().collect();
+        self.due_next = turns.into_iter().flat_map(|(_, turn)| turn).copied().cloned().collect();
+        self.refill_due();
         self.time_per_sample = PERIOD / self.due.len().max(usual_samples) as u32;
         self.resend_at = None;
         (self.in_flight, self.bytes_per_second) = (None, 0);
+    }
+
+    fn refill_due(&mut self) {
+        if self.due.is_empty() {
+            self.due = std::mem::take(&mut self.due_next);
+        }
     }
 
     /// Lets resending begin soon. Call it when a live sample is confirmed: readers ignore older
@@ -167,6 +181,7 @@ impl Recent {
             samples.push(next);
         }
         samples.reverse();
+        self.refill_due();
         let share = self.time_per_sample * if self.is_urgent { 0 } else { samples.len() as u32 };
         if self.is_for_fleet {
             self.resend_at = Some(due_at + share);

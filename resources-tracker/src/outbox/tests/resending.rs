@@ -74,7 +74,20 @@ async fn a_link_that_keeps_breaking_piles_up_nothing() {
     }
     assert!(resends >= 30, "{resends}");
     assert_eq!(tracker.outbox.counts().buffered, 0);
-    assert_eq!(tracker.run(LinkState::Up, 100).await.len(), 1);
+    let mut resent = tracker.run(LinkState::Up, 100).await.concat();
+    resent.sort_unstable();
+    assert!((90..120).contains(&resent.len()) && resent.is_sorted_by(|a, b| a < b), "{resent:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn after_minutes_of_breaks_the_samples_before_the_first_and_the_last_are_resent() {
+    let mut tracker = Tracker::new(OutboxSettings::new(3_600));
+    let mut resent = Vec::new();
+    for seconds in [&[40][..], &[2; 200], &[30]].concat() {
+        resent.extend(tracker.run(LinkState::Up, seconds).await.concat());
+    }
+    let lost = Vec::from_iter((0..40).chain(350..440).filter(|it| !resent.contains(it)));
+    assert!(lost.is_empty(), "{lost:?}");
 }
 
 #[tokio::test(start_paused = true)]
