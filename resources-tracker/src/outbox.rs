@@ -480,8 +480,8 @@ impl Outbox {
             return Ok(());
         };
         self.buffer.recent.skip_until(now);
-        // A broken link makes them due again anyway, and a refusal must not hold up the backlog.
-        if ids.is_empty() && !matches!(error, PublishError::LinkDown | PublishError::Refused(_)) {
+        // A resent message that is refused must not hold up the backlog.
+        if ids.is_empty() && !matches!(error, PublishError::Refused(_)) {
             self.buffer.recent.requeue(samples);
         }
         ids.into_iter().for_each(|id| self.buffer.queue.requeue(id));

@@ -199,7 +199,7 @@ impl Recent {
         self.resend_at = Some(now + MAX_PAUSE.min(round_trip * PAUSE_FACTOR).max(share));
     }
 
-    /// Takes back the samples of a message that the broker did not accept.
+    /// Takes back the samples of a message that the broker did not confirm.
     pub(super) fn requeue(&mut self, samples: Vec<Message>) {
         self.due.extend(samples);
     }

@@ -91,6 +91,22 @@ async fn after_minutes_of_breaks_the_samples_before_the_first_and_the_last_are_r
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_message_in_flight_at_a_break_is_resent_although_its_samples_have_expired() {
+    let mut tracker = Tracker::new(OutboxSettings::new(3_600));
+    tracker.run(LinkState::Up, 40).await;
+    tracker.run(LinkState::Up, 1).await;
+    let (outbox, now) = (&mut tracker.outbox, Instant::now());
+    outbox.buffer.recent.skip_delay(now);
+    assert!(outbox.publish_next(Priority::Backlog, now));
+    let sent = outbox.in_flight.next().await.unwrap();
+    assert_eq!(tracker.run(down(), 0).await, [Vec::from_iter(0..40)]);
+    let outbox = &mut tracker.outbox;
+    outbox.buffer.recent.shrink_to(0);
+    outbox.settle(Outcome { result: Err(PublishError::LinkDown), ..sent }).unwrap();
+    assert_eq!(tracker.run(LinkState::Up, 30).await, [Vec::from_iter(0..40)]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_blocked_link_causes_no_resending_unless_it_also_breaks() {
     for has_broken in [false, true] {
         let mut tracker = Tracker::new(OutboxSettings::new(3_600));
