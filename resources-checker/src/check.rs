@@ -37,6 +37,8 @@ pub struct Check {
     /// How many consecutive failures raise the alert.
     pub failures: u8,
     pub(crate) probe: Arc<Probe>,
+    /// When it replaced a check of its name with other settings, on the schedule's clock.
+    pub(crate) edited_ms: Option<u64>,
 }
 
 impl Check {

@@ -46,27 +46,43 @@ const EXAMPLE: &str = "write [check.NAME], and below it url = \"https://example.
 #[derive(Debug, Clone, Copy)]
 pub struct ChecksFile;
 
+/// The content of a checks file. It dereferences to the enabled checks.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Checks {
+    /// The enabled checks, sorted by name.
+    pub enabled: Vec<Check>,
+    /// The names of the paused checks.
+    pub(crate) paused: Vec<Box<str>>,
+}
+
+impl std::ops::Deref for Checks {
+    type Target = [Check];
+
+    fn deref(&self) -> &[Check] {
+        &self.enabled
+    }
+}
+
 impl ChecksFile {
     /// Parses `text`, the content of the checks file `path`.
     ///
     /// # Errors
     /// Names the file, the line and what is allowed there.
-    pub fn parse_checks(path: &str, text: &str) -> Result<Vec<Check>, SettingsFileError> {
+    pub fn parse_checks(path: &str, text: &str) -> Result<Checks, SettingsFileError> {
         let dir = Path::new(path).parent().unwrap_or(Path::new(""));
         settings_file::parse(path, text, |text| read(text, dir))
     }
 }
 
 impl Format for ChecksFile {
-    /// The enabled checks, sorted by name.
-    type Settings = Vec<Check>;
+    type Settings = Checks;
 
     const ID: &'static str = Part::Checks.id_in_errors();
     const NAME: &'static str = "checks";
     const FILE: &'static str = "the checks file";
     const PATHS_BEGIN_AT_FILE: bool = true;
 
-    fn parse(&self, path: &str, text: &str) -> Result<Vec<Check>, Failure> {
+    fn parse(&self, path: &str, text: &str) -> Result<Checks, Failure> {
         Self::parse_checks(path, text).map_err(Failure::settings)
     }
 
@@ -98,7 +114,7 @@ impl Check {
     }
 }
 
-fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
+fn read(text: &str, dir: &Path) -> Result<Checks, SpannedError> {
     let whole = DeTable::parse(text).map_err(with_remedy)?;
     let (mut inherited, mut authorities) = (Inherited::default(), CaFiles::default());
     let (mut tables, no_keys) = (Vec::new(), DeTable::new());
@@ -115,6 +131,7 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
         }
     }
     let (mut checks, mut names) = (Vec::with_capacity(tables.len()), HashMap::new());
+    let mut paused = Vec::new();
     for (key, value) in tables {
         let name = &**key.get_ref();
         let table = table_of_check(name, value).map_err(|reason| SpannedError::of(key, reason))?;
@@ -131,6 +148,7 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
         // Skip the other keys of a paused check. Its secrets may be gone, which must not stop the
         // other checks.
         if keys.read("enabled", Value::switch)? == Some(false) {
+            paused.push(name.into());
             continue;
         }
         let Some(target) = keys.read("url", |url| Target::parse(&url.secret()?))? else {
@@ -151,7 +169,7 @@ fn read(text: &str, dir: &Path) -> Result<Vec<Check>, SpannedError> {
         )?);
     }
     checks.sort_by(|a, b| a.name.cmp(&b.name));
-    Ok(checks)
+    Ok(Checks { enabled: checks, paused })
 }
 
 fn build(
@@ -188,6 +206,7 @@ fn build(
         failures: settings.failures.unwrap_or(1),
         retry: settings.retry.unwrap_or(Some(RETRY.min(every))),
         probe: Arc::new(Probe { route, client, certificate_days, turn: Turn::default() }),
+        edited_ms: None,
     };
     if check.domain().is_some() {
         (check.every, check.timeout, check.failures) = (domain::EVERY, domain::TIMEOUT, 1);

@@ -37,7 +37,7 @@ pub fn file(text: &str) {
         return;
     }
     let checks = ChecksFile.parse("checks.toml", text).unwrap_or_default();
-    for check in checks.into_iter().chain(Check::from_url(text)) {
+    for check in checks.enabled.into_iter().chain(Check::from_url(text)) {
         assert!((1..=64).contains(&check.name.len()) && !check.describe().is_empty());
         assert!(!check.target.contains(['@', '?', '#', ' ']), "{}", check.target);
         assert_eq!(host_of_target(&check.target), check.probe.route.host.to_string());

@@ -20,7 +20,7 @@ mod service;
 
 pub use self::check::Check;
 pub use self::command_line::{CommandLine, DEFAULT_FILE};
-pub use self::file::ChecksFile;
+pub use self::file::{Checks, ChecksFile};
 pub use self::outcome::{Cause, Certificate, Outcome, Phases, Status};
 pub use self::protocol::url_forms;
 pub use self::service::{Checker, allow_open_files};

@@ -38,6 +38,9 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
     {
         item.facts.extend(text.as_ref().map(|text| (fact.into(), text.as_str().into())));
     }
+    if let Some(edited_ms) = check.edited_ms {
+        item = item.with_fact(checks::EDITED_MS, &(start_ms + edited_ms).to_string());
+    }
     if check.failures > 1 {
         // The hub decides by the length of an outage, so convert the required number of failures
         // into a hold time. An outage of N failures lasts N intervals. Subtracting half an interval
@@ -118,7 +121,8 @@ pub(crate) fn encode(
 }
 
 fn decides_alerts(fact: &str) -> bool {
-    [checks::FAILURES, checks::HOLD_MS, checks::RENEW_DAYS, Item::CAUSE_CODE].contains(&fact)
+    [checks::FAILURES, checks::HOLD_MS, checks::EDITED_MS, checks::RENEW_DAYS, Item::CAUSE_CODE]
+        .contains(&fact)
         || is_about_domain(fact)
 }
 

@@ -171,12 +171,16 @@ impl Schedule {
         let mut before: HashMap<_, _> = before.collect();
         let mut due_ms = now_ms;
         for check in checks {
-            let slot = match before.remove(&check.name).filter(|it| it.check.runs_like(check)) {
-                Some(slot) => Slot { displayed: Arc::new(check.clone()), ..slot },
-                None => {
+            let former = before.remove(&check.name);
+            let displayed = |edited_ms| Arc::new(Check { edited_ms, ..check.clone() });
+            let slot = match former {
+                Some(slot) if slot.check.runs_like(check) => {
+                    Slot { displayed: displayed(slot.displayed.edited_ms), ..slot }
+                }
+                former => {
                     due_ms += PACE_MS;
+                    let displayed = displayed(former.map(|_| now_ms));
                     let check = Arc::new(check.clone());
-                    let displayed = Arc::clone(&check);
                     let (early_ms, running_ms, unconfirmed, confirmed, reported) =
                         Default::default();
                     Slot {

@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use crate::check::Check;
-use crate::file::ChecksFile;
+use crate::file::{Checks, ChecksFile};
 use crate::list::{self, PERIOD};
 use crate::outcome::Outcome;
 use crate::output_dir::OutputDir;
@@ -34,7 +34,7 @@ const JUMP_MS: u64 = 5_000;
 /// A checker that has loaded its checks.
 #[derive(Debug)]
 pub struct Checker {
-    checks: watch::Receiver<Vec<Check>>,
+    checks: watch::Receiver<Checks>,
     file_errors: watch::Receiver<Vec<ConfigError>>,
     dir: OutputDir,
 }
@@ -158,6 +158,8 @@ impl Checker {
     /// The list without its items. `is_empty` is whether there are no checks.
     fn outline(&self, is_empty: bool) -> List {
         let mut list = list::outline();
+        list.paused =
+            Some(self.checks.borrow().paused.clone()).filter(|it| it.len() <= List::MAX_PAUSED);
         match (self.file_error(), is_empty) {
             (Some((cause, _)), true) => list.with_error(&format!("no check runs: {cause}")),
             (Some((cause, effect)), false) => list.with_hint(&format!("{effect}: {cause}")),

@@ -47,6 +47,7 @@ pub(crate) use self::channels::ActiveConfig;
 pub use self::channels::{Channels, Reactions};
 pub(crate) use self::config::FROM_DASHBOARD_KEY;
 pub(crate) use self::dispatcher::WorkerStatus;
+pub(crate) use self::heartbeat_url::Calls;
 pub(crate) use self::notifier::REPAIR;
 pub(crate) use self::sender::reads_environment;
 pub use self::service::run;

@@ -16,6 +16,7 @@ use std::time::Duration;
 use resources_core::bus::{Bus, Message, PublishError, Publisher};
 use resources_core::service::now_ms;
 use resources_model::contract::{Topic, TraceParent};
+use resources_model::forecast::DiskForecast;
 use resources_model::jobs::{
     HEARTBEAT_MS, MaintenanceEnds, Output, PING_KEY, Ping, PingMessage, Signal, WEB_HEARTBEAT_KEY,
 };
@@ -44,6 +45,8 @@ pub(crate) struct Pings {
     logs: Allowances,
     /// Limits the bytes of output that pings carry.
     output: Allowances,
+    /// New forecasts of disks, which the next heartbeat carries.
+    pub(crate) forecasts: Mutex<Option<Vec<DiskForecast>>>,
 }
 
 /// A rate limiter for each job, stored as the time at which its whole burst is available again.
@@ -88,7 +91,14 @@ impl Receiving {
         self.since_ms.take_if(|_| has_paused);
         self.last_ms = if has_paused { now_ms } else { now_ms.max(self.last_ms + 1) };
         let receiving_since_ms = *self.since_ms.get_or_insert(self.last_ms);
-        PingMessage { at_ms: self.last_ms, receiving_since_ms, ping, maintenance, uptime: None }
+        PingMessage {
+            at_ms: self.last_ms,
+            receiving_since_ms,
+            ping,
+            maintenance,
+            uptime: None,
+            forecasts: None,
+        }
     }
 
     /// Records that the last message may not have been stored.
@@ -133,7 +143,12 @@ pub(crate) async fn store(
     let publisher = pings.publisher.get_or_init(|| bus.isolated_publisher());
     let (maintenance, has_jobs) =
         live.alerts(|board| (board.maintenance(now_ms()), !board.jobs().is_empty()));
-    let body = PingMessage { uptime, ..lock(&pings.receiving).next(now_ms(), ping, maintenance) };
+    let forecasts = lock(&pings.forecasts).take_if(|_| ping.is_none() && uptime.is_none());
+    let body = PingMessage {
+        uptime,
+        forecasts,
+        ..lock(&pings.receiving).next(now_ms(), ping, maintenance)
+    };
     let key = if has_jobs || body.ping.is_some() { PING_KEY } else { WEB_HEARTBEAT_KEY };
     let topic = Topic::new(key).map_err(|error| error.to_string())?;
     let message = Message::json(topic, &body, body.at_ms, TraceParent::begin())

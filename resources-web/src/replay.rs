@@ -172,8 +172,15 @@ impl<'a> Replayer<'a> {
         };
         let memory = &if rule.memory_above > 0 { self.read_memory(charts)? } else { Vec::new() };
         let levels = Resource::of(name).map(|resource| host.levels.of(resource));
-        let replay =
-            Replay { host: host.name, host_rules: &host.rules, rule, levels, memory, period_ms };
+        let replay = Replay {
+            host: host.name,
+            resource: &name.resource(),
+            host_rules: &host.rules,
+            rule,
+            levels,
+            memory,
+            period_ms,
+        };
         let steps = steps::refined(charts, source, &replay, &minutes, &mut self.refinements_left)?;
         self.total.is_coarse |= steps
             .iter()

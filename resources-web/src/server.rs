@@ -360,6 +360,9 @@ fn spawn_background_tasks(
     let shared = Arc::clone(state);
     let summaries = async move { summary_digest::respond(&shared).await };
     tasks.spawn(closing.clone().run_until_cancelled_owned(summaries).map(|_| Ok(())));
+    let shared = Arc::clone(state);
+    let forecasts = async move { crate::forecasts::send_to_observer(&shared).await };
+    tasks.spawn(closing.clone().run_until_cancelled_owned(forecasts).map(|_| Ok(())));
     if let Some(dir) = state.settings.args.edit.dir.of(Part::Checks.name()) {
         let shared = Arc::clone(state);
         let paused = async move { watch_paused(&shared.live, &dir).await };

@@ -223,7 +223,7 @@ proptest! {
         let toml = gatus::convert(serde_json::json!({"endpoints": [endpoint]})).finish(&parser).unwrap().toml;
         prop_assert!(!toml.contains(|it: char| it.is_control() && it != '\n'));
         let mut checks = ChecksFile.parse("checks.toml", &toml).unwrap();
-        let shown = checks[0].display_name.take();
+        let shown = checks.enabled[0].display_name.take();
         prop_assert!(shown.is_none_or(|it| resources_model::text::plain_line(&text).contains(it.as_str())));
         let bytes: String = text.chars().map(|it| format!("\\U{:08X}", u32::from(it))).collect();
         let name = &checks[0].name;

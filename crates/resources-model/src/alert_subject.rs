@@ -4,7 +4,7 @@
 //! two reserved host names stand for the checks and for the hub, and the kind `failed` is used for
 //! many different subjects. Only this module decodes those fields.
 
-use crate::contract::{Alert, AlertKind, AlertMessage, HostName};
+use crate::contract::{Alert, AlertKind, AlertMessage, HostName, Level};
 
 /// The owner of an alert or a silence, as encoded in its `host` field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,6 +35,12 @@ impl AlertOwner {
 /// To ask only whether a whole host or a check is down, use [`AlertSubject::is_down`].
 pub const fn is_outage(kind: AlertKind) -> bool {
     matches!(kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
+}
+
+/// Whether `alert` is the early warning that a disk will be full in some days. It is sent once,
+/// without alarm priority.
+pub fn is_forecast(alert: &Alert) -> bool {
+    (alert.kind, alert.level) == (AlertKind::Filling, Some(Level::Medium))
 }
 
 /// The `host` of messages about checks.
@@ -91,6 +97,8 @@ pub enum AlertSubject<'a> {
     HubPings,
     /// The observers, of which only one may run.
     HubObservers,
+    /// The calls of the heartbeat URL.
+    HubHeartbeat,
 }
 
 impl<'a> AlertSubject<'a> {
@@ -113,6 +121,7 @@ impl<'a> AlertSubject<'a> {
             (_, ("", AlertMessage::HUB_CERTIFICATE)) => Self::HubCertificate,
             (_, ("", AlertMessage::HUB_PINGS)) => Self::HubPings,
             (_, ("", AlertMessage::HUB_OBSERVERS)) => Self::HubObservers,
+            (_, ("", AlertMessage::HUB_HEARTBEAT)) => Self::HubHeartbeat,
             (_, ("", AlertMessage::SHARED_NAME)) => Self::SharedName,
             (_, ("", AlertMessage::CUT_OFF)) => Self::CutOff,
             (_, (AlertMessage::UNKNOWN_LIST, kind)) => Self::List(kind),
@@ -161,6 +170,7 @@ impl<'a> AlertSubject<'a> {
                 | Self::HubCertificate
                 | Self::HubPings
                 | Self::HubObservers
+                | Self::HubHeartbeat
         )
     }
 

@@ -12,8 +12,10 @@ use self::names::{capitalized, name_of};
 pub use self::names::{item_name, owner_name};
 use self::title::{all_clear, headline, subject_with_host};
 pub use self::title::{recurring_title, title};
-use crate::alert_subject::AlertSubject as Subject;
-use crate::contract::{Alert, AlertDetails, AlertKind, AlertMessage, EndReason, Level, Process};
+use crate::alert_subject::{AlertSubject as Subject, is_forecast};
+use crate::contract::{
+    Alert, AlertDetails, AlertEdit, AlertKind, AlertMessage, EndReason, Level, Process,
+};
 use crate::millis::MINUTE_MS;
 use crate::quantity::{amount, size, whole_percentage};
 use crate::text::plain_line;
@@ -50,25 +52,16 @@ impl AlertText {
     /// Like [`of`](Self::of), in the past tense if the problem `is_over`.
     #[doc(hidden)]
     pub fn worded(alert: &AlertMessage, is_over: bool) -> Self {
-        // Names are users' text, so only the words after the subject change.
-        let in_tense = |text: String, subject: &str| {
-            let (subject, rest) =
-                text.strip_prefix(subject).map_or(("", &*text), |it| (subject, it));
-            let words = rest.split(' ').map(|word| match word {
-                "is" if is_over => "was",
-                "are" if is_over => "were",
-                "keeps" | "keep" if is_over => "kept",
-                "needs" if is_over => "needed",
-                word => word,
-            });
-            subject.to_owned() + &words.collect::<Vec<_>>().join(" ")
+        let mut phrases = Phrases { is_over, ..Phrases::of(alert) };
+        // A collector's words have no past tense, so they get a prefix instead.
+        let frame = match alert.reason {
+            _ if !is_over || !phrases.has_free_words() => "",
+            None | Some(EndReason::Recovered) => "Resolved: ",
+            Some(_) => "Ended: ",
         };
-        let mut phrases = Phrases::of(alert);
         let predicate = match phrases.subject {
-            Subject::Host | Subject::Check(_) | Subject::CutOff => {
-                in_tense(headline(&phrases), phrases.owner)
-                    .strip_prefix(&format!("{} ", phrases.owner))
-                    .map(Into::into)
+            Subject::Host | Subject::Check(_) | Subject::CutOff if frame.is_empty() => {
+                headline(&phrases).strip_prefix(&format!("{} ", phrases.owner)).map(Into::into)
             }
             _ => None,
         };
@@ -83,7 +76,7 @@ impl AlertText {
             Subject::Domain(_) => phrases.name = "domain".to_owned(),
             _ => {}
         }
-        let summary = capitalized(in_tense(phrases.problem(&phrases.at), &phrases.name), alert);
+        let summary = frame.to_owned() + &capitalized(phrases.problem(&phrases.at), alert);
         let causes = [phrases.note_without_predicate(), &phrases.causes];
         let causes: Vec<_> = causes.into_iter().filter(|it| !it.is_empty()).collect();
         Self { summary: summary.into(), cause: causes.join("; ").into(), predicate }
@@ -155,6 +148,8 @@ struct Phrases<'a> {
     at: String,
     /// The likely causes, such as `ffmpeg 81%`, joined by commas.
     causes: String,
+    /// Whether the problem is described in the past tense.
+    is_over: bool,
 }
 
 impl<'a> Phrases<'a> {
@@ -176,7 +171,19 @@ impl<'a> Phrases<'a> {
             name,
             at: value.map(|value| format!(" at {value}")).unwrap_or_default(),
             causes: causes(alert, &details).join(", "),
+            is_over: false,
         }
+    }
+
+    const fn tense(&self, present: &'static str, past: &'static str) -> &'static str {
+        if self.is_over { past } else { present }
+    }
+
+    /// Whether the problem is described in words that came with the alert.
+    fn has_free_words(&self) -> bool {
+        let problem = self.alert.item.as_ref().and_then(|item| item.problem.as_deref());
+        deviation(self.alert).is_some()
+            || (self.has_predicate() && problem.is_some_and(|it| it != "failed"))
     }
 
     /// Whether a failure of the subject is described by its name and a [`Predicate`].
@@ -193,14 +200,15 @@ impl<'a> Phrases<'a> {
     }
 
     fn predicate(&self) -> Predicate<'_> {
+        let state = |present, past| Predicate::State(self.tense(present, past));
         match (self.alert.item.as_ref().and_then(|item| item.problem.as_deref()), self.subject) {
             (Some("failed"), _) => Predicate::Failed,
             (Some(problem), _) => Predicate::State(problem),
-            _ if is_warning(self.alert) => Predicate::State("needs attention"),
-            (None, Subject::List(_)) => Predicate::State("has stopped reporting"),
-            (None, Subject::Check(_)) => Predicate::State("is down"),
-            (None, Subject::HubDatabase) => Predicate::State("is damaged"),
-            (None, Subject::HubCertificate) => Predicate::State("needs renewal"),
+            _ if is_warning(self.alert) => state("needs attention", "needed attention"),
+            (None, Subject::List(_)) => state("has stopped reporting", "stopped reporting"),
+            (None, Subject::Check(_)) => state("is down", "was down"),
+            (None, Subject::HubDatabase) => state("is damaged", "was damaged"),
+            (None, Subject::HubCertificate) => state("needs renewal", "needed renewal"),
             (None, _) => Predicate::Failed,
         }
     }
@@ -229,42 +237,50 @@ impl<'a> Phrases<'a> {
     /// Describes the problem without its host. `at` is the value suffix, if one is wanted.
     fn problem(&self, at: &str) -> String {
         let Self { alert, subject, name, .. } = self;
+        let (is, keeps) = (self.tense("is", "was"), self.tense("keeps", "kept"));
         match alert.kind {
-            AlertKind::Level if at.is_empty() => format!("{name} has crossed its threshold"),
+            AlertKind::Level if at.is_empty() => {
+                format!("{name} {} its threshold", self.tense("has crossed", "crossed"))
+            }
             AlertKind::Level => format!("{name}{at}"),
             AlertKind::Flapping if *subject == Subject::Host => {
-                "the same alert keeps returning".to_owned()
+                format!("the same alert {keeps} returning")
             }
-            AlertKind::Flapping => format!("{name} keeps crossing its threshold"),
-            AlertKind::Filling => format!("{name}{at} is filling up"),
+            AlertKind::Flapping => format!("{name} {keeps} crossing its threshold"),
+            AlertKind::Filling => format!("{name}{at} {is} filling up"),
             AlertKind::Unusual => match deviation(alert) {
                 Some(deviation) => format!("{name} {deviation}"),
-                None => format!("{name}{at} is unusual"),
+                None => format!("{name}{at} {is} unusual"),
             },
-            AlertKind::Missing => format!("{name} is overdue"),
+            AlertKind::Missing => format!("{name} {is} overdue"),
             AlertKind::Failed if self.has_predicate() => format!("{name} {}", self.predicate()),
             AlertKind::Failed => match subject {
-                Subject::SharedName => "two hosts use this name".to_owned(),
-                Subject::Channel(_) => format!("{name} keep failing"),
-                Subject::HubDisk => format!("{name} is nearly full"),
-                Subject::HubObservers => "more than one observer is running".to_owned(),
-                Subject::HubPings => format!("{name} is down"),
-                Subject::Certificate(_) | Subject::Domain(_) => format!("{name} needs renewal"),
+                Subject::SharedName => format!("two hosts {} this name", self.tense("use", "used")),
+                Subject::Channel(_) => format!("{name} {} failing", self.tense("keep", "kept")),
+                Subject::HubHeartbeat => format!("{name} {keeps} failing"),
+                Subject::HubDisk => format!("{name} {is} nearly full"),
+                Subject::HubObservers => format!("more than one observer {is} running"),
+                Subject::HubPings => format!("{name} {is} down"),
+                Subject::Certificate(_) | Subject::Domain(_) => {
+                    format!("{name} {} renewal", self.tense("needs", "needed"))
+                }
                 Subject::CutOff => "cut off".to_owned(),
                 _ => format!("{name} failed"),
             },
             AlertKind::Silent => "offline".to_owned(),
             AlertKind::Stopped => "shut down, or tracker stopped".to_owned(),
             AlertKind::Restarted => "restarted".to_owned(),
-            AlertKind::Clock => "the clock is wrong".to_owned(),
+            AlertKind::Clock => format!("the clock {is} wrong"),
             // A note names the part of the hub that failed. Samples may then still be reaching the
             // broker, so don't claim that none arrive. With an item, the note is only advice.
             AlertKind::Pipeline
                 if alert.note.is_some() && alert.item.is_none() && alert.end_reason().is_none() =>
             {
-                "monitoring is down".to_owned()
+                format!("monitoring {is} down")
             }
-            AlertKind::Pipeline => "no samples are arriving from any host".to_owned(),
+            AlertKind::Pipeline => {
+                format!("no samples {} arriving from any host", self.tense("are", "were"))
+            }
         }
     }
 
@@ -282,6 +298,7 @@ impl<'a> Phrases<'a> {
             (_, Subject::Certificate(_) | Subject::Domain(_)) => {
                 return format!("{headline}{note}.");
             }
+            _ if is_forecast(self.alert) => return format!("{headline}{note}."),
             (AlertKind::Silent | AlertKind::Stopped, _) => "Last seen at",
             (AlertKind::Missing, _) => "It has not been reported since",
             _ if deviation(self.alert).is_some() => "This was noticed at",
@@ -350,7 +367,12 @@ fn why_ended(reason: EndReason, alert: &AlertMessage) -> &'static str {
         EndReason::RuleRemoved if alert.item.as_ref().is_some_and(|item| item.missing) => {
             " because it was dismissed"
         }
-        EndReason::RuleRemoved => " because its rule was removed",
+        EndReason::RuleRemoved => match alert.progress().edit {
+            None => " because its rule was removed or turned off",
+            Some(AlertEdit::Delay) => ", and returns if the problem lasts",
+            Some(AlertEdit::Route) => " because the channel or its route was removed",
+            Some(_) => "",
+        },
         EndReason::Forgotten | EndReason::Gone => ", so its state is unknown",
         _ => "",
     }

@@ -40,6 +40,10 @@ pub const RENEW_DAYS: &str = "renew_days";
 /// The name of the fact with a check's hold time in milliseconds. Shorter outages raise no alert.
 pub const HOLD_MS: &str = "hold_ms";
 
+/// The fact with the time at which a running check's settings last changed, in milliseconds since
+/// 1970.
+pub const EDITED_MS: &str = "edited_ms";
+
 /// The fact with the time between two attempts, in milliseconds.
 pub const EVERY_MS: &str = "every_ms";
 

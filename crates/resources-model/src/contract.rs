@@ -50,7 +50,7 @@ pub use acknowledgement::{Acknowledgement, AcknowledgementMessage};
 pub use alert::{Alert, AlertDetails, AlertKind, AlertState};
 pub use alert_item::AlertItem;
 pub use alert_message::{AlertMessage, EndReason};
-pub use alert_progress::{AlertDelivery, AlertProgress, Recurrence};
+pub use alert_progress::{AlertDelivery, AlertEdit, AlertProgress, Recurrence};
 pub use alert_resource::{AlertResource, ResourceScope};
 pub use analysis_message::{AnalysedSample, AnalysisMessage};
 pub use coverage::{Coverage, Unreadable, UnreadableCode};

@@ -16,6 +16,10 @@ use crate::quantity::counted;
 pub const SPAN_MS: u64 = 5 * WEEK_MS;
 /// Summaries list the disks that will be full within this time.
 pub const SOON_MS: u64 = 30 * DAY_MS;
+/// A disk gets a warning when its forecast reads "about 7 days".
+pub const WARNING_MS: u64 = WEEK_MS + DAY_MS / 2;
+/// The warning stays while the forecast is within this time.
+pub const WARNING_STAYS_MS: u64 = 2 * WEEK_MS;
 
 const WEEK_MS: u64 = 7 * DAY_MS;
 /// Slower growth, in percentage points per week, counts as none.
@@ -58,7 +62,13 @@ impl DiskForecast {
     ) -> Option<Self> {
         let days = days_until_full(percentage, hours).filter(|days| *days <= MAX_DAYS)?;
         let full_in_ms = (days * DAY_MS as f64) as u64;
-        Some(Self { host, mount_point, percentage, full_in_ms, full_in: round_words(days).into() })
+        Some(Self {
+            host,
+            mount_point,
+            percentage,
+            full_in_ms,
+            full_in: round_words(full_in_ms).into(),
+        })
     }
 }
 
@@ -132,7 +142,9 @@ fn peaks<const COUNT: usize>(hours: &[(u64, f64)], period_ms: u64) -> [Option<f6
     peaks
 }
 
-fn round_words(days: f64) -> String {
+/// A time until a disk is full, in round words such as `about 5 months`.
+pub fn round_words(full_in_ms: u64) -> String {
+    let days = full_in_ms as f64 / DAY_MS as f64;
     let (count, unit) = match days {
         ..1.0 => return "less than a day".to_owned(),
         ..11.0 => (days, "day"),

@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::checks::Verdict;
 use crate::contract::{DisplayName, MAX_TIME_MS, Report};
+use crate::forecast::DiskForecast;
 use crate::uptime::UptimeDigest;
 
 /// The prefix that turns a job's name into a check name. Other check names contain no colon.
@@ -67,7 +68,15 @@ pub struct PingMessage {
     /// The uptime that the observer has requested for a summary.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uptime: Option<UptimeDigest>,
+    /// All disks that will be full soon enough for a warning to stay, at most
+    /// [`MAX_FORECASTS`]. Only some heartbeats have this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forecasts: Option<Vec<DiskForecast>>,
 }
+
+/// The most disks in a [`PingMessage`], so that they fit into it. Those that are full later get
+/// their warning later.
+pub const MAX_FORECASTS: usize = 200;
 
 /// When maintenance ends, by the resource that it covers, such as `check:shop`.
 pub type MaintenanceEnds = BTreeMap<Box<str>, u64>;
@@ -88,7 +97,9 @@ impl PingMessage {
                 && ping.output.as_ref().is_none_or(|output| output.0.len() <= MAX_OUTPUT_BYTES)
                 && ping.duration_ms.is_none_or(|duration_ms| duration_ms <= MAX_TIME_MS)
         };
+        let forecasts = self.forecasts.as_deref().unwrap_or_default();
         (self.receiving_since_ms..=MAX_TIME_MS).contains(&self.at_ms)
+            && forecasts.len() <= MAX_FORECASTS
             && self.maintenance.values().all(|end_ms| *end_ms <= MAX_TIME_MS)
             && self.ping.as_ref().is_none_or(fits)
     }

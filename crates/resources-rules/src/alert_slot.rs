@@ -4,7 +4,9 @@
 //! This module alone decides whether a change notifies people or only updates the dashboard.
 //! `episodes` keeps the alert of a recurring problem open, and `published` notices a changed text
 //! or a higher severity. An *episode* is one occurrence of a problem. Between two episodes, the
-//! alert of a recurring problem is *dormant*: it is still open, although the problem is absent.
+//! alert of a recurring problem is *dormant*: it is still open, although the problem is absent. If a
+//! recurring problem of CPU or memory returns after its alert has ended, the new alert is
+//! *unannounced* until an episode is longer or worse than before.
 //!
 //! A time called `at_ms` is by the clock that measures hold times: the host's clock for anything
 //! that the host measures, and otherwise the observer's. `now_ms` is always by the observer's
@@ -16,8 +18,8 @@ mod raised;
 mod rule;
 
 use resources_model::contract::{
-    AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, HostName, Level, LogLines,
-    is_in_seconds,
+    AlertDetails, AlertEdit, AlertItem, AlertKind, AlertMessage, EndReason, HostName, Level,
+    LogLines, is_in_seconds,
 };
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +27,7 @@ use self::episodes::Episodes;
 pub use self::raised::RaisedAlert;
 use self::raised::{Phase, id_text};
 pub use self::rule::ConditionRule;
+use crate::severity;
 
 /// The host that is being evaluated, the observer's time, and the output. To *publish* an alert
 /// message means to append it to `alerts`.
@@ -32,6 +35,9 @@ pub use self::rule::ConditionRule;
 pub struct AlertContext<'a> {
     pub host: &'a HostName,
     pub now_ms: u64,
+    /// When the sample that is being evaluated was taken, by the observer's clock; otherwise
+    /// `now_ms`. Quiet hours go by this time.
+    pub taken_ms: u64,
     pub alerts: &'a mut Vec<AlertMessage>,
 }
 
@@ -46,6 +52,8 @@ pub struct Subject<'a> {
     pub log_lines: Option<&'a LogLines>,
     /// See [`severity`](crate::severity).
     pub severity: f64,
+    /// Whether the value is between `clear` and `raise`.
+    pub is_marginal: bool,
 }
 
 impl<'a> Subject<'a> {
@@ -58,6 +66,7 @@ impl<'a> Subject<'a> {
             item: None,
             log_lines: None,
             severity: 0.0,
+            is_marginal: false,
         }
     }
 }
@@ -68,7 +77,11 @@ impl<'a> Subject<'a> {
 #[serde(transparent)]
 pub struct AlertSlot(Option<Box<RaisedAlert>>);
 
-impl AlertContext<'_> {
+impl<'a> AlertContext<'a> {
+    pub const fn new(host: &'a HostName, now_ms: u64, alerts: &'a mut Vec<AlertMessage>) -> Self {
+        Self { host, now_ms, taken_ms: now_ms, alerts }
+    }
+
     /// Runs `evaluate`, and adds `details` to the alerts that it publishes. It usually publishes no
     /// alert, so the details are only computed on demand.
     pub fn with_details(
@@ -145,6 +158,37 @@ impl AlertSlot {
         }
     }
 
+    /// Like [`clear`](Self::clear), because of an `edit` of the settings.
+    pub fn clear_by_edit(
+        &mut self,
+        subject: Subject<'_>,
+        edit: AlertEdit,
+        context: &mut AlertContext<'_>,
+    ) {
+        self.0.iter_mut().for_each(|alert| alert.progress.edit = Some(edit));
+        let passes = edit == AlertEdit::Check;
+        self.clear(
+            subject,
+            if passes { EndReason::Recovered } else { EndReason::RuleRemoved },
+            context,
+        );
+    }
+
+    /// Takes the next severity as notified, because it is measured from an edited threshold. A
+    /// lower threshold must not make the problem look worse.
+    pub(crate) fn rebase(&mut self, rule: &ConditionRule<'_>) {
+        if !rule.subject.resource.is_some_and(severity::is_capacity) {
+            self.0.iter_mut().for_each(|alert| alert.published = None);
+        }
+    }
+
+    /// Makes the next evaluation publish an update of the alert.
+    pub fn request_update(&mut self) {
+        if let Some(published) = self.0.as_mut().and_then(|alert| alert.published.as_mut()) {
+            published.forget_texts();
+        }
+    }
+
     /// Sends a reminder of the raised alert when `repeat_ms` have passed since its last message.
     pub fn repeat(
         &mut self,
@@ -154,6 +198,7 @@ impl AlertSlot {
     ) {
         let (Some(raised), Some(repeat_ms)) = (&mut self.0, repeat_ms) else { return };
         if raised.phase == Phase::Failing
+            && !raised.episodes.is_usual
             && context.now_ms.saturating_sub(raised.message_ms) >= repeat_ms
         {
             raised.notify(false, subject, context);
@@ -200,19 +245,26 @@ impl AlertSlot {
         rule: &ConditionRule<'_>,
         context: &mut AlertContext<'_>,
     ) {
-        let may_notify = !rule.host_rules.is_quiet(context.now_ms);
+        let may_notify = !rule.host_rules.is_quiet(context.taken_ms);
+        if let Some(alert) = self.0.as_ref().filter(|alert| alert.phase == Phase::Failing)
+            && alert.delay_ms.is_some_and(|delay_ms| delay_ms < rule.delay_ms)
+            && at_ms.saturating_sub(alert.episode_ms()) < rule.delay_ms
+        {
+            return self.clear_by_edit(rule.subject, AlertEdit::Delay, context);
+        }
         if !self.is_raised() && may_notify {
             self.begin(at_ms, lasted_ms, rule, context);
         }
         let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Failing) else {
             return;
         };
-        alert.episodes.seen_ms = at_ms;
-        alert.episodes.current_ms = alert.episodes.current_ms.max(lasted_ms);
-        if may_notify && alert.has_become_long(lasted_ms, rule) {
+        alert.delay_ms = alert.delay_ms.max(Some(rule.delay_ms));
+        let lasted_ms = alert.episodes.extend(at_ms, lasted_ms, rule);
+        if may_notify && !rule.subject.is_marginal && alert.has_become_long(lasted_ms, rule) {
             alert.notify_of_length(rule, context);
         }
         alert.publish_changes(at_ms, may_notify, rule, context);
+        alert.remember_severity(at_ms, rule);
         self.repeat(rule.subject, rule.repeat_ms.filter(|_| may_notify), context);
     }
 
@@ -231,6 +283,7 @@ impl AlertSlot {
         if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase == Phase::Dormant) {
             (alert.phase, alert.episodes.follows_outage) = (Phase::Failing, false);
             alert.episodes.add(since_ms, at_ms);
+            (alert.episodes.is_usual, alert.delay_ms) = (rule.is_workload(), None);
             alert.show_episode(since_ms);
             return alert.resume(rule, context);
         }
@@ -239,22 +292,25 @@ impl AlertSlot {
         let alert =
             self.0.insert(RaisedAlert::new(rule.kind, rule.subject, since_ms, context).into());
         let follows_outage = earlier.as_ref().is_some_and(|it| it.is_long_outage(rule));
+        let is_known = earlier.as_ref().is_some_and(|it| it.is_recurring(rule));
         alert.episodes =
             Episodes { has_paused: false, follows_outage, ..earlier.unwrap_or_default() };
         alert.episodes.add(since_ms, at_ms);
         if alert.episodes.is_recurring(rule) {
             alert.show_episode(since_ms);
-            alert.has_become_long(lasted_ms, rule);
+            if !alert.has_become_long(lasted_ms, rule) && is_known {
+                alert.open_unannounced(at_ms, rule);
+            }
             alert.episodes.stands_out |= rule.is_urgent() && rule.subject.severity > 0.0;
         }
         alert.publish(None, rule.subject, context);
     }
 
-    /// Skips a gap of `by_ms` in which no data arrived, by moving the time at which a dormant
-    /// alert's problem was last seen. Otherwise the gap would count as time in which the problem
-    /// was absent.
+    /// Skips a gap of `by_ms` in which no data arrived, by moving the time at which an open alert's
+    /// problem was last seen. Otherwise the gap would count towards an episode, or as time in which
+    /// the problem was absent.
     pub fn shift(&mut self, by_ms: i64) {
-        if let Some(alert) = self.0.as_mut().filter(|alert| alert.is_dormant()) {
+        if let Some(alert) = self.0.as_mut().filter(|alert| alert.phase != Phase::Cleared) {
             alert.episodes.seen_ms = alert.episodes.seen_ms.saturating_add_signed(by_ms);
         }
     }

@@ -5,24 +5,35 @@
 //! flapping, and keeps one alert for as long as it flaps. `alert_slot` decides which changes of a
 //! raised alert notify people.
 //!
+//! A value must be beyond its threshold for most of the hold time. When a threshold is edited, a
+//! problem stays only if the new threshold confirms it.
+//!
 //! A time called `at_ms` is by the clock that times the condition: the host's for anything that the
 //! host measures, and otherwise the observer's.
 
+mod basis;
+
 use std::time::Duration;
 
-use resources_model::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertEdit, AlertKind, EndReason};
 use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
+use self::basis::{Basis, Side};
 use super::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 pub use super::alert_slot::{ConditionRule, is_default};
-use crate::Flapping;
+use crate::threshold::Threshold;
+use crate::{Flapping, ThresholdRule};
 
 /// A condition that was met for less than this time is *brief*. Its alert is cleared only once it
 /// has been over for at least this time, even if the clear hold is shorter. Otherwise a condition
 /// that changes each second would raise several alerts before it is recognised as flapping. This
 /// only applies if flapping detection is enabled.
 const BRIEF_MS: u64 = 5_000;
+
+/// After an edit, a value has at most this long to be beyond the new threshold. Otherwise an edit
+/// during a brief dip would end an alert that is raised again at once.
+const CONFIRM_MS: u64 = 10_000;
 
 /// A pause between two values that is shorter than this never counts as a *gap*, a time without
 /// data.
@@ -57,6 +68,9 @@ pub struct Condition {
     /// and most have no changes.
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     changes: ThinVec<u64>,
+    /// Set while a condition with a threshold is met or has an alert.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    basis: Option<Box<Basis>>,
     #[serde(rename = "raised")]
     pub alert: AlertSlot,
 }
@@ -87,13 +101,89 @@ impl Condition {
         rule: &ConditionRule<'_>,
         context: &mut AlertContext<'_>,
     ) {
+        let side = if is_met { Side::Beyond } else { Side::Within };
+        self.observe(side, !self.is_met, at_ms, rule, context);
+    }
+
+    /// Like [`evaluate`](Self::evaluate), for a `value` with two thresholds. `exceeds` compares a
+    /// value with `clear` if its first argument is true, and otherwise with `raise`.
+    pub fn evaluate_value(
+        &mut self,
+        value: f64,
+        exceeds: impl Fn(bool, f64) -> bool,
+        at_ms: u64,
+        rule: &ConditionRule<'_>,
+        context: &mut AlertContext<'_>,
+    ) {
+        let side = match exceeds(false, value) {
+            true => Side::Beyond,
+            false if self.uses_clear_threshold() && exceeds(true, value) => Side::Marginal,
+            false => Side::Within,
+        };
+        let last_value = self.basis.as_ref().and_then(|basis| basis.value());
+        let stands = (side == Side::Marginal || !self.is_met)
+            && last_value.is_some_and(|value| exceeds(false, value));
+        self.observe(side, stands, at_ms, rule, context);
+        if let Some(basis) = self.basis.as_mut().filter(|_| side == Side::Beyond) {
+            basis.set_value(value);
+        }
+    }
+
+    /// Applies an edited threshold while no values arrive: the alert ends if the last value that was
+    /// beyond the former threshold is not beyond that of `rule`.
+    pub fn apply_threshold(
+        &mut self,
+        rule: &ThresholdRule,
+        subject: Subject<'_>,
+        context: &mut AlertContext<'_>,
+    ) {
+        let edited = self.basis.as_ref().filter(|basis| basis.settings != rule.fingerprint());
+        if matches!(rule.threshold, Some(Threshold::Values { .. }))
+            && edited.and_then(|basis| basis.value()).is_some_and(|it| !rule.is_exceeded(false, it))
+        {
+            self.end_by_edit(subject, AlertEdit::Threshold, context);
+        }
+    }
+
+    /// Applies an observation. `stands` says whether the problem outlasts an edit of the threshold
+    /// without being confirmed anew.
+    fn observe(
+        &mut self,
+        mut side: Side,
+        stands: bool,
+        at_ms: u64,
+        rule: &ConditionRule<'_>,
+        context: &mut AlertContext<'_>,
+    ) {
         let unknown_since_ms = std::mem::take(&mut self.unknown_since_ms);
         if unknown_since_ms > 0 {
             self.shift(at_ms.saturating_sub(unknown_since_ms).cast_signed());
             self.clamp_times(at_ms);
         }
-        self.unconfirmed.take_if(|_| is_met);
-        self.decide(is_met, at_ms, rule, context);
+        if let Some(basis) = &mut self.basis {
+            basis.record(side, at_ms.saturating_sub(self.since_ms), rule.hold_ms);
+            if basis.settings != rule.settings {
+                if side != Side::Beyond && !stands {
+                    if !self.is_met || basis.dip_ms() >= rule.clear_hold_ms.min(CONFIRM_MS) {
+                        self.end_by_edit(rule.subject, rule.edit, context);
+                    }
+                    return;
+                }
+                basis.settings = rule.settings;
+                self.alert.rebase(rule);
+            }
+            let is_open = self.alert.kind().is_some_and(|kind| kind != AlertKind::Flapping);
+            if side == Side::Marginal && !is_open && basis.dips_ms() >= rule.hold_ms / 2 {
+                side = Side::Within;
+            }
+        }
+        self.unconfirmed.take_if(|_| side != Side::Within);
+        let subject = Subject { is_marginal: side == Side::Marginal, ..rule.subject };
+        self.decide(side != Side::Within, at_ms, &ConditionRule { subject, ..*rule }, context);
+        self.basis.take_if(|_| !self.is_met && self.alert.is_empty());
+        if self.is_met && self.basis.is_none() && rule.settings != 0 {
+            self.basis.get_or_insert_default().settings = rule.settings;
+        }
     }
 
     /// Records that the value is unknown at `at_ms`. The hold time and the clear hold stop running.
@@ -143,24 +233,27 @@ impl Condition {
     ) {
         if self.is_met != is_met {
             self.met_s = self.seconds_met_at(at_ms, rule);
+            self.basis.iter_mut().for_each(|basis| basis.restart());
         }
         self.record_state(is_met, &rule.host_rules.flapping, at_ms);
         let lasted_ms = at_ms.saturating_sub(self.since_ms);
-        let has_lasted = is_met && lasted_ms >= rule.hold_ms;
-        let is_quiet = |context: &AlertContext<'_>| rule.host_rules.is_quiet(context.now_ms);
+        // Only a value that is itself beyond the threshold raises an alert.
+        let is_beyond = is_met && !rule.subject.is_marginal;
+        let has_lasted = is_beyond && lasted_ms >= rule.hold_ms;
         // A metric that has stopped flapping and stays beyond its threshold gets an ordinary alert
         // instead of the flapping one.
         if self.alert.kind() == Some(AlertKind::Flapping)
             && !self.flapping
             && has_lasted
             && !self.alert.is_recurring()
-            && !is_quiet(context)
+            && !rule.host_rules.is_quiet(context.taken_ms)
         {
             self.alert.close(rule.subject, EndReason::Replaced, context);
         }
         // Short peaks raise no alert, however many there are, unless they add up to the hold time.
         let adds_up = || {
             self.flapping
+                && is_beyond
                 && (has_lasted || self.seconds_met_at(at_ms, rule) >= seconds(rule.hold_ms))
         };
         // A metric that swings around its threshold has one episode for all of that time.
@@ -188,7 +281,6 @@ impl Condition {
             self.alert.fail(at_ms, offline_ms.unwrap_or(0).max(lasted_ms), rule, context);
         } else if is_raised && (swings || lasted_ms < self.clear_after_ms(rule.clear_hold_ms)) {
             self.alert.pause();
-            self.alert.repeat(rule.subject, rule.repeat_ms.filter(|_| !is_quiet(context)), context);
         } else if !is_met && !self.alert.is_empty() {
             let end = if self.unconfirmed.is_some() { EndReason::Gone } else { rule.end };
             let ended_ms = rule.ended_ms.or(Some(self.since_ms));
@@ -205,8 +297,12 @@ impl Condition {
     fn seconds_met_at(&self, at_ms: u64, rule: &ConditionRule<'_>) -> f32 {
         let window_ms = rule.host_rules.flapping.window_ms.max(rule.hold_ms.saturating_mul(2));
         let window_s = seconds(window_ms.max(1));
-        let weight = (-seconds(at_ms.saturating_sub(self.since_ms)) / window_s).exp();
-        self.met_s * weight + if self.is_met { window_s * (1.0 - weight) } else { 0.0 }
+        let lasted_ms = at_ms.saturating_sub(self.since_ms);
+        let weight = (-seconds(lasted_ms) / window_s).exp();
+        let dips_ms = self.basis.as_ref().map_or(0, |basis| basis.dips_ms().min(lasted_ms));
+        let share =
+            if self.is_met { 1.0 - seconds(dips_ms) / seconds(lasted_ms.max(1)) } else { 0.0 };
+        self.met_s * weight + window_s * (1.0 - weight) * share
     }
 
     /// How long the condition must be over before its alert is cleared.
@@ -266,6 +362,17 @@ impl Condition {
     /// Clears the alert and resets the condition.
     pub fn end(&mut self, subject: Subject<'_>, reason: EndReason, context: &mut AlertContext<'_>) {
         self.alert.clear(subject, reason, context);
+        *self = Self::default();
+    }
+
+    /// Like [`end`](Self::end), because of an `edit` of the settings.
+    pub fn end_by_edit(
+        &mut self,
+        subject: Subject<'_>,
+        edit: AlertEdit,
+        context: &mut AlertContext<'_>,
+    ) {
+        self.alert.clear_by_edit(subject, edit, context);
         *self = Self::default();
     }
 
@@ -333,6 +440,7 @@ impl Condition {
     /// The heap memory of a condition without an alert, in bytes.
     pub fn heap_bytes(&self) -> usize {
         self.changes.len() * size_of::<u64>()
+            + self.basis.as_ref().map_or(0, |_| size_of::<Basis>())
     }
 }
 

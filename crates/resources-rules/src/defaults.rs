@@ -173,7 +173,10 @@ pub(crate) const RECURRING_MIN_CALM_MS: u64 = 2 * HOUR_MS;
 /// How many of the longest episodes within [`USUAL_EPISODE_MEMORY_MS`] are kept, to derive the
 /// usual length of an episode.
 pub(crate) const USUAL_EPISODES: usize = 4;
+/// The episodes of CPU and memory usage are also remembered for this long.
 pub(crate) const USUAL_EPISODE_MEMORY_MS: u64 = 28 * DAY_MS;
+/// An episode of CPU or memory usage notifies after this time, however usual it is.
+pub(crate) const WORKLOAD_LONG_MS: u64 = 12 * HOUR_MS;
 /// When the usual length is derived, the longest episode counts for at most this many times the
 /// second longest.
 pub(crate) const OUTLIER_FACTOR: u64 = 4;

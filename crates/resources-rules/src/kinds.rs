@@ -3,7 +3,7 @@
 
 use serde::Deserialize;
 
-use super::values::{Names, Repeat, Time, UnusualMetrics};
+use super::values::{Names, Repeat, Switch, Time, UnusualMetrics};
 use crate::bounded::{DurationWithin, NumberWithin};
 use crate::defaults::{self, DAY_MS, MINUTE_MS};
 
@@ -131,6 +131,8 @@ rule! {
         above: NumberWithin<0, 99> => above_percentage: usize = defaults::FILLING_ABOVE_PERCENTAGE,
         hold: Time => hold_ms: u64 = defaults::FILLING_HOLD_MS,
         clear_hold: Time => clear_hold_ms: u64 = defaults::FILLING_CLEAR_HOLD_MS,
+        /// Whether a disk gets a warning when its forecast falls to a week.
+        forecast: Switch => has_forecast: bool = true,
         repeat: Repeat => repeat_ms: Option<u64> = None,
     }
 }

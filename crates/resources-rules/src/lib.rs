@@ -57,7 +57,7 @@ pub use job::JobRule;
 pub use kinds::{Flapping, PipelineRule};
 pub use parents::{Parent, ParentKind};
 use scope::HostGroup;
-pub use threshold::ThresholdRule;
+pub use threshold::{ThresholdRule, fingerprint_of};
 pub use week::TimeOfDay;
 
 /// A parsed rules file, with the rules for all hosts, for groups and for single hosts.

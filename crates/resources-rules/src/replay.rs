@@ -99,6 +99,8 @@ pub struct Outcome {
 #[derive(Debug)]
 pub struct Replay<'a> {
     pub host: &'a HostName,
+    /// The `resource` of its alerts.
+    pub resource: &'a str,
     pub host_rules: &'a HostRules,
     pub rule: ThresholdRule,
     /// The level thresholds, for a rule that names a level.
@@ -118,8 +120,12 @@ impl Replay<'_> {
 
     /// Replays `steps`, which must be in chronological order.
     pub fn run(&self, steps: &[ReplayStep]) -> Outcome {
-        let rule =
-            ConditionRule::of(AlertKind::Level, Subject::default(), &self.rule, self.host_rules);
+        let rule = ConditionRule::of(
+            AlertKind::Level,
+            Subject::of(self.resource),
+            &self.rule,
+            self.host_rules,
+        );
         let (mut condition, mut outcome, mut alerts) =
             (Condition::default(), Outcome::default(), Vec::new());
         let (mut before_ms, mut pace_ms) = (None, ASSUMED_INTERVAL_MS.max(self.period_ms));
@@ -136,18 +142,14 @@ impl Replay<'_> {
                 outcome.covered_ms += counted_ms;
                 outcome.raised_ms += if condition.alert.is_raised() { counted_ms } else { 0 };
 
-                let is_met = self.is_met(condition.uses_clear_threshold(), step);
-                outcome.brief_peaks +=
-                    u64::from(condition.is_met && !is_met && !condition.alert.is_raised());
-                condition.evaluate(
-                    is_met,
-                    now_ms,
-                    &rule,
-                    &mut AlertContext { host: self.host, now_ms, alerts: &mut alerts },
-                );
+                let was_pending = condition.is_met && !condition.alert.is_raised();
+                let context = &mut AlertContext::new(self.host, now_ms, &mut alerts);
+                let exceeds = |was_exceeded, _| self.is_met(was_exceeded, step);
+                condition.evaluate_value(step.average, exceeds, now_ms, &rule, context);
+                outcome.brief_peaks += u64::from(was_pending && !condition.is_met);
                 if alerts
                     .drain(..)
-                    .any(|alert| alert.state == AlertState::Raised && !alert.is_update)
+                    .any(|alert| alert.state == AlertState::Raised && alert.notifies())
                 {
                     (outcome.alerts, outcome.last_ms) = (outcome.alerts + 1, Some(now_ms));
                 }
@@ -160,9 +162,6 @@ impl Replay<'_> {
     /// threshold, its average decides.
     fn is_met(&self, was_exceeded: bool, step: &ReplayStep) -> bool {
         let extremes = [step.lowest, step.highest];
-        // If one sample is beyond `raise` and none is back at `clear`, the condition stays met,
-        // whatever the average is.
-        let stays = || extremes.iter().all(|value| self.exceeds(true, *value));
         let earlier =
             &self.memory[..self.memory.partition_point(|it| it.start_ms <= step.start_ms)];
         let memory = earlier.last().map(|it| ResourceLevel {
@@ -171,7 +170,7 @@ impl Replay<'_> {
             level: Level::Low,
         });
         extremes.iter().any(|value| self.exceeds(was_exceeded, *value))
-            && (self.rule.hold_ms == 0 || stays() || self.exceeds(was_exceeded, step.average))
+            && (self.rule.hold_ms == 0 || self.exceeds(was_exceeded, step.average))
             && !self.rule.is_memory_plenty(was_exceeded, memory.as_slice())
     }
 

@@ -36,7 +36,7 @@ fn of_capacity(percentage: f64) -> f64 {
 
 /// Whether `resource` is a capacity, which means that something breaks when it reaches 100 %. The
 /// CPU is not one, as a busy CPU is only slow.
-fn is_capacity(resource: &str) -> bool {
+pub(crate) fn is_capacity(resource: &str) -> bool {
     let name = MetricName::of_resource(resource);
     matches!(name.kind, "disk" | "inodes" | "memory" | "swap")
         || name.column.is_some_and(|it| it.ends_with("used"))

@@ -14,6 +14,9 @@ use crate::defaults::{MAX_CHECK_PATTERN, MAX_DURATION_MS};
 /// A duration of a rule, in milliseconds.
 pub(super) type Time = DurationWithin<0, MAX_DURATION_MS>;
 
+#[derive(Debug, Deserialize)]
+pub(super) struct Switch(pub(super) bool);
+
 /// How often a raised alert is repeated: a duration of at least a minute, or `"off"`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "DurationText")]

@@ -84,7 +84,7 @@ impl Editable for ChecksFile {
 
     fn trial(&self, checks: Self::Settings, name: &str) -> Result<Trial<EditResponse>, EditError> {
         let missing = || EditError::at(&[CHECK, name], "there is no such check, or it is paused");
-        let check = checks.into_iter().find(|it| &*it.name == name).ok_or_else(missing)?;
+        let check = checks.enabled.into_iter().find(|it| &*it.name == name).ok_or_else(missing)?;
         Ok(Box::pin(async { EditResponse::Checked(trial::run(check).await) }))
     }
 

@@ -9,7 +9,10 @@ use super::*;
 const EXAMPLE_FILE: &str = include_str!("../../checks.example.toml");
 
 fn parse(text: &str) -> Result<Vec<Check>, String> {
-    ChecksFile.parse("checks.toml", text).map_err(|failure| failure.to_string())
+    ChecksFile
+        .parse("checks.toml", text)
+        .map(|it| it.enabled)
+        .map_err(|failure| failure.to_string())
 }
 
 fn one(keys: &str) -> Check {
@@ -151,7 +154,10 @@ fn a_file_is_read_alike_with_a_byte_order_mark_and_any_line_ends() {
     let file = tempfile::NamedTempFile::new().unwrap();
     for end in ["\r\n", "\r"] {
         std::fs::write(&file, format!("\u{feff}{}", EXAMPLE_FILE.replace('\n', end))).unwrap();
-        assert_eq!(Source::new(file.path()).read(&ChecksFile).ok(), parse(EXAMPLE_FILE).ok());
+        assert_eq!(
+            Source::new(file.path()).read(&ChecksFile).ok().map(|it| it.enabled),
+            parse(EXAMPLE_FILE).ok()
+        );
     }
 }
 

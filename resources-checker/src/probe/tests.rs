@@ -28,7 +28,7 @@ const SHORT: &str = "timeout = '700ms'";
 
 pub(crate) fn check(url: &str, keys: &str) -> Check {
     let text = format!("[check.test]\nurl = '{url}'\n{keys}");
-    ChecksFile.parse("checks.toml", &text).unwrap().remove(0)
+    ChecksFile.parse("checks.toml", &text).unwrap().enabled.remove(0)
 }
 
 async fn attempt(url: &str, keys: &str) -> Outcome {

@@ -218,6 +218,19 @@ fn a_new_display_name_or_group_keeps_the_result() {
     assert_eq!(result.unwrap().since_ms, PACE_MS);
     let facts = crate::list::item(check, result, 0).facts;
     assert_eq!((&*facts["display_name"], &*facts["group"]), ("My Shop", "Websites"));
+    assert!(!facts.contains_key("edited_ms"));
+}
+
+#[test]
+fn a_check_with_other_settings_says_when_it_was_edited() {
+    let mut all = checks(1);
+    let mut rig = Rig::new(&all, |_: &str, _| passes());
+    all[0].timeout /= 2;
+    for now_ms in [5_000, 9_000] {
+        rig.until(now_ms).schedule.set(&all, now_ms);
+        let (check, result) = rig.schedule.reported().next().unwrap();
+        assert_eq!(&*crate::list::item(check, result, 1).facts["edited_ms"], "5001");
+    }
 }
 
 #[test]

@@ -51,6 +51,11 @@ async fn the_list_follows_the_target_and_the_file() {
     std::fs::write(&file, &text).unwrap();
     list_when(&dir, |list| state(list) == Some(ItemState::Ok)).await;
 
+    std::fs::write(&file, text.clone() + "enabled = false").unwrap();
+    assert_eq!(list_when(&dir, |list| list.ended).await.paused, Some(vec!["db".into()]));
+    std::fs::write(&file, &text).unwrap();
+    list_when(&dir, |list| state(list) == Some(ItemState::Ok)).await;
+
     std::fs::write(&file, text + "colour = 1\n").unwrap();
     let list = list_when(&dir, |list| list.hint.is_some()).await;
     assert!(list.hint.as_ref().unwrap().contains("line 4"), "{list:?}");

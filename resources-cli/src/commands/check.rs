@@ -109,7 +109,7 @@ fn select(
         let is_container = source.is_optional && is_all_in_one();
         let hub_dir = unit_dir.or_else(|| is_container.then(|| DASHBOARD_SETTINGS_DIR.into()));
         let dashboard_settings = SettingsDir { settings_dir: settings_dir.clone().or(hub_dir) };
-        editing::read(&ChecksFile, Some(&source), &dashboard_settings)?
+        editing::read(&ChecksFile, Some(&source), &dashboard_settings)?.enabled
     };
     let is_known = |name: &&String| checks.iter().any(|check| *check.name == ***name);
     if let Some(name) = names.iter().find(|name| !is_known(name)) {

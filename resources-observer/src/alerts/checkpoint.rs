@@ -91,11 +91,15 @@ impl StoredAlert {
         matches!(&*self.host, Report::KEY | Self::REMOVAL)
     }
 
-    /// The message to publish; `None` if the stored host name is damaged. An update of an alert is
-    /// wrapped in a report.
+    pub(super) fn is_update(&self) -> bool {
+        matches!(serde_json::from_slice(&self.body), Ok(AlertMessage { is_update: true, .. }))
+    }
+
+    /// The message to publish; `None` if the stored host name is damaged. A message of an alert that
+    /// notifies nobody is wrapped in a report.
     pub(crate) fn message(&self) -> Option<Message> {
-        let (topic, body, trace) = match serde_json::from_slice(&self.body) {
-            Ok(update @ AlertMessage { is_update: true, .. }) => {
+        let (topic, body, trace) = match serde_json::from_slice::<AlertMessage>(&self.body) {
+            Ok(update) if !update.notifies() => {
                 let report = serde_json::to_vec(&ReportMessage::of_update(update)).ok()?;
                 (Topic::new(Report::KEY).ok()?, report, None)
             }

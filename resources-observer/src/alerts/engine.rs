@@ -259,6 +259,7 @@ impl Engine {
         if let Some(downtime_ms) = self.fleet.absence_ms(now_ms) {
             self.hosts.update_all(|host| host.resume(downtime_ms, now_ms));
             self.checks.resume(downtime_ms, now_ms);
+            self.jobs.skip_downtime(downtime_ms);
         }
         self.fleet.tick(now_ms);
     }
@@ -312,6 +313,9 @@ impl Engine {
         alerts: &mut Vec<AlertMessage>,
     ) {
         let step = &mut Step { rules: &self.rules, fleet: &mut self.fleet, now_ms, alerts };
+        if let Some(forecasts) = &message.forecasts {
+            self.hosts.evaluate_forecasts(forecasts, step);
+        }
         self.jobs.receive_ping(message, is_redelivered, step);
     }
 
@@ -617,13 +621,11 @@ fn tick_hosts(
 }
 
 /// Runs `evaluate`, and appends its messages to `alerts` in the form of the public interface:
-/// without updates, reasons and notes.
+/// only those that notify, and without reasons and notes.
 fn without_reasons(alerts: &mut Vec<Alert>, evaluate: impl FnOnce(&mut Vec<AlertMessage>)) {
     let mut messages = Vec::new();
     evaluate(&mut messages);
-    alerts.extend(
-        messages.into_iter().filter(|message| !message.is_update).map(|message| message.alert),
-    );
+    alerts.extend(messages.into_iter().filter(AlertMessage::notifies).map(|message| message.alert));
 }
 
 #[cfg(test)]

@@ -132,7 +132,12 @@ impl PastAlerts {
             self.later.known_since_ms = self.later.known_since_ms.max(report.known_since_ms);
         }
         match content {
-            ReportContent::AlertUpdate(update) => self.receive_alert(*update),
+            ReportContent::AlertUpdate(update) => {
+                if !update.is_update {
+                    self.since_ms.get_or_insert(update.timestamp_ms);
+                }
+                self.receive_alert(*update);
+            }
             ReportContent::Removal(removal) => self.receive_removal(removal),
             ReportContent::Heartbeat(_) => {
                 self.later.last_ms = self.later.last_ms.max(report.timestamp_ms);

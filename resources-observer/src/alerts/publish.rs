@@ -77,7 +77,7 @@ impl AlertPublisher {
             Some(message) if message.topic.as_str() == Report::KEY => {
                 // The update of an alert is allowed to get lost. Other reports must arrive, as no
                 // later message repeats a job's runs or a rename.
-                self.publish_report(&message, alert.is_report()).await?;
+                self.publish_report(&message, !alert.is_update()).await?;
             }
             Some(message) => self.publish_alert(&message).await?,
             None => {}

@@ -32,6 +32,8 @@ pub(super) struct Check {
     hint: Option<Box<str>>,
     /// Whether the checker has marked its list as ended, because it has no checks.
     has_ended: bool,
+    /// See [`List::paused`].
+    paused: Option<Vec<Box<str>>>,
 }
 
 const fn check_column(
@@ -98,6 +100,7 @@ impl Collector for Check {
 
     fn read(&mut self, host: &mut Host) -> Result<Vec<Item>, ReadError> {
         (self.stamp, self.again, self.hint, self.has_ended) = (self.stamp_now(), None, None, false);
+        self.paused = None;
         let Some(path) = self.path.as_ref().filter(|_| self.stamp.is_some()) else {
             return Err(ReadError::Absent);
         };
@@ -110,6 +113,7 @@ impl Collector for Check {
         let (mut list, age) = read.map_err(|error| {
             ReadError::Failed(format!("cannot read {}: {error}", path.display()))
         })?;
+        self.paused = list.paused.take();
         if list.ended {
             (self.again, self.has_ended) = (None, true);
             return Ok(Vec::new());
@@ -131,6 +135,7 @@ impl Collector for Check {
 
     fn annotate(&self, list: &mut List) {
         (list.hint, list.ended) = (self.hint.clone(), self.has_ended);
+        list.paused.clone_from(&self.paused);
     }
 
     fn is_periodic(&self) -> bool {
@@ -176,9 +181,12 @@ mod tests {
         assert_eq!(check.read(&mut host), Err(ReadError::Failed(STALE.into())));
 
         // A checker without checks writes only once.
-        (list.items, list.ended) = (Vec::new(), true);
+        (list.items, list.ended, list.paused) = (Vec::new(), true, Some(vec!["shop".into()]));
         std::fs::write(&path, serde_json::to_vec(&list).unwrap()).unwrap();
         age();
         assert_eq!((check.read(&mut host), check.has_ended), (Ok(Vec::new()), true));
+        let mut sent = outline(10_000);
+        check.annotate(&mut sent);
+        assert_eq!(sent, list);
     }
 }

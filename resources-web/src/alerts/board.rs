@@ -240,10 +240,11 @@ impl Board {
         match self.active.clear(&alert.id) {
             Cleared::Active(mut ended) => {
                 ended.note = ended.note.or_else(|| alert.note.clone());
-                let AlertProgress { paused, expected_offline, .. } = alert.progress();
-                if paused || expected_offline {
+                let AlertProgress { paused, expected_offline, edit, .. } = alert.progress();
+                if paused || expected_offline || edit.is_some() {
                     let progress = ended.progress.get_or_insert_default();
                     (progress.paused, progress.expected_offline) = (paused, expected_offline);
+                    progress.edit = edit;
                 }
                 self.end(ended, reason, cleared_ms, alert.timestamp_ms.max(alert.since_ms));
             }

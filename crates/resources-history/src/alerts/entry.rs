@@ -113,16 +113,16 @@ impl AlertEntry {
             since_ms: self.since_ms,
             timestamp_ms: self.timestamp_ms,
         });
-        (message.note, message.item) = (note, self.item.clone());
+        (message.note, message.item, message.reason) = (note, self.item.clone(), self.reason);
         Self { text: Some(AlertText::worded(&message, self.cleared_ms.is_some())), ..self }
     }
 
     /// Removes details that only admins may see: the note that says why a notification channel
-    /// fails. For a visitor with an access link (`is_link`), it also removes notes about the hub's
+    /// or the heartbeat fails. For a visitor with an access link (`is_link`), it also removes notes about the hub's
     /// disk and files.
     pub fn hide_cause(&mut self, is_link: bool) {
         let is_hidden = match self.subject() {
-            AlertSubject::Channel(_) => true,
+            AlertSubject::Channel(_) | AlertSubject::HubHeartbeat => true,
             AlertSubject::HubDisk | AlertSubject::HubDatabase => is_link,
             _ => false,
         };

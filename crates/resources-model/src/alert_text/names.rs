@@ -34,6 +34,7 @@ pub(super) fn name_of(alert: &AlertMessage, sensor: Option<&str>) -> String {
         Subject::HubDatabase => "one of the hub's databases".to_owned(),
         Subject::HubCertificate => "the hub's certificate".to_owned(),
         Subject::HubObservers => "the hub's observer".to_owned(),
+        Subject::HubHeartbeat => "the hub's heartbeat".to_owned(),
         Subject::HubPings => "the hub's web server".to_owned(),
     }
 }

@@ -107,12 +107,20 @@ fn a_single_episode_is_not_counted() {
 #[test]
 fn a_problem_that_is_over_is_in_the_past_tense_and_keeps_its_names() {
     let past = |host: &str, resource: &str, title: Option<&str>| {
+        let problem = title.map(|_| "is down");
         let alert = json!({
             "id": "a", "host": host, "resource": resource, "kind": "failed", "state": "raised",
-            "since_ms": 1, "timestamp_ms": 1, "item": {"title": title, "problem": "is down"},
+            "since_ms": 1, "timestamp_ms": 1, "item": {"title": title, "problem": problem},
         });
         AlertText::worded(&serde_json::from_value(alert).unwrap(), true)
     };
     assert_eq!(past("resources.checks", "check:is", None).predicate.as_deref(), Some("was down"));
-    assert_eq!(&*past("nas", "smart:sda", Some("This is it")).summary, "This is it was down");
+    assert_eq!(
+        &*past("nas", "smart:sda", Some("This is it")).summary,
+        "Resolved: This is it is down"
+    );
+    assert_eq!(
+        &*past("resources.pipeline", "hub-disk", None).summary,
+        "The hub's disk was nearly full"
+    );
 }

@@ -3,7 +3,7 @@
 use super::names::capitalized;
 use super::{Phrases, Predicate, WORSE, deviation, duration};
 use crate::alert_subject::AlertSubject as Subject;
-use crate::contract::{AlertKind, AlertMessage, EndReason, Level};
+use crate::contract::{AlertEdit, AlertKind, AlertMessage, EndReason, Level};
 use crate::text::plain_line;
 
 /// The title of `alert`, such as `nightly-backup failed on web1`.
@@ -33,7 +33,18 @@ pub fn title(alert: &AlertMessage) -> String {
             format!("{subject} is marked as often switched off")
         }
         (Some(EndReason::Unknown), _) => format!("the state of {subject} is unknown"),
-        (Some(_), _) => format!("{subject} is no longer monitored"),
+        (Some(_), _) => match progress.edit {
+            Some(AlertEdit::Threshold) => format!("{subject} is within its new threshold"),
+            Some(AlertEdit::Delay) => format!("the alert about {subject} has a longer delay"),
+            Some(AlertEdit::Schedule) => format!("{subject} is not overdue by its new schedule"),
+            Some(AlertEdit::Removal) if phrases.subject.check().is_some() => {
+                format!("{} was removed", phrases.owner)
+            }
+            Some(AlertEdit::Removal) => format!("{subject} was removed"),
+            Some(AlertEdit::Route) => format!("{subject} are no longer sent"),
+            Some(_) => format!("{subject} has new settings"),
+            None => format!("{subject} is no longer monitored"),
+        },
     };
     plain_line(&capitalized(title, alert))
 }
@@ -71,7 +82,8 @@ pub(super) fn subject_with_host(phrases: &Phrases<'_>) -> String {
 /// The title of a raised alert.
 pub(super) fn headline(phrases: &Phrases<'_>) -> String {
     let Phrases { alert, name, at, .. } = phrases;
-    let (host, subject) = (phrases.owner, subject_with_host(phrases));
+    let (host, subject, is) =
+        (phrases.owner, subject_with_host(phrases), phrases.tense("is", "was"));
     match (alert.kind, phrases.subject) {
         (AlertKind::Level, _) if at.is_empty() => format!("{subject} has crossed its threshold"),
         (AlertKind::Level, _) => format!("{subject} is{at}"),
@@ -84,12 +96,12 @@ pub(super) fn headline(phrases: &Phrases<'_>) -> String {
             None => format!("{subject} is{at}, which is unusual"),
         },
         (AlertKind::Missing, _) => format!("{subject} is overdue"),
-        (AlertKind::Silent, _) => format!("{host} is offline"),
+        (AlertKind::Silent, _) => format!("{host} {is} offline"),
         (AlertKind::Stopped, _) => format!("{host} was shut down, or its tracker was stopped"),
         (AlertKind::Restarted, _) => format!("{host} restarted"),
         (AlertKind::Clock, _) => format!("{subject} is wrong"),
         (_, Subject::SharedName) => format!("two hosts use the name {host}"),
-        (_, Subject::CutOff) => format!("{host} is cut off"),
+        (_, Subject::CutOff) => format!("{host} {is} cut off"),
         _ if phrases.subject.is_of_host() => match phrases.predicate() {
             Predicate::Failed => format!("{name} failed on {host}"),
             Predicate::State(state) => format!("{subject} {state}"),
@@ -131,6 +143,9 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (_, Subject::SharedName) => format!("only one host uses the name {subject}"),
         (_, Subject::List(_)) => format!("{subject} is reporting again"),
         (_, Subject::CutOff) => format!("{subject} can reach its targets again"),
+        _ if phrases.alert.progress().edit == Some(AlertEdit::Check) => {
+            format!("{subject} is up again after its settings were changed")
+        }
         (_, Subject::Check(_)) if phrases.alert.level != Some(Level::Medium) => {
             format!("{subject} is up again")
         }
@@ -142,6 +157,7 @@ pub(super) fn all_clear(phrases: &Phrases<'_>) -> String {
         (_, Subject::HubDisk) => format!("{subject} has enough free space again"),
         (_, Subject::HubDatabase) => "the hub's databases are working again".to_owned(),
         (_, Subject::HubObservers) => "only one observer is running again".to_owned(),
+        (_, Subject::HubHeartbeat) => format!("{subject} is being sent again"),
         (_, Subject::HubPings) => format!("{subject} is running again"),
         _ => format!("{subject} is back to normal"),
     }

@@ -133,6 +133,10 @@ impl AlertMessage {
     /// where two of them run.
     pub const HUB_OBSERVERS: &str = "hub-observers";
 
+    /// The `resource` of the hub's alert while the calls of its heartbeat URL keep failing. The note
+    /// says why.
+    pub const HUB_HEARTBEAT: &str = "hub-heartbeat";
+
     /// The `resource` prefix of the `failed` alert of [`Alert::CHECKS`] about a check that is down.
     /// The check's name follows.
     pub const CHECK: &str = "check:";
@@ -164,6 +168,13 @@ impl AlertMessage {
     #[must_use]
     pub fn progress(&self) -> AlertProgress {
         self.progress.as_deref().copied().unwrap_or_default()
+    }
+
+    /// Whether this message is meant to notify people. Any other travels inside a report.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn notifies(&self) -> bool {
+        !self.is_update && !self.progress().unannounced
     }
 
     /// Whether this is a *routine update*, which changes only the text or the value of an open alert

@@ -24,7 +24,7 @@ pub struct AlertProgress {
     /// The problem's episodes. Present only once the problem keeps returning.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recurrence: Option<Recurrence>,
-    /// Whether the alert ended because its host or job was paused. The `reason` is then
+    /// Whether the alert ended because its host, check or job was paused. The `reason` is then
     /// `rule_removed`.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
@@ -34,6 +34,39 @@ pub struct AlertProgress {
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
     pub expected_offline: bool,
+    /// The change of settings that ended the alert. The `reason` is then `rule_removed`, or
+    /// `recovered` for a check that passes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edit: Option<AlertEdit>,
+    /// Whether nobody has been notified of the alert, because its problem has only returned as
+    /// before. Its messages travel inside reports, so subscribers of `#.alert` do not see them.
+    #[serde(default, skip_serializing_if = "is_false")]
+    #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
+    pub unannounced: bool,
+}
+
+/// A change of settings that ends an alert.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[cfg_attr(feature = "json-schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum AlertEdit {
+    /// The value is within the new threshold.
+    Threshold,
+    /// The problem has not yet lasted for the new hold time or delay.
+    Delay,
+    /// The job or event is not overdue by its new schedule, grace time or timeout.
+    Schedule,
+    /// The check passes with its new settings.
+    Check,
+    /// The check, job or heartbeat was removed.
+    Removal,
+    /// The notification channel was removed, or has no route left.
+    Route,
+    /// A change that only a newer version knows.
+    #[serde(other)]
+    Unknown,
 }
 
 /// The episodes of a problem that keeps returning.

@@ -66,6 +66,7 @@ impl AlertResource {
             Self::new(AlertMessage::HUB_CERTIFICATE, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_PINGS, "", &[Failed], Pipeline),
             Self::new(AlertMessage::HUB_OBSERVERS, "", &[Failed], Pipeline),
+            Self::new(AlertMessage::HUB_HEARTBEAT, "", &[Failed], Pipeline),
         ]
     };
 

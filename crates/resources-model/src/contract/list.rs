@@ -69,6 +69,10 @@ pub struct List {
     /// What alerts call an item, such as `Drive`; at most 64 characters. The default is the kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item_title: Option<Box<str>>,
+    /// In the list of checks: the names of all paused checks, which have no item; at most 100.
+    /// Absent if they are not known, or are more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paused: Option<Vec<Box<str>>>,
 }
 
 /// A metric that each item of a list has.
@@ -105,6 +109,8 @@ impl List {
 
     /// The maximum number of items in the list of checks.
     pub const MAX_CHECKS: usize = 1_000;
+    /// The most names in [`paused`](Self::paused).
+    pub const MAX_PAUSED: usize = 100;
     /// The former name of [`MAX_CHECKS`](Self::MAX_CHECKS).
     pub const MOST_CHECKS: usize = Self::MAX_CHECKS;
 
@@ -158,6 +164,7 @@ impl List {
             hint: None,
             group_by: None,
             item_title: None,
+            paused: None,
         }
     }
 
@@ -287,6 +294,9 @@ impl List {
         one_line(self.error.as_deref(), MAX_ERROR, "error", "a line of at most 512 characters")?;
         one_line(self.hint.as_deref(), MAX_ERROR, "hint", "a line of at most 512 characters")?;
         self.group_by.as_deref().map_or(Ok(()), |name| word(name, "group_by"))?;
+        let paused = self.paused.as_deref().unwrap_or_default();
+        check(paused.len() <= Self::MAX_PAUSED, "paused", paused.len(), "a count of at most 100")?;
+        paused.iter().try_for_each(|name| word(name, "paused"))?;
         let is_period = (1..=Self::MAX_PERIOD_MS).contains(&self.every_ms);
         check(is_period, "every_ms", self.every_ms, "from 1 ms to 31 days")?;
         let (columns, items) = (self.columns.len(), self.items.len());

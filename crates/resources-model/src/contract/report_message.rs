@@ -123,10 +123,13 @@ impl OtherFields {
 }
 
 /// Decodes an alert update. It is validated like any alert. Its state is forced to `raised`, so
-/// that an update can never clear an alert.
+/// that an update can never clear an alert. All messages of an unannounced alert travel this way,
+/// so they say themselves whether they are updates.
 fn decode_update(update: &serde_json::Value) -> Result<AlertMessage, Rejection> {
     let key = format!("{}.alert", update["host"].as_str().unwrap_or_default());
-    let mut update = AlertMessage::decode(&key, update.to_string().as_bytes())?;
-    (update.state, update.is_update) = (AlertState::Raised, true);
-    Ok(update)
+    let mut message = AlertMessage::decode(&key, update.to_string().as_bytes())?;
+    if !message.progress().unannounced || update["is_update"] == true {
+        (message.state, message.is_update) = (AlertState::Raised, true);
+    }
+    Ok(message)
 }

@@ -134,6 +134,9 @@ fn a_time_is_given_in_round_words() {
         (400.0, "about 1 year"),
         (700.0, "about 2 years"),
     ] {
-        assert_eq!(round_words(days), words);
+        assert_eq!(
+            round_words(std::time::Duration::from_secs_f64(days * 86_400.0).as_secs() * 1_000),
+            words
+        );
     }
 }

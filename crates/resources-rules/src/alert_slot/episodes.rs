@@ -2,7 +2,7 @@
 //!
 //! An episode is one occurrence of the problem. The first two episodes each get their own alert.
 //! The third episode's alert stays open and counts further episodes, until the problem has been
-//! absent for a long time.
+//! absent for a long time. A *workload*, which is CPU or memory usage, is remembered for four weeks.
 //!
 //! An *outage* is a problem in which something is down, rather than a value being too high or low.
 //! All times are by the host's clock for anything that the host measures, and otherwise by the
@@ -10,10 +10,12 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::is_default;
 use super::rule::ConditionRule;
 use crate::defaults::{
     MINUTE_MS, OUTAGE_MS, OUTLIER_FACTOR, RECURRING_CALM_GAPS, RECURRING_EPISODES,
-    RECURRING_METRIC_MEMORIES, RECURRING_MIN_CALM_MS, USUAL_EPISODE_MEMORY_MS, USUAL_EPISODES,
+    RECURRING_MEMORY_MS, RECURRING_METRIC_MEMORIES, RECURRING_MIN_CALM_MS, USUAL_EPISODE_MEMORY_MS,
+    USUAL_EPISODES, WORKLOAD_LONG_MS,
 };
 
 /// The history of a problem, which is kept from one alert to the next.
@@ -36,7 +38,7 @@ pub(super) struct Episodes {
     /// The longest length that is still usual for an episode. It is derived from `longest`.
     #[serde(rename = "longest_ms")]
     pub(super) usual_ms: u64,
-    /// The longest time for which the problem was present without a break in the current episode.
+    /// The length of the current episode; see [`extend`](Self::extend).
     pub(super) current_ms: u64,
     /// Whether the previous episode was a long outage. If so, the current episode gets an ordinary
     /// alert instead of counting as recurring.
@@ -46,6 +48,13 @@ pub(super) struct Episodes {
     /// Whether people were notified that this episode is unusually long or severe. They are then
     /// notified of its end, too.
     pub(super) stands_out: bool,
+    /// Whether the current episode is a workload that has returned as before, so that nobody has
+    /// been notified of it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_usual: bool,
+    /// For a workload: the highest severity of which people were notified, and when.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) worst: Option<(i64, u64)>,
 }
 
 impl Episodes {
@@ -60,7 +69,10 @@ impl Episodes {
         } else {
             1
         };
-        at_ms.saturating_sub(self.seen_ms) >= rule.memory_ms().saturating_mul(times)
+        // A rule that shortens the memory also applies to workloads.
+        let is_workload = rule.is_workload() && rule.memory_ms() >= RECURRING_MEMORY_MS;
+        let least_ms = if is_workload { USUAL_EPISODE_MEMORY_MS } else { 0 };
+        at_ms.saturating_sub(self.seen_ms) >= rule.memory_ms().saturating_mul(times).max(least_ms)
     }
 
     /// Whether the problem has been absent for long enough to clear its alert.
@@ -80,6 +92,18 @@ impl Episodes {
         }
         self.learn_length(at_ms);
         (self.count, self.seen_ms, self.stands_out) = (self.count.saturating_add(1), at_ms, false);
+        self.is_usual = false;
+    }
+
+    /// Records that the problem is present at `at_ms`, and has been for `lasted_ms` without a break.
+    /// Returns the length by which the episode is compared with earlier ones. For a workload that
+    /// includes breaks, as hardly any job runs for hours without one.
+    pub(super) fn extend(&mut self, at_ms: u64, lasted_ms: u64, rule: &ConditionRule<'_>) -> u64 {
+        let passed_ms = at_ms.saturating_sub(std::mem::replace(&mut self.seen_ms, at_ms));
+        let whole_ms = self.current_ms.saturating_add(passed_ms);
+        let lasted_ms = if rule.is_workload() { whole_ms.max(lasted_ms) } else { lasted_ms };
+        self.current_ms = self.current_ms.max(lasted_ms);
+        lasted_ms
     }
 
     /// Updates the usual length with the episode that has ended. The usual length is that of the
@@ -128,6 +152,8 @@ impl Episodes {
             let long_ms = brief_ms.map_or(u64::MAX, |ms| (2 * ms + 1).max(MINUTE_MS));
             return long_ms.min(rule.outage_ms());
         }
-        self.usual_ms.saturating_mul(2).saturating_add(1).min(rule.memory_ms()).max(OUTAGE_MS)
+        let most_ms =
+            rule.memory_ms().min(if rule.is_workload() { WORKLOAD_LONG_MS } else { u64::MAX });
+        self.usual_ms.saturating_mul(2).saturating_add(1).min(most_ms).max(OUTAGE_MS)
     }
 }

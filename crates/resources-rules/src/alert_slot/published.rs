@@ -41,7 +41,7 @@ pub(super) struct Published {
     severity: i64,
     /// The highest severity that has caused a notification. It is lowered once the problem has been
     /// less severe for a long time.
-    notified: i64,
+    pub(super) notified: i64,
     /// The highest value that `notified` had before it was lowered.
     peak: i64,
     /// Since when the severity has been at least a step above `notified`.
@@ -90,6 +90,11 @@ impl Published {
     /// Forgets all earlier severities. Only the rate limit of updates continues.
     pub(super) fn reset(&mut self, subject: Subject<'_>) {
         *self = Self { rested_ms: self.rested_ms, ..Self::new(subject) };
+    }
+
+    /// Makes the next comparison see a change, so that an update is published.
+    pub(super) const fn forget_texts(&mut self) {
+        self.text_fingerprint = Some(0);
     }
 
     /// Records the first message of a further episode. That episode has already passed its hold
@@ -199,7 +204,7 @@ mod tests {
             subject: Subject { note: Some(note), ..Subject::of("container:db") },
             ..ConditionRule::at_once(AlertKind::Failed, &rules)
         };
-        let context = &mut AlertContext { host: &host, now_ms, alerts: &mut alerts };
+        let context = &mut AlertContext::new(&host, now_ms, &mut alerts);
         slot.fail(now_ms, seconds * 1_000, &rule, context);
         alerts
     }

@@ -14,7 +14,7 @@ use super::episodes::Episodes;
 use super::published::{Change, Published};
 use super::rule::ConditionRule;
 use super::{AlertContext, Subject, is_default};
-use crate::defaults::BROKEN_OUTAGE_MS;
+use crate::defaults::{BROKEN_OUTAGE_MS, USUAL_EPISODE_MEMORY_MS};
 
 /// An alert that was raised. After it is cleared, it is kept for as long as its episodes are
 /// remembered, to notice that the problem recurs.
@@ -40,6 +40,9 @@ pub struct RaisedAlert {
     /// process, or stored by an earlier version.
     #[serde(default)]
     pub(super) published: Option<Published>,
+    /// The longest [`ConditionRule::delay_ms`] during the current episode.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) delay_ms: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -70,6 +73,7 @@ impl RaisedAlert {
             progress: AlertProgress::default(),
             episodes: Episodes::default(),
             published: None,
+            delay_ms: None,
         })
     }
 
@@ -89,6 +93,7 @@ impl RaisedAlert {
             progress: AlertProgress::default(),
             episodes: Episodes::default(),
             published: Some(Published::new(subject)),
+            delay_ms: None,
         }
     }
 
@@ -125,6 +130,7 @@ impl RaisedAlert {
         context: &mut AlertContext<'_>,
     ) {
         (self.message_ms, self.repeats) = (context.now_ms, self.repeats + 1);
+        (self.progress.unannounced, self.episodes.is_usual) = (false, false);
         if is_worse || !is_default(&self.progress) {
             self.revise(context.now_ms);
         }
@@ -175,6 +181,7 @@ impl RaisedAlert {
                 began_ms: now_ms,
                 seen_ms: now_ms,
                 stands_out,
+                is_usual: progress.unannounced,
                 ..Episodes::default()
             };
         }
@@ -215,6 +222,32 @@ impl RaisedAlert {
             (episodes.stands_out, self.progress.lasted_ms) = (true, Some(lasted_ms));
         }
         is_newly_long
+    }
+
+    /// Makes a new alert unannounced, if people have been notified of its workload before. It then
+    /// notifies only of a higher severity than they know. After four weeks, that is no higher than
+    /// the present one.
+    pub(super) fn open_unannounced(&mut self, at_ms: u64, rule: &ConditionRule<'_>) {
+        let (Some(published), Some((worst, since_ms))) =
+            (&mut self.published, &mut self.episodes.worst)
+        else {
+            return;
+        };
+        if at_ms.abs_diff(*since_ms) >= USUAL_EPISODE_MEMORY_MS {
+            (*worst, *since_ms) = (published.notified.min(*worst), at_ms);
+        }
+        published.notified = *worst;
+        published.begin_episode(rule.subject);
+        (self.progress.unannounced, self.episodes.is_usual) = (true, true);
+    }
+
+    /// Remembers the highest severity of a workload of which people have been notified.
+    pub(super) fn remember_severity(&mut self, at_ms: u64, rule: &ConditionRule<'_>) {
+        let (Some(published), episodes) = (&self.published, &mut self.episodes) else { return };
+        if rule.is_workload() && episodes.worst.is_none_or(|(worst, _)| published.notified > worst)
+        {
+            episodes.worst = Some((published.notified, at_ms));
+        }
     }
 
     /// Publishes that a further episode has begun, without notifying.

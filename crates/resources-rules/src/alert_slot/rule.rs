@@ -2,7 +2,7 @@
 //! interval, and what its alert is about.
 
 use resources_model::alert_subject::is_outage;
-use resources_model::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertEdit, AlertKind, EndReason};
 
 use super::Subject;
 use crate::defaults::{self, MINUTE_MS, OUTAGE_MS, OUTAGE_NOTICE_MS, URGENT_OUTAGE_MS};
@@ -29,6 +29,13 @@ pub struct ConditionRule<'a> {
     pub period_ms: u64,
     /// The reason with which the alert is cleared once the problem is over.
     pub end: EndReason,
+    /// The time from the start of the problem to its alert, according to the settings. If an edit
+    /// makes it longer than the problem has lasted, the alert ends.
+    pub delay_ms: u64,
+    /// Identifies the settings that decide whether the problem is present, or 0 if there are none.
+    /// If they change and no longer confirm the problem, the alert ends because of `edit`.
+    pub settings: u64,
+    pub edit: AlertEdit,
 }
 
 impl<'a> ConditionRule<'a> {
@@ -45,6 +52,9 @@ impl<'a> ConditionRule<'a> {
             ended_ms: None,
             period_ms: 0,
             end: EndReason::Recovered,
+            delay_ms: 0,
+            settings: 0,
+            edit: AlertEdit::Threshold,
         }
     }
 
@@ -61,12 +71,27 @@ impl<'a> ConditionRule<'a> {
         host_rules: &'a HostRules,
     ) -> Self {
         let ThresholdRule { hold_ms, clear_hold_ms, repeat_ms, .. } = *rule;
-        Self { subject, hold_ms, clear_hold_ms, repeat_ms, ..Self::at_once(kind, host_rules) }
+        let (delay_ms, settings) = (hold_ms, rule.fingerprint());
+        Self {
+            subject,
+            hold_ms,
+            clear_hold_ms,
+            repeat_ms,
+            delay_ms,
+            settings,
+            ..Self::at_once(kind, host_rules)
+        }
     }
 
     /// Whether the alert says that something is down, rather than that a value is too high or low.
     pub(super) const fn is_outage(&self) -> bool {
         is_outage(self.kind)
+    }
+
+    /// Whether the alert is about CPU or memory usage, which scheduled jobs raise again and again.
+    pub(super) fn is_workload(&self) -> bool {
+        matches!(self.kind, AlertKind::Level | AlertKind::Flapping)
+            && matches!(self.subject.resource, Some("cpu" | "memory"))
     }
 
     /// How long an outage must last to cause a notification even if the problem keeps recurring.

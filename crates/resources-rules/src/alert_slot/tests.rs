@@ -55,7 +55,7 @@ impl Stage {
         };
         self.now_ms += length_ms;
         for now_ms in (began_ms..self.now_ms).step_by(STEP_MS as usize) {
-            let context = &mut AlertContext { host: &host, now_ms, alerts: &mut self.alerts };
+            let context = &mut AlertContext::new(&host, now_ms, &mut self.alerts);
             act(&mut self.slot, now_ms - began_ms, &rule, context);
         }
         let describe = |alert: &AlertMessage| {
@@ -139,14 +139,16 @@ fn a_gap_without_data_does_not_end_a_dormant_alert() {
 }
 
 #[test]
-fn a_recurring_metric_is_remembered_for_a_week_and_an_outage_for_a_day() {
-    for (kind, pause_ms, is_known) in [
-        (AlertKind::Level, 181 * HOUR_MS, true),
-        (AlertKind::Level, 182 * HOUR_MS, false),
-        (AlertKind::Failed, 25 * HOUR_MS, true),
-        (AlertKind::Failed, 26 * HOUR_MS, false),
+fn cpu_usage_is_remembered_for_four_weeks_another_metric_for_one_and_an_outage_for_a_day() {
+    for (kind, resource, pause_ms, is_known) in [
+        (AlertKind::Level, "cpu", 28 * DAY_MS - HOUR_MS, true),
+        (AlertKind::Level, "cpu", 28 * DAY_MS, false),
+        (AlertKind::Level, "load", 181 * HOUR_MS, true),
+        (AlertKind::Level, "load", 182 * HOUR_MS, false),
+        (AlertKind::Failed, "cpu", 25 * HOUR_MS, true),
+        (AlertKind::Failed, "cpu", 26 * HOUR_MS, false),
     ] {
-        let mut stage = Stage::new(kind, "cpu").recur(0, MINUTE_MS);
+        let mut stage = Stage::new(kind, resource).recur(0, MINUTE_MS);
         stage.recover(pause_ms);
         assert_eq!(stage.fail(STEP_MS), ["0 raised"]);
         assert_eq!(stage.slot.is_recurring(), is_known, "{kind:?} {pause_ms}");

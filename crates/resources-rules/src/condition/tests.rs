@@ -31,7 +31,7 @@ fn play(rules: &str, kind: AlertKind, minutes: &[[u64; 2]]) -> Vec<[Stretch; 2]>
                 is_met,
                 now_ms,
                 &rule,
-                &mut AlertContext { host: &host, now_ms, alerts: &mut alerts },
+                &mut AlertContext::new(&host, now_ms, &mut alerts),
             );
             now_ms += STEP_MS;
         }

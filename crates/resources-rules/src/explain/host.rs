@@ -94,11 +94,12 @@ pub(super) fn alert_lines(rules: &HostRules, findings: &Findings) -> Vec<Line> {
 fn trend_lines(rules: &HostRules) -> [Line; 2] {
     let HostRules { filling, unusual, .. } = rules;
     let filling_text = format!(
-        "raised when a disk from {}% on would be full within {}, {}{}",
+        "raised when a disk from {}% on would be full within {}, {}{}{}",
         filling.above_percentage,
         duration_text(filling.within_ms),
         hold_text(filling.hold_ms),
-        repeat_text(filling.repeat_ms)
+        repeat_text(filling.repeat_ms),
+        if filling.has_forecast { "; a warning when its forecast falls to a week" } else { "" }
     );
     let unusual_text = format!(
         "raised when {} leaves its usual range or lacks its daily peak, {}{}",

@@ -19,6 +19,7 @@ fn replayed(metric: &str, keys: &str, steps: &[ReplayStep]) -> Outcome {
     let host_rules = &draft.for_host(&Rules::default(), host, &Labels::default());
     let rule = draft.for_metric(host_rules, MetricName::of_resource(metric), "%").unwrap();
     Replay {
+        resource: "cpu",
         host,
         host_rules,
         rule,
@@ -32,15 +33,15 @@ fn replayed(metric: &str, keys: &str, steps: &[ReplayStep]) -> Outcome {
 #[test]
 fn an_alert_is_raised_after_its_hold_and_cleared_after_its_clear_hold() {
     let outcome =
-        replayed("cpu", "raise = 90\nhold = '2m'", &samples(&[95, 10, 95, 88, 95, 10, 10]));
+        replayed("cpu", "raise = 90\nhold = '3m'", &samples(&[95, 10, 95, 88, 95, 95, 10, 10]));
     assert_eq!(
         outcome,
         Outcome {
             alerts: 1,
             raised_ms: 120_000,
             brief_peaks: 1,
-            covered_ms: 419_000,
-            last_ms: Some(240_000)
+            covered_ms: 479_000,
+            last_ms: Some(300_000)
         }
     );
 }

@@ -16,7 +16,7 @@ const OPERATOR_FILE: &str = "[default]\nevery = '5s'\nproxy = 'http://ada:hunter
 /// The settings files of a checker. No check is run.
 struct Files {
     dir: TempDir,
-    checks: watch::Receiver<Vec<Check>>,
+    checks: watch::Receiver<crate::Checks>,
 }
 
 impl Files {

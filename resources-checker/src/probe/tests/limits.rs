@@ -11,7 +11,10 @@ const PATIENT: &str = "timeout = '2m'";
 
 fn parse(keys: &str) -> Result<Vec<Check>, String> {
     let text = format!("[check.a]\nurl = 'http://127.0.0.1'\n{keys}");
-    ChecksFile.parse("checks.toml", &text).map_err(|failure| failure.to_string())
+    ChecksFile
+        .parse("checks.toml", &text)
+        .map(|it| it.enabled)
+        .map_err(|failure| failure.to_string())
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::{Check, ChecksFile};
 
 fn read(url: &str, keys: &str) -> Result<Check, String> {
     let checks = ChecksFile::parse_checks("c.toml", &format!("[check.a]\nurl = '{url}'\n{keys}"));
-    checks.map(|mut it| it.remove(0)).map_err(|error| error.reason())
+    checks.map(|mut it| it.enabled.remove(0)).map_err(|error| error.reason())
 }
 
 #[test]
@@ -53,7 +53,14 @@ fn an_unclear_connection_string_is_refused_without_being_quoted() {
 #[test]
 fn only_a_bare_check_of_the_mysql_port_has_a_warning() {
     let checks = ["tcp://h:3306", "tcp://h:3307", "mysql://h:3306"].map(|it| read(it, "").unwrap());
-    assert_eq!(checks.map(|check| ChecksFile::warnings(&vec![check]).len()), [1, 0, 0]);
+    assert_eq!(
+        checks.map(|check| ChecksFile::warnings(&crate::Checks {
+            enabled: vec![check],
+            paused: Vec::new()
+        })
+        .len()),
+        [1, 0, 0]
+    );
 }
 
 #[tokio::test]

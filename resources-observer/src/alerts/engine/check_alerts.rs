@@ -10,13 +10,13 @@ mod cut_off;
 mod notes;
 
 use resources_model::checks::{Reach, Vote};
-use resources_model::contract::{AlertKind, AlertMessage, EndReason, HostName, Level};
+use resources_model::contract::{AlertEdit, AlertKind, AlertMessage, EndReason, HostName, Level};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
-use resources_rules::{Rules, severity};
+use resources_rules::{Rules, fingerprint_of, severity};
 
 use super::checks::{
-    CUT_OFF, Certificate, Check, Checks, LocationStatus, Reading, Tally, is_failure,
+    CUT_OFF, Certificate, Check, Checks, LocationStatus, Reading, Tally, Unlisted, is_failure,
 };
 use super::dependencies::{Dependencies, Graph, Node};
 use super::hosts::Hosts;
@@ -77,6 +77,12 @@ impl CheckAlerts<'_> {
             hold_ms: check.rule.hold_ms,
             clear_hold_ms: check.rule.clear_hold_ms,
             repeat_ms: check.rule.repeat_ms,
+            delay_ms: check.hold_ms(),
+            settings: fingerprint_of(&[
+                check.edited_ms,
+                check.rule.locations.map_or(0, |it| it.get().into()),
+            ]),
+            edit: AlertEdit::Check,
             period_ms: check.readings.values().map(|it| it.period_ms).max().unwrap_or(0),
             ..ConditionRule::at_once(AlertKind::Failed, host_rules)
         };
@@ -84,6 +90,12 @@ impl CheckAlerts<'_> {
             subject: Subject { level: Some(Level::Medium), ..Subject::of(&certificate_resource) },
             hold_ms: 0,
             clear_hold_ms: check.rule.certificate_clear_hold_ms,
+            delay_ms: 0,
+            edit: AlertEdit::Threshold,
+            settings: fingerprint_of(&[
+                check.edited_ms,
+                check.rule.certificate.map_or(0, f64::to_bits),
+            ]),
             ..down_rule
         };
         let domain_rule = ConditionRule {
@@ -98,6 +110,12 @@ impl CheckAlerts<'_> {
         *changed |= domain.apply(&mut check.domain, domain_rule, context);
         for alert in &mut step.alerts[first_alert..] {
             alert.display_name.clone_from(&check.display_name);
+            if let Some(unlisted) = check.unlisted.filter(|_| check.readings.is_empty()) {
+                let progress = alert.progress.get_or_insert_default();
+                progress.paused = unlisted == Unlisted::Paused;
+                progress.edit = (unlisted == Unlisted::Removed).then_some(AlertEdit::Removal);
+                alert.reason = Some(EndReason::RuleRemoved);
+            }
         }
 
         if !check.needs_evaluation(step.now_ms) {
@@ -125,6 +143,7 @@ impl CheckAlerts<'_> {
             hold_ms: rule.hold_ms,
             clear_hold_ms: rule.clear_hold_ms,
             repeat_ms: rule.repeat_ms,
+            delay_ms: rule.hold_ms,
             ..ConditionRule::at_once(AlertKind::Failed, &host.rules)
         };
         let Some(location) = self.checks.locations.get_mut(name) else { return };

@@ -14,7 +14,7 @@ mod tally;
 use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::alert_subject::AlertSubject;
-use resources_model::checks::{Reach, Verdict, Vote};
+use resources_model::checks::{EDITED_MS, Reach, Verdict, Vote};
 use resources_model::contract::{
     Alert, AlertMessage, EndReason, HostName, Labels, List, may_omit_problems,
 };
@@ -23,7 +23,7 @@ use resources_rules::condition::Condition;
 use resources_rules::{HostRules, Rules};
 use serde::{Deserialize, Serialize};
 
-pub(super) use self::check::{Certificate, Check, Reading, is_failure};
+pub(super) use self::check::{Certificate, Check, Reading, Unlisted, is_failure};
 use self::location::Delivery;
 pub(super) use self::location::{Location, LocationStatus};
 pub(super) use self::tally::Tally;
@@ -165,6 +165,8 @@ impl Checks {
             let Some(check) = self.checks.get_mut(&item.name) else { continue };
             let is_known = check.record(host, Reading::new(list, item, reach, location, delivery));
             check.update_display_name();
+            let edited_ms = item.facts.get(EDITED_MS).and_then(|ms| ms.parse().ok());
+            check.edited_ms = check.edited_ms.max(edited_ms.unwrap_or(0));
             self.changed |= !is_known && !check.is_idle();
             (known, listed) = (known + usize::from(is_known), listed + 1);
             if !self.open.contains(&item.name) && check.needs_evaluation(delivery.now_ms) {
@@ -176,6 +178,15 @@ impl Checks {
         (location.listed, location.reach) = (list.is_whole().then_some(listed), Some(reach));
         if lacks_some && (list.is_whole() || list.ended) {
             let lists = location.lists;
+            for (name, check) in &mut self.checks {
+                if check.readings.get(host).is_some_and(|reading| reading.list != lists) {
+                    check.unlisted =
+                        list.paused.as_ref().map(|paused| match paused.contains(name) {
+                            true => Unlisted::Paused,
+                            false => Unlisted::Removed,
+                        });
+                }
+            }
             self.drop_readings(host, |reading| reading.list != lists);
         }
     }

@@ -19,6 +19,7 @@ mod clock;
 mod events;
 mod fields;
 mod filling;
+mod forecast;
 mod lifecycle;
 mod lists;
 mod presence;
@@ -196,6 +197,10 @@ impl Host {
         }
         self.labels = json.into();
         (self.events_due_ms, self.is_reported) = (0, false);
+        // Routes may select by labels, so the notifier must learn the new ones.
+        self.metric_conditions_mut().for_each(|it| it.alert.request_update());
+        self.clock.alert.request_update();
+        self.events.alerts_mut().for_each(AlertSlot::request_update);
         true
     }
 
@@ -227,6 +232,7 @@ impl Host {
         let was_stopped = arrival != Arrival::Next && self.stopped_ms.is_some();
         let timing = self.record_times(sample, has_booted || was_stopped, fleet, context.now_ms);
         self.record_lists(analysis, lists, Order::Newest, context.now_ms);
+        context.taken_ms = self.seen_ms();
 
         // A tracker says that it stops by repeating its previous sample, so that sample has no new
         // values. And a sample that an earlier observer has evaluated must not raise its alerts

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use resources_model::alert_subject::AlertOwner;
 use resources_model::contract::{AlertMessage, EndReason, HostName, Labels, Removal};
+use resources_model::forecast::DiskForecast;
 use resources_rules::{Findings, HostRules, Membership, Rules};
 
 use super::fleet::Fleet;
@@ -191,6 +192,20 @@ impl Hosts {
         host.receive_event(event, sent_ms, fleet, context);
         mark_changed(&mut self.changed, name, host);
         true
+    }
+
+    /// Passes each host its part of `forecasts`.
+    pub(super) fn evaluate_forecasts(&mut self, forecasts: &[DiskForecast], step: &mut Step<'_>) {
+        let first_alert = step.alerts.len();
+        for (name, host) in &mut self.by_name {
+            let its: Vec<_> = forecasts.iter().filter(|it| it.host == *name).collect();
+            let before = step.alerts.len();
+            if host.evaluate_forecasts(&its, &mut step.context(name)) || step.alerts.len() > before
+            {
+                mark_changed(&mut self.changed, name, host);
+            }
+        }
+        step.alerts[first_alert..].sort_by(|one, other| one.host.cmp(&other.host));
     }
 
     /// The hosts that have something to do at `now_ms`, each with whether it has *parents*: hosts

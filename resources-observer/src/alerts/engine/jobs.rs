@@ -9,7 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::alert_subject::AlertSubject;
 use resources_model::checks::Verdict;
-use resources_model::contract::{AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level};
+use resources_model::contract::{
+    AlertEdit, AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level,
+};
 use resources_model::jobs::{
     HEARTBEAT_MS, JobRun, JobStatus, JobUpdate, JobsMessage, PREFIX, PingMessage, RunOutcome,
     Signal, TokenDigest,
@@ -56,13 +58,17 @@ impl Jobs {
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
         let context = &mut step.context(&CHECKS_HOST);
         for (name, mut job) in self.all.extract_if(.., |name, _| !rules.contains_key(name)) {
-            job.alert.clear(Subject::of(&resource(&name)), EndReason::RuleRemoved, context);
+            job.alert.clear_by_edit(Subject::of(&resource(&name)), AlertEdit::Removal, context);
             self.changed.insert(name);
         }
         for (name, rule) in rules {
             let (job, first) = (self.all.entry(name.clone()).or_default(), context.alerts.len());
-            if job.apply_rule(rule, token_of(name), now_ms) {
-                job.alert.clear(Subject::of(&resource(name)), EndReason::RuleRemoved, context);
+            let (resource, is_in_time) =
+                (resource(name), job.apply_rule(rule, token_of(name), now_ms));
+            if job.is_paused() {
+                job.alert.clear(Subject::of(&resource), EndReason::RuleRemoved, context);
+            } else if is_in_time {
+                job.alert.clear_by_edit(Subject::of(&resource), AlertEdit::Schedule, context);
             }
             for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
                 end.progress.get_or_insert_default().paused = true;
@@ -197,6 +203,12 @@ impl Jobs {
     /// restore from a backup. `has_changed` says so for the id of an alert.
     pub(super) fn forget_outdated(&mut self, has_changed: &dyn Fn(&str, u64) -> bool) {
         self.all.values_mut().for_each(|job| _ = job.alert.forget_outdated(has_changed));
+    }
+
+    /// Keeps a downtime of the observer, or its clock being set forward, from counting as time in
+    /// which a recurring problem has stayed away.
+    pub(super) fn skip_downtime(&mut self, downtime_ms: u64) {
+        self.all.values_mut().for_each(|job| job.alert.shift(downtime_ms.cast_signed()));
     }
 
     /// Brings a job up to date with the `status` that another process has reported since this state

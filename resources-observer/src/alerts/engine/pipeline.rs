@@ -169,8 +169,5 @@ fn clear(reason: EndReason, step: &mut Step<'_>) {
 fn change_alert(step: &mut Step<'_>, change: impl FnOnce(&mut AlertSlot, &mut AlertContext<'_>)) {
     let mut discarded = Vec::new();
     let alerts = if step.fleet.is_pipeline_published { &mut *step.alerts } else { &mut discarded };
-    change(
-        &mut step.fleet.pipeline,
-        &mut AlertContext { host: &HUB_HOST, now_ms: step.now_ms, alerts },
-    );
+    change(&mut step.fleet.pipeline, &mut AlertContext::new(&HUB_HOST, step.now_ms, alerts));
 }

@@ -37,6 +37,6 @@ impl Step<'_> {
         &'b mut self,
         host: &'b HostName,
     ) -> (&'b mut Fleet, AlertContext<'b>) {
-        (self.fleet, AlertContext { host, now_ms: self.now_ms, alerts: self.alerts })
+        (self.fleet, AlertContext::new(host, self.now_ms, self.alerts))
     }
 }

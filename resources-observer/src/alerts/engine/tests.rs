@@ -4,14 +4,17 @@ mod check_races;
 mod checks;
 mod clock;
 mod dependencies;
+mod edits;
 mod ends;
 mod events;
 mod every_alert;
 mod fields;
 mod flapping;
+mod forecasts;
 mod gaps;
 mod home;
 mod jobs;
+mod known;
 mod list_defaults;
 mod list_sources;
 mod lists;
@@ -94,6 +97,20 @@ impl Stage {
         );
     }
 
+    fn edit(&mut self, rules: &str) {
+        self.engine.set_rules(Rules::parse("r.toml", rules).unwrap());
+    }
+
+    /// Sends a sample of `web` with this usage of the CPU each second, and ticks.
+    fn use_cpu(&mut self, cpu: f64, seconds: u64) {
+        for _ in 0..seconds {
+            self.sent += 1;
+            let at_ms = self.sent * SECOND_MS;
+            self.observe(&sample("web", self.sent, at_ms, cpu), at_ms);
+            self.tick(at_ms);
+        }
+    }
+
     fn adopt(&mut self, raised: &[Alert], at_ms: u64) {
         raised.iter().for_each(|alert| self.engine.adopt(&alert.clone().into(), START_MS + at_ms));
     }
@@ -119,7 +136,7 @@ impl Stage {
 
     /// The titles of the notifications since the last call.
     fn take_titles(&mut self) -> Vec<String> {
-        let notified = self.alerts.drain(..).filter(|alert| !alert.is_update);
+        let notified = self.alerts.drain(..).filter(AlertMessage::notifies);
         notified.map(|alert| resources_model::alert_text::title(&alert)).collect()
     }
 
@@ -181,7 +198,7 @@ fn new_rules_keep_a_hold_and_an_alert_and_end_the_alert_of_a_removed_rule() {
     for second in 0..20 {
         let rules = match second {
             5 => Some("default.cpu = { raise = 92, hold = '8s' }"),
-            12 => Some("host.web.cpu = { raise = 91, hold = '1h' }"),
+            12 => Some("host.web.cpu = { raise = 91, hold = '10s' }"),
             17 => Some("default.cpu.enabled = false"),
             _ => None,
         };

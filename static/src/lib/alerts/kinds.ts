@@ -79,6 +79,9 @@ export const HUB_PINGS = 'hub-pings';
 /** The resource of the `failed` alert while more than one observer runs. */
 export const HUB_OBSERVERS = 'hub-observers';
 
+/** The resource of the `failed` alert while the calls of the heartbeat URL keep failing. */
+export const HUB_HEARTBEAT = 'hub-heartbeat';
+
 /** The resource family of the `failed` alert about a notification channel. */
 export const NOTIFICATION = 'notification';
 

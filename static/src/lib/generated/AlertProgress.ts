@@ -1,4 +1,5 @@
 // Generated from the code by `make reference`; do not edit.
+import type { AlertEdit } from "./AlertEdit";
 import type { Recurrence } from "./Recurrence";
 
 /**
@@ -24,7 +25,7 @@ lasted_ms?: number,
  */
 recurrence?: Recurrence, 
 /**
- * Whether the alert ended because its host or job was paused. The `reason` is then
+ * Whether the alert ended because its host, check or job was paused. The `reason` is then
  * `rule_removed`.
  */
 paused?: boolean, 
@@ -32,4 +33,14 @@ paused?: boolean,
  * Whether the alert ended because its host was marked as often switched off. The `reason` is
  * then `rule_removed`.
  */
-expected_offline?: boolean, };
+expected_offline?: boolean, 
+/**
+ * The change of settings that ended the alert. The `reason` is then `rule_removed`, or
+ * `recovered` for a check that passes.
+ */
+edit?: AlertEdit, 
+/**
+ * Whether nobody has been notified of the alert, because its problem has only returned as
+ * before. Its messages travel inside reports, so subscribers of `#.alert` do not see them.
+ */
+unannounced?: boolean, };

@@ -55,4 +55,9 @@ group_by?: string,
 /**
  * What alerts call an item, such as `Drive`; at most 64 characters. The default is the kind.
  */
-item_title?: string, };
+item_title?: string, 
+/**
+ * In the list of checks: the names of all paused checks, which have no item; at most 100.
+ * Absent if they are not known, or are more.
+ */
+paused?: Array<string>, };

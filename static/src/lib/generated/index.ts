@@ -5,6 +5,7 @@ export type { AccountKind } from "./AccountKind";
 export type { Acknowledged } from "./Acknowledged";
 export type { AlertDelivery } from "./AlertDelivery";
 export type { AlertDetails } from "./AlertDetails";
+export type { AlertEdit } from "./AlertEdit";
 export type { AlertEntry } from "./AlertEntry";
 export type { AlertEpisode } from "./AlertEpisode";
 export type { AlertItem } from "./AlertItem";

@@ -98,6 +98,9 @@ describe('the end of an alert', () => {
     expect(messages.end('rule_removed', { progress: { revision: 0, paused: true } })).toBe(
       'Paused',
     );
+    expect(messages.end('rule_removed', { progress: { revision: 0, edit: 'threshold' } })).toBe(
+      'Threshold changed',
+    );
     expect(messages.end('newer' as never)).toBe('Ended');
     expect(messages.mark(alertOf({ cleared_ms: 1, reason: 'gone' }))).toContain(
       'No longer reported',

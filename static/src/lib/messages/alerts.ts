@@ -9,6 +9,7 @@ import {
   DOMAIN,
   HUB_CERTIFICATE,
   HUB_DISK,
+  HUB_HEARTBEAT,
   HUB_OBSERVERS,
   HUB_PINGS,
   jobOf,
@@ -21,7 +22,7 @@ import {
 import { isDormant } from '../alerts/recurrence';
 import { checkTitle, hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
-import type { AlertEntry, AlertingState, AlertKind, EndReason, Silence } from '../generated';
+import type { AlertEdit, AlertEntry, AlertingState, AlertKind, EndReason, Silence } from '../generated';
 import { itemName, metricName } from './metrics';
 
 export const KIND_NAMES: Readonly<Record<AlertKind, string>> = {
@@ -47,6 +48,7 @@ export function resourceName(resource: string, kind?: AlertKind): string {
   if (resource === HUB_DISK) return 'The hub’s disk';
   if (resource === HUB_CERTIFICATE) return 'The hub’s certificate';
   if (resource === HUB_OBSERVERS) return 'Second observer';
+  if (resource === HUB_HEARTBEAT) return 'The hub’s heartbeat';
   if (resource === HUB_PINGS) return 'Web server';
   if (resource === CUT_OFF) return 'Check location cut off';
   const [family, part] = partsOf(resource);
@@ -80,6 +82,16 @@ const ENDS: Readonly<Record<EndReason, string>> = {
   unknown: 'Ended',
 };
 
+const EDITS: Readonly<Record<AlertEdit, string>> = {
+  threshold: 'Threshold changed',
+  delay: 'Delay lengthened',
+  schedule: 'Schedule changed',
+  check: 'Recovered after an edit',
+  removal: 'Removed',
+  route: 'Channel or route removed',
+  unknown: 'Settings changed',
+};
+
 /** Says how an alert ended. For a missing or unknown reason, it only says "Ended". */
 export function end(
   reason: EndReason | undefined,
@@ -87,6 +99,7 @@ export function end(
 ): string {
   if (reason === 'rule_removed' && progress?.paused) return 'Paused';
   if (reason === 'rule_removed' && progress?.expected_offline) return 'Often switched off';
+  if (reason !== undefined && progress?.edit !== undefined) return EDITS[progress.edit];
   // Dismissing a missing device is stored as a change of the rules.
   if (reason === 'rule_removed' && item?.missing) return 'Dismissed';
   return (ENDS as Readonly<Partial<Record<string, string>>>)[reason ?? ''] ?? ENDS.unknown;
@@ -128,6 +141,10 @@ export function presence(alert: AlertEntry): string {
   if (alert.progress?.recurrence === undefined || alert.cleared_ms !== undefined) return '';
   return isDormant(alert) ? 'Not failing now' : 'Failing now';
 }
+
+/** Explains why an alert has notified nobody; empty if that is not on purpose. */
+export const unannounced = ({ progress }: AlertEntry): string =>
+  progress?.unannounced ? 'not notified, as it is neither longer nor worse than before' : '';
 
 /** Joins `presence` and `recurrence`: `not failing now, 12 times since 22:10`. May be empty. */
 export const recurring = (alert: AlertEntry, nowMs: number): string =>

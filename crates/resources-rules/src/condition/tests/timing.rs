@@ -43,7 +43,7 @@ impl Stage {
         };
         self.now_ms += seconds * 1_000;
         for now_ms in (began_ms..self.now_ms).step_by(1_000) {
-            let context = &mut AlertContext { host: &host, now_ms, alerts: &mut self.alerts };
+            let context = &mut AlertContext::new(&host, now_ms, &mut self.alerts);
             self.condition.evaluate(is_met, now_ms, &rule, context);
         }
         let describe = |alert: &AlertMessage| {
@@ -82,13 +82,17 @@ fn unknown_time_does_not_count_towards_the_hold_also_across_a_gap() {
 }
 
 #[test]
-fn a_flapping_metric_is_raised_with_the_sixth_change_if_its_peaks_add_up() {
+fn a_flapping_metric_is_raised_with_the_peak_after_the_sixth_change_if_its_peaks_add_up() {
     let mut stage = Stage::new(AlertKind::Level, 50);
     stage.peak_three_times();
-    assert_eq!(stage.hold(false, 10), ["0 raised"]);
-    assert_eq!((stage.alerts[0].kind, stage.alerts[0].since_ms), (AlertKind::Flapping, START_MS));
-    assert_eq!(stage.hold(false, 600), ["590 Recovered"]);
-    assert_eq!(stage.alerts[1].ended_ms, Some(START_MS + 80_000));
+    assert!(stage.hold(false, 10).is_empty(), "the value is healthy");
+    assert_eq!(stage.hold(true, 10), ["0 raised"]);
+    assert_eq!(
+        (stage.alerts[0].kind, stage.alerts[0].since_ms),
+        (AlertKind::Flapping, START_MS + 30_000)
+    );
+    assert_eq!(stage.hold(false, 601), ["600 Recovered"]);
+    assert_eq!(stage.alerts[1].ended_ms, Some(START_MS + 100_000));
 }
 
 #[test]
@@ -133,16 +137,11 @@ fn a_brief_problem_must_be_over_for_five_seconds() {
 }
 
 #[test]
-fn a_reminder_is_sent_during_the_clear_hold_but_not_in_quiet_hours() {
-    for (rules, expected) in [
-        ("", &["60 repeated", "100 Recovered"][..]),
-        ("default.quiet = [{ from = '08:01', to = '09:00' }]", &["100 Recovered"]),
-    ] {
-        let mut stage = Stage::raised();
-        (stage.host_rules, stage.clear_hold_s, stage.repeat_s) = (host_rules(rules), 100, Some(70));
-        assert_eq!(stage.hold(false, 101), expected);
-        assert_eq!(stage.alerts.last().unwrap().ended_ms, Some(START_MS + 10_000));
-    }
+fn no_reminder_is_sent_during_the_clear_hold() {
+    let mut stage = Stage::raised();
+    (stage.clear_hold_s, stage.repeat_s) = (100, Some(70));
+    assert_eq!(stage.hold(false, 101), ["100 Recovered"]);
+    assert_eq!(stage.alerts.last().unwrap().ended_ms, Some(START_MS + 10_000));
 }
 
 #[test]
@@ -202,7 +201,7 @@ fn after_a_rename_an_open_alert_outranks_a_hold_and_the_former_name_the_new_one(
         (idle(0), holding(1), false, 0),
     ] {
         let (host, mut alerts) = ("shop".parse().unwrap(), Vec::new());
-        let context = &mut AlertContext { host: &host, now_ms: START_MS, alerts: &mut alerts };
+        let context = &mut AlertContext::new(&host, START_MS, &mut alerts);
         current.inherit(former, Subject::default(), context);
         assert_eq!((current.since_ms == START_MS, alerts.len()), (keeps_former, ends));
     }
@@ -238,7 +237,7 @@ fn only_an_offline_host_counts_as_failing_since_before_that_was_noticed() {
         let (host, now_ms) = ("web".parse().unwrap(), stage.now_ms);
         let since_ms = Some(now_ms - 10 * MINUTE_MS);
         let rule = ConditionRule { since_ms, ..ConditionRule::at_once(kind, &stage.host_rules) };
-        let context = &mut AlertContext { host: &host, now_ms, alerts: &mut stage.alerts };
+        let context = &mut AlertContext::new(&host, now_ms, &mut stage.alerts);
         stage.condition.evaluate(true, now_ms, &rule, context);
         assert_eq!(stage.alerts.last().unwrap().progress().lasted_ms.is_some(), is_long);
     }

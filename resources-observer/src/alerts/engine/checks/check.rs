@@ -10,7 +10,7 @@ use resources_model::checks::{
 };
 use resources_model::contract::{DisplayName, HostName, Item, List};
 use resources_rules::CheckRule;
-use resources_rules::condition::Condition;
+use resources_rules::condition::{Condition, is_default};
 use serde::{Deserialize, Serialize};
 
 use super::location::{Delivery, Location};
@@ -37,11 +37,23 @@ pub(crate) struct Check {
     /// check.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) adopted_ms: Option<u64>,
+    /// When its settings last changed at any location, by that location's clock.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) edited_ms: u64,
+    /// Why a location has stopped listing the check, if it has said so.
+    #[serde(skip)]
+    pub(crate) unlisted: Option<Unlisted>,
     /// When the check first appeared, or 0 once it has passed somewhere.
     #[serde(skip)]
     pub(crate) new_since_ms: u64,
     #[serde(skip)]
     pub(crate) rule: CheckRule,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Unlisted {
+    Paused,
+    Removed,
 }
 
 /// The result of a check in the newest list of one location. Times are by the observer's clock.
@@ -161,7 +173,7 @@ impl Check {
     /// Records the `reading` of `location`. Returns whether that location has listed the check
     /// before.
     pub(crate) fn record(&mut self, location: &HostName, mut reading: Reading) -> bool {
-        self.adopted_ms = None;
+        (self.adopted_ms, self.unlisted) = (None, None);
         if reading.vote == Some(Vote::Up) && self.is_idle() {
             self.new_since_ms = 0;
         }

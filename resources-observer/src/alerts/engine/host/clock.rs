@@ -11,6 +11,7 @@ use std::num::NonZeroU64;
 use resources_model::contract::{AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{ConditionRule, longest_pause_ms};
+use resources_rules::fingerprint_of;
 
 use super::{Host, non_zero};
 use crate::alerts::engine::fleet::Fleet;
@@ -77,7 +78,13 @@ impl Host {
     /// clock. After a downtime of the observer the delay is not known yet, so the time is counted
     /// on from the previous sample. In a backlog, a host's first sample is dated by the host's
     /// clock, but no earlier than the samples that came before it.
-    fn date(&self, sampled_ms: u64, has_restarted: bool, fleet: &Fleet, now_ms: u64) -> u64 {
+    pub(super) fn date(
+        &self,
+        sampled_ms: u64,
+        has_restarted: bool,
+        fleet: &Fleet,
+        now_ms: u64,
+    ) -> u64 {
         let is_backlog = fleet.known_until_ms > 0 && !fleet.has_all_samples(now_ms);
         if self.timestamp_ms == 0 && (is_backlog || fleet.is_before_takeover(sampled_ms)) {
             return sampled_ms.max(fleet.known_until_ms);
@@ -196,6 +203,8 @@ impl Host {
             hold_ms: clock.hold_ms,
             clear_hold_ms: clock.clear_hold_ms,
             repeat_ms: clock.repeat_ms,
+            delay_ms: clock.hold_ms,
+            settings: fingerprint_of(&[clock.tolerance_ms]),
             ..ConditionRule::at_once(AlertKind::Clock, &self.rules)
         };
         self.clock.evaluate(is_off, now_ms, &rule, context);
@@ -264,6 +273,9 @@ impl Host {
     pub(in super::super) fn resume(&mut self, downtime_ms: u64, now_ms: u64) {
         self.problems.resume(downtime_ms, now_ms);
         self.shift_script_lists(downtime_ms.cast_signed());
+        // That time does not show that a recurring problem has stayed away.
+        let alerts = self.events.alerts_mut().chain([&mut self.stopped, &mut self.restarted.alert]);
+        alerts.for_each(|alert| alert.shift(downtime_ms.cast_signed()));
         // The delay is measured anew, as the observer's clock may have jumped. But an offline host
         // keeps its delay, which `record_delay` needs to compare a sample's time with the start of
         // the outage. Both were measured before the jump, so that comparison still works.

@@ -3,7 +3,7 @@
 //! previous one, or at the times of a *schedule*. Times are by the observer's clock.
 
 use compact_str::CompactString;
-use resources_model::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertEdit, AlertKind, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 use resources_rules::condition::ConditionRule;
 use resources_rules::{EventRule, HostRules};
@@ -85,7 +85,7 @@ impl ExpectedEvent {
         }
         self.schedule = key.map(|key| Box::new(StoredSchedule { key, since_ms }));
         if context.now_ms < rule.due_ms(self.last_ms, since_ms) {
-            self.missing.clear(Subject::of(&self.resource), EndReason::RuleRemoved, context);
+            self.missing.clear_by_edit(Subject::of(&self.resource), AlertEdit::Schedule, context);
         }
         true
     }
@@ -110,6 +110,10 @@ impl Events {
     /// Whether the event `name` is kept from the host's former name, without a rule.
     pub(super) fn is_inherited(&self, name: &str) -> bool {
         self.0.iter().any(|event| event.name() == name && event.kept_until_ms.is_some())
+    }
+
+    pub(super) fn alerts_mut(&mut self) -> impl Iterator<Item = &mut AlertSlot> {
+        self.0.iter_mut().map(|event| &mut event.missing)
     }
 
     pub(super) fn has_alert(&self) -> bool {
@@ -215,7 +219,7 @@ impl Events {
                 // The event is no longer overdue. If it had arrived, `receive` would have cleared
                 // the alert, so its rule must have been changed to allow more time.
                 if missing.is_raised() {
-                    missing.clear(subject, EndReason::RuleRemoved, context);
+                    missing.clear_by_edit(subject, AlertEdit::Schedule, context);
                 }
             } else if would_have_arrived && !rules.is_quiet(now_ms) {
                 let rule = ConditionRule {

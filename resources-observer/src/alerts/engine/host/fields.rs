@@ -179,13 +179,14 @@ impl<'a> Fields<'a> {
         let severity = severity::of_value(&rule, &problem.name, metric.value, metric.unit);
         let (subject, condition) = problem.subject_and_condition();
         let subject = Subject { severity, ..subject };
+        let exceeds = move |was_exceeded, value| rule.is_exceeded(was_exceeded, value);
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, self.rules);
         context.with_details(
             || AlertDetails {
                 sensor: sensor.map(Into::into),
                 ..details(metric.value, metric.unit)
             },
-            |context| condition.evaluate(is_met, sampled_ms, &rule, context),
+            |context| condition.evaluate_value(metric.value, exceeds, sampled_ms, &rule, context),
         );
     }
 

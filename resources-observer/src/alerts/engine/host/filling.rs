@@ -1,11 +1,13 @@
 //! Estimates how fast a disk is filling up, and raises an alert if it will run out of space soon.
 
 use resources_model::contract::{AlertDetails, AlertKind, Disk, EndReason};
-use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::defaults::FULL_PERCENTAGE;
+use resources_rules::{HostRules, fingerprint_of};
 use serde::{Deserialize, Serialize};
+
+use super::forecast::Warning;
 
 const HOUR_S: f64 = 3_600.0;
 
@@ -36,6 +38,8 @@ pub(super) struct Filling {
     points: [Point; POINTS],
     #[serde(skip_serializing_if = "Condition::is_idle")]
     pub(super) condition: Condition,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) warning: Option<Box<Warning>>,
 }
 
 /// One disk in one sample.
@@ -61,6 +65,7 @@ impl Filling {
         let now = disk.map(|disk| point(disk, sampled_ms));
         now.into_iter().for_each(|now| self.add(now));
         let percentage = now.map(|(_, used)| (f64::from(used) * 10_000.0).round() / 100.0);
+        self.warning.iter_mut().for_each(|warning| warning.percentage = percentage);
         let (subject, rule) =
             (Subject { percentage, ..Subject::of(resource) }, &host_rules.filling);
         if !rule.enabled {
@@ -84,6 +89,8 @@ impl Filling {
             hold_ms: rule.hold_ms,
             clear_hold_ms: rule.clear_hold_ms,
             repeat_ms: rule.repeat_ms,
+            delay_ms: rule.hold_ms,
+            settings: fingerprint_of(&[rule.within_ms, rule.above_percentage as u64]),
             end: if has_level_alert { EndReason::Replaced } else { EndReason::Recovered },
             ..ConditionRule::at_once(AlertKind::Filling, host_rules)
         };
@@ -95,6 +102,7 @@ impl Filling {
             self.condition.mark_unknown(sampled_ms);
             return;
         }
+        let first_alert = context.alerts.len();
         context.with_details(
             || AlertDetails {
                 growth_bytes_per_hour: disk
@@ -105,6 +113,26 @@ impl Filling {
             },
             |context| self.condition.evaluate(is_met, sampled_ms, &rule, context),
         );
+        // Both alerts have the same kind, so the warning must end before the other begins.
+        if self.condition.alert.is_open() {
+            let raised = context.alerts.split_off(first_alert);
+            self.end_warning(subject, EndReason::Replaced, context);
+            context.alerts.extend(raised);
+        }
+    }
+
+    pub(super) fn end_warning(
+        &mut self,
+        subject: Subject<'_>,
+        reason: EndReason,
+        context: &mut AlertContext<'_>,
+    ) {
+        self.warning.iter_mut().for_each(|warning| warning.end(subject, reason, context));
+    }
+
+    pub(super) fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
+        let warning = self.warning.as_mut().map(|warning| &mut warning.condition);
+        std::iter::once(&mut self.condition).chain(warning)
     }
 
     /// Shifts all times by `by_ms`, so that a gap without samples does not count; see

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use resources_model::alert_subject::is_forecast;
 use resources_model::contract::{Alert, AlertKind, AlertMessage, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 use resources_rules::{HostRules, usage_metric};
@@ -32,7 +33,11 @@ impl Host {
             }
             (AlertKind::Filling, Some(name)) => {
                 let at = resource_index(&mut self.resources, name);
-                self.resources[at].filling.get_or_insert_default().condition.adopt(raised);
+                let filling = self.resources[at].filling.get_or_insert_default();
+                match is_forecast(alert) {
+                    true => filling.warning.get_or_insert_default().condition.adopt(raised),
+                    false => filling.condition.adopt(raised),
+                }
             }
             (AlertKind::Unusual, Some(name)) => self.unusual.condition_of(name).adopt(raised),
             (AlertKind::Missing, Some(name)) if raised.is_dormant() => {
@@ -170,13 +175,17 @@ impl Host {
         self.events.end(reason, context);
     }
 
-    /// Clears the alerts whose rule was disabled. Normally the next sample does so, but a dead host
-    /// sends none.
+    /// Clears the alerts whose rule was disabled, or whose value is within an edited threshold.
+    /// Normally the next sample does so, but a dead host sends none.
     pub(super) fn end_disabled_alerts(&mut self, context: &mut AlertContext<'_>) {
         let rules = &self.rules;
         self.resources.iter_mut().for_each(|resource| resource.end_disabled(rules, context));
         self.problems.end_disabled(rules, context);
         self.unusual.end_disabled(rules, context);
+        if self.is_gone(context.now_ms) && self.has_tracker() {
+            self.resources.iter_mut().for_each(|resource| resource.apply_threshold(rules, context));
+            self.problems.0.iter_mut().for_each(|problem| problem.apply_threshold(rules, context));
+        }
         if !rules.clock.enabled {
             self.clock.end(Subject::default(), EndReason::RuleRemoved, context);
         }

@@ -13,7 +13,7 @@ use super::clock::Timing;
 use super::{Arrival, Host};
 use crate::alerts::engine::fleet::{BACKLOG_READ_MS, Fleet};
 use crate::alerts::engine::sample::ReceivedSample;
-use crate::defaults::{ASSUMED_INTERVAL_MS, FORGET_AFTER_MS, PARENT_MARGIN_MS};
+use crate::defaults::{ASSUMED_INTERVAL_MS, FORGET_AFTER_MS, PARENT_MARGIN_MS, SECOND_MS};
 
 /// A host is late after three intervals, but never before this time.
 const LATE_AT_LEAST_MS: u64 = 5_000;
@@ -76,8 +76,14 @@ impl Host {
         let may_be_known =
             self.received_ms < fleet.samples_lost_ms && booted_ms < Some(fleet.samples_lost_ms);
         let is_news = !was_off && !may_be_known && !sample.was_evaluated;
-        if restarted_ms.is_some() && is_news && self.rules.restarted.enabled {
-            let clear_after_ms = self.rules.restarted.clear_after_ms;
+        let clear_after_ms = self.rules.restarted.clear_after_ms;
+        // In a backlog, the whole time of the alert may have been within quiet hours.
+        let was_quiet = || {
+            let taken_ms = self.date(analysis.timestamp_ms, true, fleet, context.now_ms);
+            !fleet.has_all_samples(context.now_ms)
+                && [taken_ms, taken_ms + clear_after_ms].iter().all(|ms| self.rules.is_quiet(*ms))
+        };
+        if restarted_ms.is_some() && is_news && self.rules.restarted.enabled && !was_quiet() {
             self.restarted_until_ms = context.now_ms.saturating_add(clear_after_ms);
             self.evaluate_restarted(restarted_ms, EndReason::Recovered, context);
         }
@@ -164,11 +170,16 @@ impl Host {
             clear_hold_ms: offline.clear_hold_ms,
             repeat_ms: offline.repeat_ms,
             since_ms: Some(self.seen_ms()),
+            // A tracker's longer interval is no edit of the rule.
+            delay_ms: offline.after_ms(self.interval_or(0).min(SECOND_MS)),
             ..ConditionRule::at_once(AlertKind::Silent, &self.rules)
         };
         let (is_met, rule) = match presence {
             Presence::Back(ended_ms) => (false, ConditionRule { ended_ms, ..rule }),
             Presence::Offline { is_suppressed, has_link } => {
+                // The delay may have been lengthened since the host went offline.
+                let is_early = context.now_ms.saturating_sub(self.seen_ms()) < rule.delay_ms;
+                let is_suppressed = is_suppressed || is_early;
                 if !is_suppressed && self.stopped.is_open() && !self.rules.is_quiet(context.now_ms)
                 {
                     self.stopped.close(Subject::default(), EndReason::Replaced, context);
@@ -240,6 +251,7 @@ impl Host {
         let rule = ConditionRule {
             repeat_ms: rule.repeat_ms.filter(|_| fleet.link_down_ms.is_none()),
             since_ms: Some(self.seen_ms()),
+            delay_ms: rule.hold_ms,
             ..ConditionRule::at_once(AlertKind::Stopped, &self.rules)
         };
         let lasted_ms = self.stopped_ms.map_or(0, |since_ms| now_ms.saturating_sub(since_ms.get()));

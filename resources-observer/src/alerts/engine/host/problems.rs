@@ -406,6 +406,21 @@ impl Problem {
         condition.end(subject, reason, context);
     }
 
+    /// See [`Condition::apply_threshold`]. The last value of a custom metric is evaluated anyway.
+    pub(super) fn apply_threshold(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
+        let unit = match self.listed.as_ref().map(|listed| &listed.observation) {
+            Some(Observation::Value { unit, .. }) => Some(&**unit),
+            _ => self.parts().family().map(|family| family.unit),
+        };
+        if unit.is_some()
+            && !is_custom_metric(&self.name)
+            && let Some(rule) = self.rule(unit, rules)
+        {
+            let (subject, condition) = self.subject_and_condition();
+            condition.apply_threshold(&rule, subject, context);
+        }
+    }
+
     fn evaluate_last_value(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
         // An adopted alert has no last value.
         let received_ms = self.last.as_ref().map_or(self.sampled_ms, |last| last.received_ms);
@@ -433,11 +448,11 @@ impl Problem {
         let severity = severity::of_value(&rule, &self.name, value, unit);
         let (subject, condition) = self.subject_and_condition();
         let subject = Subject { severity, ..subject };
-        let is_met = rule.is_exceeded(condition.uses_clear_threshold(), value);
+        let exceeds = move |was_exceeded, value| rule.is_exceeded(was_exceeded, value);
         let rule = ConditionRule::of(AlertKind::Level, subject, &rule, rules);
         context.with_details(
             || details(value, unit),
-            |context| condition.evaluate(is_met, at_ms, &rule, context),
+            |context| condition.evaluate_value(value, exceeds, at_ms, &rule, context),
         );
     }
 

@@ -9,6 +9,7 @@ use resources_rules::{HostRules, severity};
 use serde::{Deserialize, Serialize};
 
 use super::filling::{DiskSample, Filling};
+use super::forecast;
 use crate::alerts::engine::unreadable;
 
 /// The state of one resource.
@@ -57,18 +58,27 @@ impl Resource {
             self.too_high.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);
             return;
         };
+        let is_plenty =
+            |was_exceeded| threshold_rule.is_memory_plenty(was_exceeded, &analysis.resources);
+        let exceeds = |was_exceeded, percentage| {
+            let usage = ResourceLevel { percentage, ..usage.clone() };
+            threshold_rule.is_exceeded_by_usage(was_exceeded, &usage) && !is_plenty(was_exceeded)
+        };
         let was_too_high = self.too_high.uses_clear_threshold();
-        let mut is_too_high = threshold_rule.is_exceeded_by_usage(was_too_high, usage);
-        if is_too_high && threshold_rule.is_memory_plenty(was_too_high, &analysis.resources) {
-            is_too_high = false;
+        if exceeds(was_too_high, usage.percentage) {
+            rule.subject.severity =
+                severity::of_value(&threshold_rule, &self.name, usage.percentage, "%");
+        } else if threshold_rule.is_exceeded_by_usage(was_too_high, usage) {
             rule.subject.note =
                 self.too_high.alert.is_raised().then_some("enough memory is available again");
         }
-        if is_too_high {
-            rule.subject.severity =
-                severity::of_value(&threshold_rule, &self.name, usage.percentage, "%");
-        }
-        self.too_high.evaluate(is_too_high, analysis.timestamp_ms, &rule, context);
+        self.too_high.evaluate_value(
+            usage.percentage,
+            exceeds,
+            analysis.timestamp_ms,
+            &rule,
+            context,
+        );
     }
 
     /// See [`unreadable::is_in_gap`].
@@ -105,6 +115,18 @@ impl Resource {
         if let Some(filling) = self.filling.as_mut().filter(|_| !rules.filling.enabled) {
             filling.condition.end(subject, EndReason::RuleRemoved, context);
         }
+        if let Some(filling) = self.filling.as_mut().filter(|it| it.warning.is_some())
+            && !forecast::is_enabled(&self.name, rules)
+        {
+            filling.end_warning(subject, EndReason::RuleRemoved, context);
+        }
+    }
+
+    /// See [`Condition::apply_threshold`].
+    pub(super) fn apply_threshold(&mut self, rules: &HostRules, context: &mut AlertContext<'_>) {
+        if let Some(rule) = rules.metrics.usage_rule(&self.name) {
+            self.too_high.apply_threshold(&rule, Subject::of(&self.name), context);
+        }
     }
 
     /// Clears its alerts.
@@ -113,6 +135,7 @@ impl Resource {
         self.too_high.end(subject, reason, context);
         if let Some(filling) = &mut self.filling {
             filling.condition.end(subject, reason, context);
+            filling.end_warning(subject, reason, context);
         }
     }
 
@@ -123,6 +146,7 @@ impl Resource {
         if let Some(mut replaced) = former.filling.and_then(|filling| self.filling.replace(filling))
         {
             replaced.condition.end(subject, EndReason::Replaced, context);
+            replaced.end_warning(subject, EndReason::Replaced, context);
         }
     }
 
@@ -135,7 +159,7 @@ impl Resource {
     }
 
     pub(super) fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
-        let filling = self.filling.as_mut().map(|filling| &mut filling.condition);
+        let filling = self.filling.iter_mut().flat_map(|filling| filling.conditions_mut());
         std::iter::once(&mut self.too_high).chain(filling)
     }
 

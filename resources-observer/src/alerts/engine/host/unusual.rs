@@ -446,6 +446,7 @@ fn rule<'a>(name: &'a str, rules: &'a HostRules) -> ConditionRule<'a> {
     ConditionRule {
         subject: Subject::of(name),
         hold_ms: rules.unusual.hold_ms,
+        delay_ms: rules.unusual.hold_ms,
         clear_hold_ms: rules.unusual.clear_hold_ms,
         repeat_ms: rules.unusual.repeat_ms,
         ..ConditionRule::at_once(AlertKind::Unusual, rules)

@@ -4,6 +4,8 @@
 //! server's messages: pings and heartbeats, which arrive in order. So a backlog gives the same
 //! verdicts as live messages, and no run is overdue while its ping may still be on the way.
 
+mod edit;
+
 use std::collections::{BTreeSet, VecDeque};
 
 use resources_model::alert_text::duration;
@@ -47,6 +49,12 @@ pub(in crate::alerts) struct Job {
     outages_ms: BTreeSet<u64>,
     /// Whether maintenance has moved the window since a run last ended.
     was_postponed: bool,
+    /// Whether a run was missed since one last ended, even if an edit has excused that.
+    has_missed: bool,
+    /// The grace time and the timeout of the rule, to notice that they were edited.
+    allowed_ms: Option<[u64; 2]>,
+    /// When the times of the rule were last edited. The job is not down from before then.
+    edited_ms: u64,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -138,45 +146,6 @@ impl Job {
 
     pub(super) const fn is_paused(&self) -> bool {
         self.schedule.is_none()
-    }
-
-    /// Applies the job's `rule`. Returns whether that ends its alert.
-    pub(super) fn apply_rule(
-        &mut self,
-        rule: &JobRule,
-        token: Option<TokenDigest>,
-        now_ms: u64,
-    ) -> bool {
-        self.token = token.or(self.token);
-        if !rule.runs.enabled || self.token.is_none() {
-            let cause = if rule.runs.enabled { "its token cannot be read" } else { "paused" };
-            self.state.set(Verdict::Unknown, Some(cause), now_ms);
-            self.schedule = None;
-            return true;
-        }
-        if let Some(stored) = &mut self.schedule {
-            rule.runs.upgrade_timing_key(stored);
-        }
-        let before = self.schedule.replace(rule.runs.timing_key());
-        if before == self.schedule {
-            return false;
-        }
-        self.wait_from(now_ms, &rule.runs);
-        if before.is_none() && self.state.verdict != Verdict::Down {
-            self.state.set(Verdict::Unknown, Some("waiting for its next run"), now_ms);
-        }
-        // A new schedule counts from the last success, unless the job would then already be late.
-        let after_success = self.succeeded_ms.map(|ms| window_after(ms, None, &rule.runs));
-        let Some(window) = after_success.filter(|it| before.is_some() && now_ms < it.expected_ms)
-        else {
-            return false;
-        };
-        self.window = window;
-        let was_late = self.state.outcome == Some(RunOutcome::Missed);
-        if was_late {
-            self.state.set(Verdict::Up, None, now_ms);
-        }
-        was_late
     }
 
     fn wait_from(&mut self, from_ms: u64, rule: &EventRule) {
@@ -306,7 +275,7 @@ impl Job {
                     format!("no ping within {grace} of the expected time, {time} {}", zone.name)
                 }
             };
-            self.state.set(Verdict::Down, Some(&cause), due_ms);
+            self.state.set(Verdict::Down, Some(&cause), due_ms.max(self.edited_ms.min(at_ms)));
             self.state.outcome = Some(outcome);
             self.log_lines = self.logged.clone();
         }
@@ -376,7 +345,7 @@ impl Job {
     fn end(&mut self, run: &JobRun, lines: LogLines, at_ms: u64, rule: &EventRule) {
         (self.window, self.planned_ms) = (window_after(at_ms, self.succeeded_ms, rule), at_ms);
         self.outages_ms.clear();
-        self.was_postponed = false;
+        (self.was_postponed, self.has_missed) = (false, false);
         if run.outcome == RunOutcome::Success {
             self.state.set(Verdict::Up, None, at_ms);
             (self.succeeded_ms, self.log_lines) = (Some(at_ms), LogLines::default());

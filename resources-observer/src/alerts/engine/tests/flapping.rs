@@ -49,7 +49,10 @@ fn slower_changes_are_alerts_until_there_are_too_many() {
         Some(sample("web", second, second * SECOND_MS, cpu))
     });
     // The sixth change in ten minutes is the third end, which is cleared once it no longer flaps.
-    assert_eq!(alerts, times(AlertKind::Level, 3));
+    // That episode notifies once more, as it is far longer than the first two.
+    let mut expected = times(AlertKind::Level, 3);
+    expected.insert(5, one(AlertKind::Level, true).remove(0));
+    assert_eq!(alerts, expected);
 }
 
 #[test]

@@ -263,8 +263,14 @@ fn only_a_failure_after_maintenance_raises_an_alert() {
         let mut world = World::new("", &["a:shop"]);
         let at_ms = world.now_ms();
         let maintenance = [("check:shop".into(), at_ms + 105 * SECOND_MS)].into();
-        let heartbeat =
-            PingMessage { at_ms, receiving_since_ms: at_ms, ping: None, maintenance, uptime: None };
+        let heartbeat = PingMessage {
+            at_ms,
+            receiving_since_ms: at_ms,
+            ping: None,
+            maintenance,
+            uptime: None,
+            forecasts: None,
+        };
         world.stage.engine.receive_ping(heartbeat, false, at_ms, &mut Vec::new());
         world.fail("a", "shop", "status 502");
         assert_eq!(world.run(104), [""; 0]);

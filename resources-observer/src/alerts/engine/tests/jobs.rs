@@ -49,8 +49,14 @@ impl Hub {
         let Some(since_s) = self.receiving_since_s else { return };
         let maintenance = self.maintenance.iter().filter(|it| it.contains(&self.now_s));
         let maintenance = maintenance.map(|it| ("check:job:a".into(), ms(it.end))).collect();
-        let message =
-            PingMessage { at_ms, receiving_since_ms: ms(since_s), ping, maintenance, uptime: None };
+        let message = PingMessage {
+            at_ms,
+            receiving_since_ms: ms(since_s),
+            ping,
+            maintenance,
+            uptime: None,
+            forecasts: None,
+        };
         self.engine.receive_ping(message, may_repeat, ms(self.now_s), &mut self.alerts);
     }
 
@@ -466,8 +472,8 @@ fn pausing_a_job_ends_its_alert_and_says_so() {
 }
 
 #[test]
-fn a_shorter_period_that_has_already_passed_counts_from_the_change() {
-    for (every_s, next_s) in [(50, 51), (49, 99), (48, 98)] {
+fn a_shorter_period_counts_from_the_last_run_even_if_it_has_passed() {
+    for (every_s, next_s) in [(50, 51), (49, 50), (48, 49)] {
         let mut hub = Hub::new(EVERY);
         hub.ping(Signal::Success, "", "");
         hub.until(50);
@@ -552,4 +558,80 @@ fn an_earlier_failure_does_not_make_an_unknown_run_an_alert() {
     hub.web_is_down(90, 130);
     hub.until(140);
     assert_eq!((hub.status().verdict, hub.alerts.len()), (Verdict::Unknown, 0));
+}
+
+/// A job that has succeeded at 1 s. With `is_running`, its next run has started at 100 s.
+fn job_at(now_s: u64, is_running: bool) -> Hub {
+    let mut hub = Hub::new(&format!("{EVERY}\ntimeout = '30s'"));
+    hub.ping(Signal::Success, "", "");
+    if is_running {
+        hub.until(99);
+        hub.ping(Signal::Start, "", "");
+    }
+    hub.until(now_s);
+    hub.alerts.clear();
+    hub
+}
+
+impl Hub {
+    /// The titles of the ten seconds after an edit.
+    fn edit(&mut self, keys: &str) -> Vec<String> {
+        self.reload(rules(keys));
+        self.until(self.now_s + 10);
+        self.alerts
+            .drain(..)
+            .filter(AlertMessage::notifies)
+            .map(|it| resources_model::alert_text::title(&it))
+            .collect()
+    }
+}
+
+#[test]
+fn an_edit_that_gives_a_job_more_time_ends_its_alert_until_it_is_undone() {
+    let in_time = "a is not overdue by its new schedule";
+    for (keys, is_running) in [
+        ("every = '1h'\ngrace = '20s'", false),
+        ("every = '100s'\ngrace = '1h'", false),
+        ("cron = '0 12 * * *'\ngrace = '20s'", false),
+        ("every = '100s'\ngrace = '20s'\ntimeout = '1h'", true),
+    ] {
+        for (now_s, expected) in [(115, &[][..]), (200, &[in_time])] {
+            let mut hub = job_at(now_s, is_running);
+            assert_eq!(hub.edit(keys), expected, "{keys}");
+            hub.until(300);
+            assert_eq!((hub.status().verdict, hub.notified().len()), (Verdict::Up, 0), "{keys}");
+            assert_eq!(hub.edit(&format!("{EVERY}\ntimeout = '30s'")), ["a is down"], "{keys}");
+            assert_eq!(hub.status().since_ms, ms(300), "its past stays as it was");
+        }
+    }
+}
+
+#[test]
+fn an_edit_by_which_a_job_is_still_overdue_or_has_failed_keeps_its_alert() {
+    for keys in [
+        "every = '110s'\ngrace = '20s'",
+        "every = '100s'\ngrace = '30s'",
+        "cron = '* * * * *'\ngrace = '20s'",
+        &format!("{EVERY}\ndisplay_name = 'Backup'\ngroup = 'nightly'\npost_only = true"),
+    ] {
+        assert_eq!(job_at(200, false).edit(keys), [""; 0], "{keys}");
+    }
+    let mut hub = job_at(50, false);
+    hub.ping(Signal::Failure(None), "", "");
+    hub.alerts.clear();
+    assert_eq!(hub.edit("every = '1h'"), [""; 0]);
+}
+
+#[test]
+fn a_shorter_period_applies_at_once_and_a_new_schedule_to_future_times() {
+    assert_eq!(job_at(90, false).edit("every = '30s'\ngrace = '20s'"), ["a is down"]);
+    assert_eq!(job_at(90, false).edit("cron = '* * * * *'\ngrace = '20s'"), [""; 0]);
+}
+
+#[test]
+fn the_end_of_a_job_that_is_paused_or_removed_says_so() {
+    assert_eq!(job_at(200, false).edit(&format!("{EVERY}\nenabled = false")), ["a is paused"]);
+    let mut hub = job_at(200, false);
+    hub.reload(Rules::default());
+    assert_eq!(resources_model::alert_text::title(&hub.alerts[0]), "a was removed");
 }

@@ -175,8 +175,14 @@ fn a_failure_during_maintenance_counts_an_hour_later_if_the_check_has_not_run_ag
     let mut world = paris("");
     let at_ms = world.now_ms();
     let maintenance = [("check:shop".into(), at_ms + MINUTE_MS)].into();
-    let heartbeat =
-        PingMessage { at_ms, receiving_since_ms: at_ms, ping: None, maintenance, uptime: None };
+    let heartbeat = PingMessage {
+        at_ms,
+        receiving_since_ms: at_ms,
+        ping: None,
+        maintenance,
+        uptime: None,
+        forecasts: None,
+    };
     world.stage.engine.receive_ping(heartbeat, false, at_ms, &mut Vec::new());
     world.fail("paris", "shop", "status 500");
     world.run(20);

@@ -157,7 +157,7 @@ fn a_renamed_host_keeps_its_rules_for_ten_minutes_or_until_it_has_its_own() {
             stage.tick(second * SECOND_MS);
         }
         let ended_s = (stage.alerts[1].end_ms() - START_MS) / SECOND_MS;
-        assert_eq!(ended_s, if has_own_table { 100 } else { 601 });
+        assert_eq!(ended_s, if has_own_table { 109 } else { 610 });
         assert!(stage.engine.fleet.former_names.is_empty());
     }
 }

@@ -20,6 +20,8 @@ pub(super) struct SimulatedHost {
     /// Further facts of every check.
     pub(super) facts: Vec<(&'static str, &'static str)>,
     pub(super) error: Option<&'static str>,
+    /// The names of its paused checks, if its checker says them.
+    pub(super) paused: Option<Vec<Box<str>>>,
     pub(super) labels: Vec<&'static str>,
     pub(super) clock_ms: i64,
     /// Whether it cannot reach the hub. On its return it sends its spool after its next sample.
@@ -84,6 +86,7 @@ impl SimulatedHost {
                 || serde_json::from_value(json!({"name": name, "state": "unknown"})).unwrap();
             list.items.push(item.clone().unwrap_or_else(first));
         }
+        list.paused.clone_from(&self.paused);
         self.error.map_or(list.clone(), |error| list.with_error(error))
     }
 

@@ -226,7 +226,7 @@ impl Evaluation<'_> {
         if problem.is_warning != is_warning
             && !is_covered
             && lasted_ms >= hold_ms
-            && !rules.is_quiet(context.now_ms)
+            && !rules.is_quiet(context.taken_ms)
         {
             let (subject, condition) = problem.subject_and_condition();
             condition.alert.close(subject, EndReason::Replaced, context);

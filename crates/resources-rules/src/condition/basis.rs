@@ -1,0 +1,74 @@
+//! Remembers on what a condition rests: the threshold that its value was beyond, and for how long
+//! that value has dipped back.
+//!
+//! A value *dips* while it is not beyond `raise`. Between `raise` and `clear` it is *marginal*,
+//! which keeps a problem present but does not confirm it.
+
+use serde::{Deserialize, Serialize};
+
+use crate::alert_slot::is_default;
+
+/// Where an observation lies.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Side {
+    Beyond,
+    Marginal,
+    Within,
+}
+
+/// Its fields are narrow, as a host may have a dozen of these.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Basis {
+    /// The [`ConditionRule::settings`](super::ConditionRule::settings) that last confirmed the
+    /// problem.
+    pub(super) settings: u64,
+    /// The last value that was beyond the threshold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<f32>,
+    /// How long the condition had been met at the last observation.
+    lasted_ms: u64,
+    /// The length of the current dip.
+    #[serde(skip_serializing_if = "is_default")]
+    dip_ms: u32,
+    /// The length of all dips during the hold time.
+    #[serde(skip_serializing_if = "is_default")]
+    dips_ms: u32,
+}
+
+impl Basis {
+    pub(super) fn value(&self) -> Option<f64> {
+        self.value.map(f64::from)
+    }
+
+    #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
+    pub(super) fn set_value(&mut self, value: f64) {
+        self.value = Some(value as f32).filter(|it| it.is_finite());
+    }
+
+    pub(super) fn dip_ms(&self) -> u64 {
+        self.dip_ms.into()
+    }
+
+    pub(super) fn dips_ms(&self) -> u64 {
+        self.dips_ms.into()
+    }
+
+    /// Records an observation, `lasted_ms` after the condition became met. The time since the last
+    /// observation counts for this one's `side`.
+    pub(super) fn record(&mut self, side: Side, lasted_ms: u64, hold_ms: u64) {
+        let passed_ms = lasted_ms.saturating_sub(std::mem::replace(&mut self.lasted_ms, lasted_ms));
+        let passed_ms = u32::try_from(passed_ms).unwrap_or(u32::MAX);
+        self.dip_ms = if side == Side::Beyond { 0 } else { self.dip_ms.saturating_add(passed_ms) };
+        match side {
+            Side::Beyond if lasted_ms >= hold_ms => self.dips_ms = 0,
+            Side::Marginal => self.dips_ms = self.dips_ms.saturating_add(passed_ms),
+            _ => {}
+        }
+    }
+
+    /// Starts the times again, as the condition has changed.
+    pub(super) const fn restart(&mut self) {
+        (self.lasted_ms, self.dip_ms, self.dips_ms) = (0, 0, 0);
+    }
+}
