@@ -54,7 +54,8 @@ async fn observe(
         connect(&active_config, &bus, &alerts_bus, dry_run);
     let _heartbeats = AbortOnDropHandle::new(tokio::spawn(heartbeats.run()));
     let can_notify = notifier_wiring.can_notify.subscribe();
-    let per_config = on_each_config(active_config.clone(), bus.clone(), can_notify, dry_run);
+    let calls = notifier_wiring.calls.clone();
+    let per_config = on_each_config(active_config.clone(), bus.clone(), can_notify, calls, dry_run);
     let _per_config = AbortOnDropHandle::new(tokio::spawn(per_config));
 
     let stop = stop.child_token();
@@ -101,6 +102,7 @@ fn connect(
         from_engine,
         heartbeats: to_heartbeat,
         can_notify: watch::Sender::new(false),
+        calls: watch::Sender::default(),
     };
     let heartbeat = HeartbeatPublisher {
         statuses: from_notifier,
@@ -117,6 +119,7 @@ async fn on_each_config(
     mut active_config: watch::Receiver<ActiveConfig>,
     bus: Bus,
     can_notify: watch::Receiver<bool>,
+    calls: watch::Sender<notifications::Calls>,
     is_dry_run: bool,
 ) {
     loop {
@@ -129,7 +132,7 @@ async fn on_each_config(
         }
         let calling = async {
             if !is_dry_run {
-                channels.call_heartbeat_url(bus.link(), can_notify.clone()).await;
+                channels.call_heartbeat_url(bus.link(), can_notify.clone(), &calls).await;
             }
             std::future::pending::<()>().await;
         };

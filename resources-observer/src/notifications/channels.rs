@@ -125,14 +125,16 @@ impl Channels {
     }
 
     /// Calls the heartbeat URL of the rules file, if it has one, while `link`, the connection to
-    /// the broker, is up and the notifier `can_notify`.
+    /// the broker, is up and the notifier `can_notify`. The results go to `calls`.
     pub(crate) async fn call_heartbeat_url(
         self,
         link: watch::Receiver<Link>,
         can_notify: watch::Receiver<bool>,
+        calls: &watch::Sender<super::Calls>,
     ) {
+        calls.send_replace(super::Calls::Undecided);
         if let Some(heartbeat) = &self.0.heartbeat {
-            heartbeat.run(link, can_notify).await;
+            heartbeat.run(link, can_notify, calls).await;
         }
     }
 

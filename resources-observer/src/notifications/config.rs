@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use resources_core::service::settings_file::{SettingsFileError, SpannedError};
 use resources_model::calendar::TimeZone as _;
+use resources_model::fingerprint;
 use resources_model::serde_error::SerdeErrorKind;
 use resources_model::text::{Word, parse_duration};
 use resources_model::zone::Zone;
@@ -155,6 +156,8 @@ fn receivers(channels: &[Channel]) -> Vec<Receiver> {
 pub(super) struct Channel {
     pub(super) name: Box<str>,
     pub(super) sender: Sender,
+    /// Identifies who gets its notifications. If that is edited, the open alerts are sent again.
+    pub(super) destination: u64,
     pub(super) limits: Limits,
     /// How long a notification is retried.
     pub(super) retry_for: Duration,
@@ -199,6 +202,9 @@ struct RouteTable {
 /// The keys that every channel takes.
 const COMMON_KEYS: [&str; 8] =
     ["rate", "retry_for", "parallel", "list", "per_alert", "log_lines", "summary", "summary_at"];
+
+/// The keys that say who gets the notifications of a channel.
+const DESTINATION_KEYS: [&str; 6] = ["url", "topic", "chat", "room", "user", "key"];
 
 #[derive(Deserialize)]
 struct CommonTable {
@@ -443,6 +449,9 @@ fn parse_channel(
         table.remove(FROM_DASHBOARD_KEY).map(read::<bool>).transpose()?.unwrap_or_default();
     let common = COMMON_KEYS.iter().filter_map(|key| table.remove_entry(*key)).collect();
     let common: CommonTable = read(Spanned::new(span.clone(), DeValue::Table(common)))?;
+    let addresses = DESTINATION_KEYS.iter().filter_map(|key| table.get(*key));
+    let destination =
+        addresses.chain([&kind]).map(|it| plain_text(it.get_ref())).collect::<Vec<_>>().join("\0");
     let sender = Sender::read(&read(kind)?, Spanned::new(span, DeValue::Table(table)));
     let sender = sender.map_err(|mut error| {
         if SerdeErrorKind::of(&error.reason) == SerdeErrorKind::UnknownField {
@@ -459,11 +468,27 @@ fn parse_channel(
         name: name.get_ref().as_ref().into(),
         limits: common.limits(&sender, per_alert, name.span().start)?,
         retry_for: common.retry_for(&sender),
+        // Each email address is a receiver of its own, whichever server is used.
+        destination: if matches!(sender, Sender::Email(_)) {
+            0
+        } else {
+            fingerprint(destination.as_bytes())
+        },
         sender,
         is_from_dashboard,
         has_log_lines,
         summary,
     })
+}
+
+/// The texts and whole numbers in `value`, however they are quoted.
+fn plain_text(value: &DeValue<'_>) -> String {
+    match value {
+        DeValue::String(text) => text.to_string(),
+        DeValue::Integer(number) => number.to_string(),
+        DeValue::Table(table) => table.values().map(|it| plain_text(it.get_ref())).collect(),
+        _ => String::new(),
+    }
 }
 
 fn parse_route(table: Spanned<RouteTable>, channels: &[Channel]) -> Result<Route, SpannedError> {

@@ -21,6 +21,7 @@ use tokio::time::Instant;
 use self::startup::Startup;
 use super::config::Config;
 use super::delivery::{DeliveryEvent, DeliveryPool, Transport};
+use super::heartbeat_url::Calls;
 use super::hub_certificates::CertificateProblem;
 use super::notifier::Notifier;
 use super::{ActiveConfig, Channels};
@@ -53,6 +54,7 @@ pub(super) struct HubHealth<'a> {
     pub(super) disk: Option<Disk>,
     /// What is wrong with the hub's certificates.
     pub(super) certificates: Option<&'a CertificateProblem>,
+    pub(super) heartbeat: Calls,
 }
 
 /// The part of a heartbeat that comes from the engine and the notifier.
@@ -237,6 +239,7 @@ impl<T: Transport> Dispatcher<T> {
             engine_displaced.into_iter().chain(self.notifier.displaced()).cloned().collect();
         self.notifier.evaluate_storage(health.disk, &displaced, now.ms);
         self.notifier.evaluate_certificates(health.certificates, now.ms);
+        self.notifier.evaluate_heartbeat(&health.heartbeat, now.ms);
     }
 
     /// Stores all changes, and then sends the new notifications. Call it again if it fails.

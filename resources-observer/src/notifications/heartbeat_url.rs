@@ -10,12 +10,26 @@ use resources_core::service::settings_file::SpannedError;
 use resources_rules::bounded::DurationWithin;
 use serde::Deserialize;
 use tokio::sync::watch;
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{Instant, MissedTickBehavior, interval};
 use toml::Spanned;
 
 use super::secret::Secrets;
-use super::sender::{Access, Endpoint};
+use super::sender::{Access, Endpoint, SendError};
 use super::values::HttpUrl;
+
+/// The calls keep failing after this many refusals in a row, or after failing for this long.
+const LASTING_REFUSALS: u32 = 2;
+const LASTING_FAILURE: Duration = Duration::from_secs(5 * 60);
+
+/// How the calls of the heartbeat URL go.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) enum Calls {
+    #[default]
+    Undecided,
+    Work,
+    /// They fail for this cause, so an outage of the hub may go unnoticed.
+    KeepFailing(String),
+}
 
 /// `[heartbeat]`, as it is written in a rules file.
 #[derive(Deserialize)]
@@ -48,10 +62,11 @@ impl HeartbeatUrl {
         &self,
         mut link: watch::Receiver<Link>,
         mut can_notify: watch::Receiver<bool>,
+        calls: &watch::Sender<Calls>,
     ) {
         let mut beats = interval(self.every);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut has_failed = false;
+        let (mut failing_since, mut refusals) = (None, 0);
         loop {
             beats.tick().await;
             if can_notify.wait_for(|can| *can).await.is_err()
@@ -62,18 +77,33 @@ impl HeartbeatUrl {
             if !problems().is_empty() {
                 continue;
             }
-            let outcome = self.call().await;
-            match (&outcome, std::mem::replace(&mut has_failed, outcome.is_err())) {
-                (Err(error), false) => tracing::warn!("the heartbeat cannot be sent: {error}"),
-                (Ok(()), true) => tracing::info!("the heartbeat is sent again"),
-                _ => {}
+            let Err(error) = self.request().await else {
+                if failing_since.take().is_some() {
+                    tracing::info!("the heartbeat is sent again");
+                }
+                refusals = 0;
+                calls.send_replace(Calls::Work);
+                continue;
+            };
+            let cause = error.short_reason();
+            let since = *failing_since.get_or_insert_with(|| {
+                tracing::warn!("the heartbeat cannot be sent: {cause}");
+                Instant::now()
+            });
+            refusals = if error.is_temporary() { 0 } else { refusals + 1 };
+            if refusals >= LASTING_REFUSALS || since.elapsed() >= LASTING_FAILURE {
+                calls.send_replace(Calls::KeepFailing(cause));
             }
         }
     }
 
     /// Calls the URL once. The error never quotes the response, as the URL may be the dashboard's.
     pub(super) async fn call(&self) -> Result<(), String> {
+        self.request().await.map_err(|error| error.short_reason())
+    }
+
+    async fn request(&self) -> Result<(), SendError> {
         let request = self.endpoint.request(Method::GET, self.endpoint.url.clone());
-        self.endpoint.call(request).await.map(drop).map_err(|error| error.short_reason())
+        self.endpoint.call(request).await.map(drop)
     }
 }

@@ -52,6 +52,7 @@ pub(crate) use self::store::REPAIR;
 use self::store::{HubState, Restored, Store};
 use super::config::Config;
 use super::delivery::{FailedAttempt, Undelivered};
+use super::heartbeat_url::Calls;
 use super::hub_certificates::CertificateProblem;
 use super::metrics::SKIPPED_SILENCES;
 use super::outbox::InFlight;
@@ -109,6 +110,8 @@ impl Notifier {
                 self.receivers[receiver].add(entry, &mut self.triage.episodes, now_ms);
             }
         }
+        let relabelled = std::mem::take(&mut self.triage.relabelled);
+        self.router().route_to_missing_receivers(relabelled, &[]);
     }
 
     /// Does the work that is due at `now_ms`. It ends with stage 4: groups become notifications.
@@ -286,6 +289,9 @@ impl Notifier {
     ) -> Result<Vec<NotifiedAlert>, Rejection> {
         let DecodedReport { report, content } = DecodedReport::decode(body)?;
         Ok(match content {
+            ReportContent::AlertUpdate(unannounced) if !unannounced.is_update => {
+                self.receive_published(*unannounced, TraceParent::begin(), now_ms)
+            }
             ReportContent::AlertUpdate(update) => self.triage.receive_alert(*update, None, now_ms),
             ReportContent::Removal(removal) => {
                 self.apply_removal(&removal);
@@ -369,6 +375,12 @@ impl Notifier {
         now_ms: u64,
     ) {
         let alert = self.hub.alerts.evaluate_certificates(problem, now_ms);
+        self.announce(alert, now_ms);
+    }
+
+    pub(super) fn evaluate_heartbeat(&mut self, calls: &Calls, now_ms: u64) {
+        let calls = self.config.heartbeat.as_ref().map(|_| calls);
+        let alert = self.hub.alerts.evaluate_heartbeat(calls, now_ms);
         self.announce(alert, now_ms);
     }
 
@@ -494,6 +506,7 @@ impl Notifier {
         // alerts are routed below. Otherwise new receivers would be notified of them.
         self.clear_channel_alerts(now_ms);
         let active = self.triage.episodes.all_current();
+        self.router().withdraw_unrouted(&active);
         self.router().route_to_missing_receivers(active, upgraded);
     }
 

@@ -65,6 +65,9 @@ pub(super) struct Outbox {
     /// When the last notifications were created, as far back as the rate needs.
     #[serde(rename = "formed_ms")]
     flushed_ms: VecDeque<u64>,
+    /// The ends that the receiver has refused, oldest first. They wait until it may work again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) refused_ends: Vec<ListedAlert>,
     /// Until this time, `group` waits even if its window is over.
     #[serde(skip)]
     held_until_ms: Option<u64>,
@@ -371,8 +374,19 @@ impl Outbox {
                 ids.remove(&alert.id);
             }
         }
-        self.queue.retain_mut(|group| group.drop_alerts(&ids));
-        self.group.take_if(|group| !group.drop_alerts(&ids));
+        self.drop_waiting(&ids);
+    }
+
+    /// Drops the messages of the alerts `ids` that are not in flight yet.
+    pub(super) fn drop_waiting(&mut self, ids: &HashSet<Box<str>>) {
+        self.queue.retain_mut(|group| group.drop_alerts(ids));
+        self.group.take_if(|group| !group.drop_alerts(ids));
+    }
+
+    /// Whether the group `number` lists the alert `id`, and is not in flight yet.
+    pub(super) fn is_waiting(&self, number: u64, id: &str) -> bool {
+        let mut groups = self.queue.iter().chain(&self.group).filter(|it| it.number == number);
+        groups.any(|group| group.alerts.iter().any(|listed| *listed.alert.id == *id))
     }
 
     /// The numbers of the groups that are not settled.

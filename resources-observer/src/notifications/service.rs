@@ -6,7 +6,9 @@ use std::sync::{Arc, LazyLock};
 use resources_core::bus::{Bus, Message, PublishError, Source};
 use resources_core::service::Failure;
 use resources_core::telemetry::begin_trace;
-use resources_model::contract::{AlertMessage, Heartbeat, Kind, RoutingKey};
+use resources_model::contract::{
+    AlertMessage, Heartbeat, Kind, Report, ReportMessage, RoutingKey, Topic,
+};
 use resources_rules::Rules;
 use resources_service::hub_layout::{HubLayout, ISSUED_CERTIFICATES};
 use resources_store::{Chunk, Disk, Location, Stopped, StreamReader};
@@ -21,7 +23,7 @@ use super::dispatcher::{Dispatcher, HubHealth, WorkerStatus};
 use super::hub_certificates::HubCertificates;
 use super::outbox::MAX_PARALLEL;
 use super::sender::FAILED;
-use super::{ActiveConfig, Channels, Mode};
+use super::{ActiveConfig, Calls, Channels, Mode};
 use crate::broker::{Broker, publish_until_accepted};
 use crate::engine_event::EngineEvent;
 use crate::now::Now;
@@ -40,6 +42,8 @@ pub(crate) struct Wiring {
     /// [`Dispatcher::can_notify`], for the heartbeat URL. It is `false` until the channels are
     /// loaded.
     pub(crate) can_notify: watch::Sender<bool>,
+    /// How the calls of the heartbeat URL go.
+    pub(crate) calls: watch::Sender<Calls>,
 }
 
 impl Wiring {
@@ -51,6 +55,7 @@ impl Wiring {
             from_engine: mpsc::channel(1).1,
             heartbeats: mpsc::channel(1).0,
             can_notify: watch::Sender::new(false),
+            calls: watch::Sender::default(),
         }
     }
 }
@@ -194,6 +199,11 @@ async fn publish_hub_alerts(
 }
 
 pub(super) fn message_of(alert: &AlertMessage) -> Option<Message> {
+    if !alert.notifies() {
+        let (topic, report) =
+            (Topic::new(Report::KEY).ok()?, ReportMessage::of_update(alert.clone()));
+        return Message::json(topic, &report, alert.timestamp_ms, begin_trace()).ok();
+    }
     let topic = RoutingKey::new(alert.host.clone(), Kind::Alert).into();
     Message::json(topic, alert, alert.timestamp_ms, begin_trace()).ok()
 }
@@ -293,6 +303,7 @@ impl Worker {
             broker: self.wiring.broker.state(),
             disk: self.location.file().and_then(|file| Disk::of(file, self.wiring.broker_limit)),
             certificates: self.certificates.problem(now.ms),
+            heartbeat: self.wiring.calls.borrow().clone(),
         };
         self.dispatcher.tick(health, now);
     }

@@ -18,6 +18,7 @@ use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
+use super::notification::Severity;
 use super::triage::Silences;
 use crate::engine_event::SummaryInput;
 
@@ -230,7 +231,7 @@ impl Ledger {
     ) -> Draft {
         let period_ms = now_ms.saturating_sub(self.since_ms).max(1);
         let dormant: Vec<_> = open.extract_if(.., |it| it.progress().is_dormant()).collect();
-        open.sort_by_key(|alert| Reverse(alert.episode_ms()));
+        open.sort_by_key(|alert| Reverse((Severity::of(alert), alert.episode_ms())));
         for alert in &mut open {
             alert.timestamp_ms = now_ms;
             self.count(alert, silences);

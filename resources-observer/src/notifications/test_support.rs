@@ -163,7 +163,15 @@ impl SimulatedNotifier {
             self.dispatcher.receive_delivery_event(outcome, now);
         }
         events.into_iter().for_each(|event| self.dispatcher.receive_event(event, now));
-        self.dispatcher.tick(HubHealth { broker, disk: Some(disk), certificates: None }, now);
+        self.dispatcher.tick(
+            HubHealth {
+                broker,
+                disk: Some(disk),
+                certificates: None,
+                heartbeat: super::Calls::Undecided,
+            },
+            now,
+        );
         // A failed write is retried in the next iteration, as in the service.
         if self.dispatcher.store(now).is_ok() && self.publishing.is_none() {
             self.publishing = self.dispatcher.take_unpublished();

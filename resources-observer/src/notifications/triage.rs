@@ -50,6 +50,8 @@ pub(super) struct Triage {
     escalation: Escalation,
     /// The last message of each problem that has ended, until the summaries have counted it.
     pub(super) finished: Vec<AlertMessage>,
+    /// The active alerts whose host has new labels, until they have been routed again.
+    pub(super) relabelled: Vec<AlertMessage>,
 }
 
 /// The handling of one message: its trace, the current time, and the notifications that follow.
@@ -117,13 +119,14 @@ impl Triage {
         alert.timestamp_ms < self.since_ms && self.episodes.raised_of(&alert.host).any(is_newer)
     }
 
-    /// Begins the episode of a new alert, and notifies unless the alert is old or silenced.
+    /// Begins the episode of a new alert, and notifies unless the alert is old, unannounced or
+    /// silenced.
     fn begin(&mut self, alert: AlertMessage, step: &mut Step) {
         let Step { trace, now_ms, .. } = *step;
         if alert.kind == AlertKind::Restarted {
             self.reboots.record_restart(alert.timestamp_ms.min(now_ms));
         }
-        let notified = if alert.timestamp_ms < self.since_ms {
+        let notified = if alert.timestamp_ms < self.since_ms || !alert.notifies() {
             Notified::Never
         } else if self.silences.cover(&alert, now_ms) {
             Notified::HeldBack
@@ -159,6 +162,9 @@ impl Triage {
             }
         }
         if !is_old && !is_silenced && !episode.acknowledged {
+            if episode.notified == Notified::Never && !episode.raised.notifies() {
+                episode.waiting_since_ms = Some(step.now_ms);
+            }
             episode.notified = Notified::Yes;
             let raised = Some(episode.raised.clone());
             step.notified.push(NotifiedAlert { raised, ..NotifiedAlert::new(alert, step.trace) });
@@ -200,6 +206,9 @@ impl Triage {
         } else if episode.current().episode_ms() != alert.episode_ms() || before.is_dormant() {
             episode.waiting_since_ms = Some(now_ms);
         }
+        if episode.current().labels != alert.labels {
+            self.relabelled.push(alert.clone());
+        }
         let revised = episode.revised.insert(alert.clone().into());
         (revised.is_update, revised.repeat) = (false, episode.raised.repeat);
         if alert.is_routine_update(before.recurrence) {
@@ -232,7 +241,7 @@ impl Triage {
         let Some(mut episode) = episode else {
             // An alert has no episode if too many were active when it was raised. People were
             // notified of it anyway, so they are notified of its end too.
-            if end.since_ms >= self.since_ms && !is_silenced {
+            if end.since_ms >= self.since_ms && !is_silenced && end.notifies() {
                 step.notified.push(NotifiedAlert::new(end, trace));
             }
             return;

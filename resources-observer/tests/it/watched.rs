@@ -150,6 +150,34 @@ async fn the_heartbeat_url_is_not_called_while_the_only_channel_fails() {
 }
 
 #[tokio::test]
+async fn a_heartbeat_that_is_refused_twice_is_an_alert_until_it_is_accepted() {
+    let sent = AtomicUsize::new(0);
+    let mut web = Web::refusing(move |call| {
+        let is_refused = call.path == "/beat" && sent.load(Ordering::SeqCst) == 0;
+        sent.fetch_add(usize::from(call.path == "/phone"), Ordering::SeqCst);
+        is_refused.then(|| StatusCode::NOT_FOUND.into_response())
+    })
+    .await;
+    let text = format!(
+        "route = [{{ to = ['phone'], group = '0s' }}]\n\
+         heartbeat = {{ url = 'http://{0}/beat', every = '1s' }}\n\
+         reaction.phone = {{ type = 'webhook', url = 'http://{0}/phone' }}",
+        web.address
+    );
+    let bus = Bus::open(BusConfig::in_memory("test"));
+    let observer = Observer::with_rules(&bus, &text, Location::Memory, false);
+    let raised = next_alert(&mut web).await;
+    assert_eq!(raised["resource"], "hub-heartbeat");
+    assert!(raised["note"].as_str().expect("a cause").contains("404"), "{raised}");
+    let mut call = web.next().await;
+    while call.path != "/phone" {
+        call = web.next().await;
+    }
+    assert_eq!(call.body()["alerts"][0]["reason"], "recovered");
+    observer.end().await;
+}
+
+#[tokio::test]
 async fn a_refusal_is_in_the_heartbeat_and_an_alert_through_another_channel() {
     let refusal = || StatusCode::UNAUTHORIZED.into_response();
     let mut web = Web::refusing(move |call| (call.path == "/phone").then(refusal)).await;

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use resources_model::alert_subject::{AlertSubject, is_outage};
+use resources_model::alert_subject::{AlertSubject, is_forecast, is_outage};
 use resources_model::contract::{
     AlertDelivery, AlertKind, AlertMessage, AlertState, HostName, Level, TraceParent,
 };
@@ -70,13 +70,15 @@ impl ListedAlert {
     }
 
     /// Whether the message says that something is wrong now. An alert about a restart does not, as
-    /// the host is back. Nor does a warning about a collector, which may have been uninstalled.
+    /// the host is back. Nor does a warning about a collector, which may have been uninstalled,
+    /// or about a disk that will be full in a week.
     pub(super) fn is_current_problem(&self) -> bool {
         let alert = &self.alert;
         let may_be_uninstalled = alert.level == Some(Level::Medium)
             && matches!(AlertSubject::of(alert), AlertSubject::List(_));
         alert.state == AlertState::Raised
             && !may_be_uninstalled
+            && !is_forecast(alert)
             && alert.kind != AlertKind::Restarted
             && !alert.progress().is_dormant()
             && !self.is_over.get()
@@ -114,7 +116,7 @@ impl PartialEq for SharedFlag {
 
 /// How bad a problem is, from least to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Severity {
+pub(crate) enum Severity {
     Notice,
     Warning,
     Threshold,
@@ -124,7 +126,7 @@ enum Severity {
 }
 
 impl Severity {
-    fn of(alert: &AlertMessage) -> Self {
+    pub(crate) fn of(alert: &AlertMessage) -> Self {
         match (AlertSubject::of(alert), alert.kind) {
             (AlertSubject::Pipeline | AlertSubject::CutOff, _)
             | (_, AlertKind::Silent | AlertKind::Stopped) => Self::Blackout,

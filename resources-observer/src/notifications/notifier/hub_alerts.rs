@@ -1,13 +1,13 @@
 //! Raises and clears the alerts about the hub itself, which the engine cannot raise.
 //!
-//! They cover a channel that keeps failing, a full disk, a damaged database, an expiring
-//! certificate, a second observer and a broker that is down. The engine reports a broker's outage
+//! They cover a channel or a heartbeat that keeps failing, a full disk, a damaged database, an
+//! expiring certificate, a second observer and a broker that is down. The engine reports a broker's outage
 //! too, but only while it expects samples from some host. The methods here return the messages.
 //! The notifier notifies of them at once, and publishes them when it can.
 
 use resources_model::alert_subject::{AlertSubject, hub_host};
 use resources_model::contract::{
-    Alert, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
+    Alert, AlertEdit, AlertItem, AlertKind, AlertMessage, AlertState, EndReason, TraceParent,
 };
 use resources_model::remedy;
 use resources_store::{Disk, FallbackReason};
@@ -18,6 +18,7 @@ use super::receivers::Receivers;
 use super::status::as_note;
 use crate::broker::BrokerState;
 use crate::notifications::config::Config;
+use crate::notifications::heartbeat_url::Calls;
 use crate::notifications::hub_certificates::CertificateProblem;
 use crate::notifications::triage::{Episodes, Triage};
 
@@ -105,7 +106,32 @@ impl HubAlerts {
             Some((alert.alert.clone(), reason))
         };
         let ends: Vec<_> = self.raised.iter().filter_map(end_of).collect();
-        ends.into_iter().map(|(alert, reason)| self.clear(alert, reason, now_ms)).collect()
+        let clear = |(alert, reason)| match reason {
+            EndReason::RuleRemoved => self.clear_by_edit(alert, AlertEdit::Route, now_ms),
+            _ => self.clear(alert, reason, now_ms),
+        };
+        ends.into_iter().map(clear).collect()
+    }
+
+    /// Raises or clears the alert about the heartbeat URL. `calls` is `None` without such a URL.
+    pub(super) fn evaluate_heartbeat(
+        &mut self,
+        calls: Option<&Calls>,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        let resource = AlertMessage::HUB_HEARTBEAT;
+        match calls {
+            Some(Calls::Undecided) => None,
+            Some(Calls::Work) => self.evaluate(resource, None, false, now_ms),
+            Some(Calls::KeepFailing(note)) => {
+                self.evaluate(resource, Some(Cause::of(note)), true, now_ms)
+            }
+            None => {
+                let raised =
+                    self.raised.iter().find(|it| it.resource.as_deref() == Some(resource))?;
+                Some(self.clear_by_edit(raised.alert.clone(), AlertEdit::Removal, now_ms))
+            }
+        }
     }
 
     /// Raises a `pipeline` alert, which says that no samples can arrive, when the broker has had a
@@ -326,6 +352,12 @@ impl HubAlerts {
         self.raised.push(alert.clone());
         self.has_changes = true;
         alert
+    }
+
+    fn clear_by_edit(&mut self, raised: Alert, edit: AlertEdit, now_ms: u64) -> AlertMessage {
+        let mut end = self.clear(raised, EndReason::RuleRemoved, now_ms);
+        end.progress.get_or_insert_default().edit = Some(edit);
+        end
     }
 
     fn clear(&mut self, raised: Alert, reason: EndReason, now_ms: u64) -> AlertMessage {

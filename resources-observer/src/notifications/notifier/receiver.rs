@@ -16,6 +16,7 @@ use std::ops::RangeInclusive;
 
 use resources_model::contract::{Alert, AlertMessage, AlertState, EndReason, TraceParent};
 
+use super::hub_alerts::failing_channel;
 use super::status::Status;
 use crate::notifications::config::ReceiverConfig;
 use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
@@ -34,6 +35,9 @@ const NO_RETRY_PAUSE_MS: u64 = 60 * 60_000;
 
 /// An end that could not be delivered for this long is given up.
 const MAX_END_AGE_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
+
+/// The most refused ends that a receiver keeps. Beyond that the oldest is dropped.
+const MAX_REFUSED_ENDS: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct ReceiverState {
@@ -61,6 +65,8 @@ struct Resend {
     /// The pause before the alerts that the receiver has refused are tried again. `None` if there
     /// are no such alerts.
     refused: Option<Pause>,
+    /// Whether the ends that the receiver has refused wait for that pause, too.
+    holds_ends: bool,
     /// How often that pause has elapsed since the receiver last had no refused alerts.
     rounds: usize,
     /// The pause before the next [`probe`](ReceiverState::probe).
@@ -101,7 +107,9 @@ fn is_refresh(notification: &Notification) -> bool {
 
 impl ReceiverState {
     pub(super) fn new(config: ReceiverConfig) -> Self {
-        let (outbox, status, resend, refresh) = Default::default();
+        let (outbox, resend, refresh) = Default::default();
+        let mut status = Status::default();
+        status.destination = Some(config.channel().destination);
         Self {
             config,
             outbox,
@@ -143,7 +151,10 @@ impl ReceiverState {
         if resend.refused.take_if(|pause| pause.is_over(now_ms)).is_some() {
             episodes.retry_refused(key, |_| true);
             (resend.is_up_to_date, resend.rounds) = (false, resend.rounds + 1);
+            resend.holds_ends = false;
         }
+        self.add_refused_ends(episodes, now_ms);
+        let (key, resend) = (self.config.key(), &mut self.resend);
         let capacity = self.outbox.capacity(&self.config.channel().limits);
         if resend.is_up_to_date || capacity == 0 {
             return;
@@ -159,6 +170,21 @@ impl ReceiverState {
         for (alert, trace) in due {
             let listed = listed_alert(alert, trace, episodes);
             self.add(Entry { listed, window_ms, began_in: None }, episodes, now_ms);
+        }
+    }
+
+    /// Adds the ends that this receiver has refused, once it may accept them. An end waits while its
+    /// problem is present again, as it would read as an all-clear.
+    fn add_refused_ends(&mut self, episodes: &mut Episodes, now_ms: u64) {
+        if self.resend.holds_ends {
+            return;
+        }
+        for listed in std::mem::take(&mut self.outbox.refused_ends) {
+            if !episodes.has_returned(&listed.alert) {
+                self.add(Entry { listed, window_ms: 0, began_in: None }, episodes, now_ms);
+            } else if !listed.stays_open {
+                self.outbox.refused_ends.push(listed);
+            }
         }
     }
 
@@ -286,7 +312,10 @@ impl ReceiverState {
     fn record_success(&mut self, episodes: &mut Episodes, now_ms: u64) {
         self.status.record_success(now_ms);
         let resend = &mut self.resend;
-        resend.suspects.retain(|id| episodes.current(id).is_some());
+        let is_listed = |id: &str| self.outbox.listed().any(|listed| *listed.alert.id == *id);
+        resend.suspects.retain(|id| episodes.current(id).is_some() || is_listed(id));
+        resend.suspects.extend(self.outbox.refused_ends.iter().map(|end| end.alert.id.clone()));
+        resend.holds_ends = false;
         if resend.refused.is_some() {
             episodes.retry_refused(self.config.key(), |id| resend.suspects.insert(id.into()));
             resend.is_up_to_date = false;
@@ -297,8 +326,8 @@ impl ReceiverState {
     }
 
     /// Arranges to send again what still matters of a rejected notification: alerts that are still
-    /// active and, after an outage, the ends of alerts that the receiver knows. Other ends are
-    /// dropped.
+    /// active, and the ends of alerts that the receiver knows. An end is dropped if the receiver
+    /// refuses it while it accepts other messages.
     fn schedule_resend(
         &mut self,
         InFlight { notification, number }: &InFlight,
@@ -323,18 +352,28 @@ impl ReceiverState {
             self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
         }
         self.outbox.drop_later_messages(*number, still_open, is_lost);
-        if !was_down {
+        if undelivered.resend_policy == ResendPolicy::Seldom {
             return;
         }
 
-        let window_ms = self.pause_after_outage(now_ms);
+        let window_ms = was_down.then(|| self.pause_after_outage(now_ms));
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
             let is_unknown = has_first_message(notification, id) && is_lost(Some(id));
-            if *state == AlertState::Cleared && is_recent && !is_unknown {
+            if *state != AlertState::Cleared || !is_recent || is_unknown {
+                continue;
+            }
+            let is_probe = failing_channel(&listed.alert) == Some(&self.config.channel().name);
+            if let Some(window_ms) = window_ms {
                 let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
                 self.add(entry, episodes, now_ms);
+            } else if !is_probe && !self.resend.suspects.contains(id) {
+                let ends = &mut self.outbox.refused_ends;
+                ends.drain(..ends.len().saturating_sub(MAX_REFUSED_ENDS - 1));
+                ends.push(listed.clone());
+                self.resend.holds_ends = true;
+                self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
             }
         }
     }

@@ -111,6 +111,12 @@ impl Receivers {
             let mut has_heir = false;
             for state in self.states.iter_mut().filter(is_heir) {
                 (state.outbox, state.status) = (outbox.clone(), status.clone().unwrap_or_default());
+                let destination = state.config.channel().destination;
+                if state.status.destination.replace(destination).is_some_and(|it| it != destination)
+                {
+                    episodes.resend_delivered(&key, &Vec::from_iter(outbox.unsettled()));
+                    state.outbox.refused_ends.clear();
+                }
                 upgraded.extend(status.is_none().then_some(state.config.index));
                 (state.has_changes, has_heir) = (true, true);
             }

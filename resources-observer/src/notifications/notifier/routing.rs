@@ -9,7 +9,7 @@ use resources_model::contract::{AlertKind, AlertMessage, AlertState};
 
 use super::hub_alerts::failing_channel;
 use super::receivers::Receivers;
-use crate::notifications::config::Config;
+use crate::notifications::config::{Config, Receiver};
 use crate::notifications::notification::ListedAlert;
 use crate::notifications::outbox::Entry;
 use crate::notifications::route::{Route, Target, end_targets, targets, targets_after};
@@ -54,6 +54,11 @@ impl<'a> Router<'a> {
         let receivers = self.config.receivers.iter().enumerate();
         let entries = receivers.filter_map(|(index, receiver)| {
             let target = targets.iter().find(|target| target.channel == receiver.channel)?;
+            if let Occasion::Escalation(waited_ms) = notified.occasion
+                && self.was_escalated_early(alert, waited_ms, receiver)
+            {
+                return None;
+            }
             Some((index, self.entry(notified, target, &receiver.key, now_ms)?))
         });
         entries.collect()
@@ -92,6 +97,56 @@ impl<'a> Router<'a> {
             }
             self.triage.episodes.add_end_channels(&alert.id, end_channels);
         }
+    }
+
+    /// Withdraws each of the active `alerts` from the channels to which no route leads it any more,
+    /// if it still waits to be sent there.
+    pub(super) fn withdraw_unrouted(&mut self, alerts: &[AlertMessage]) {
+        // Fallback channels have no route.
+        for alert in alerts.iter().filter(|alert| failing_channel(alert).is_none()) {
+            let Some(episode) = self.triage.episodes.notified(&alert.id).cloned() else { continue };
+            let targets = [alert, &episode.raised].map(|it| self.routed_targets(it, None)).concat();
+            for (index, channel) in self.config.channels.iter().enumerate() {
+                let receivers = self.receivers.indexes_of(&channel.name);
+                let waits = |at: &usize| {
+                    let state = &self.receivers[*at];
+                    match episode.beginnings.of(state.config.key()) {
+                        Some(Beginning::InGroup(number)) => {
+                            state.outbox.is_waiting(number, &alert.id)
+                        }
+                        beginning => beginning.is_some(),
+                    }
+                };
+                if has_channel(&targets, index) || !receivers.iter().all(waits) {
+                    continue;
+                }
+                for receiver in receivers {
+                    let state = &mut self.receivers[receiver];
+                    state.outbox.drop_waiting(&[alert.id.clone()].into());
+                    state.has_changes = true;
+                    self.triage.episodes.withdraw(&alert.id, state.config.key(), &channel.name);
+                }
+            }
+        }
+    }
+
+    /// Whether `receiver` has got `alert` through a route whose `after` has since been lengthened to
+    /// `waited_ms`. No current route explains that it has the alert.
+    fn was_escalated_early(
+        &self,
+        alert: &AlertMessage,
+        waited_ms: u64,
+        receiver: &Receiver,
+    ) -> bool {
+        let Some(episode) = self.triage.episodes.notified(&alert.id) else { return false };
+        let is_routed = |alert| {
+            let earlier = targets_after(&self.config.routes, &(0..=waited_ms - 1), alert, None);
+            has_channel(&earlier, receiver.channel)
+        };
+        episode.beginnings.has_begun(&receiver.key)
+            && failing_channel(alert).is_none()
+            && !is_routed(alert)
+            && !is_routed(&episode.raised)
     }
 
     /// The channels that send `notified`: those of its routes, and for an end also those that were

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Status {
+    /// The [`destination`](crate::notifications::config::Channel::destination) of these attempts.
+    pub(super) destination: Option<u64>,
     pub(super) last_success_ms: Option<u64>,
     /// The time and the cause of the last failure.
     pub(super) last_failure: Option<(u64, Box<str>)>,
@@ -45,13 +47,13 @@ impl Status {
             last_failure: reported.last_failure_ms.zip(reported.last_failure.clone()),
             first_failure_ms: reported.failing_since_ms.or(current_failure_ms),
             keeps_failing: reported.failing_since_ms.is_some(),
-            has_change: false,
+            ..Self::default()
         }
     }
 
     /// Replaces this status by `newer`. A change that is not yet reported stays pending.
     pub(super) fn adopt(&mut self, newer: Self) {
-        *self = Self { has_change: self.has_change, ..newer };
+        *self = Self { has_change: self.has_change, destination: self.destination, ..newer };
     }
 
     pub(super) fn take_change(&mut self) -> bool {

@@ -1,4 +1,5 @@
 mod catch_up;
+mod edits;
 mod heartbeat;
 mod observers;
 mod related;

@@ -23,7 +23,7 @@ pub(crate) type EndChannels = BTreeMap<Box<str>, u64>;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Episode {
     /// The message that raised the alert.
-    pub(super) raised: AlertMessage,
+    pub(crate) raised: AlertMessage,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     trace: Option<Box<str>>,
     #[serde(rename = "told")]
@@ -186,7 +186,7 @@ impl ActiveAlert for Episode {
 /// Whether people were notified of an alert.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Notified {
-    /// No, because it was raised before the first start.
+    /// No, because it was raised before the first start, or is unannounced.
     #[serde(rename = "before")]
     Never,
     /// Not yet, because a silence holds it back.
@@ -227,12 +227,16 @@ impl Beginnings {
     }
 
     /// Whether `receiver` has the beginning, or is being sent it.
-    pub(super) fn has_begun(&self, receiver: &str) -> bool {
+    pub(crate) fn has_begun(&self, receiver: &str) -> bool {
         matches!(self.of(receiver), Some(Beginning::InGroup(_)))
     }
 
-    pub(super) fn set(&mut self, receiver: &str, beginning: Beginning) {
+    pub(super) fn remove(&mut self, receiver: &str) {
         self.0.retain(|(key, _)| **key != *receiver);
+    }
+
+    pub(super) fn set(&mut self, receiver: &str, beginning: Beginning) {
+        self.remove(receiver);
         self.0.reserve_exact(1);
         self.0.push((receiver.into(), beginning));
     }

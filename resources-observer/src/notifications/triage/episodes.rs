@@ -177,6 +177,37 @@ impl Episodes {
         ids
     }
 
+    /// Forgets that the alert `id` was meant for `receiver`, which belongs to `channel`.
+    pub(crate) fn withdraw(&mut self, id: &str, receiver: &str, channel: &str) {
+        let Some(episode) = self.active.get_mut(id) else { return };
+        episode.beginnings.remove(receiver);
+        episode.announced.remove(receiver);
+        episode.end_channels.remove(channel);
+        self.changed.insert(id.into());
+    }
+
+    /// Makes the alerts that `receiver` has been sent due again, except those that began in one of
+    /// the `unsettled` groups.
+    pub(crate) fn resend_delivered(&mut self, receiver: &str, unsettled: &[u64]) {
+        for id in self.begun_at(receiver) {
+            let Some(Episode { beginnings, .. }) = self.active.get_mut(&id) else { continue };
+            if !unsettled.iter().any(|it| beginnings.of(receiver) == Some(Beginning::InGroup(*it)))
+            {
+                beginnings.set(receiver, Beginning::Due);
+                self.changed.insert(id);
+            }
+        }
+    }
+
+    /// Whether the problem that `end` has ended is present again.
+    pub(crate) fn has_returned(&self, end: &AlertMessage) -> bool {
+        self.active.of_host(&end.host).any(|episode| {
+            let raised = &episode.raised;
+            (&raised.resource, raised.kind.slot()) == (&end.resource, end.kind.slot())
+                && !episode.is_dormant()
+        })
+    }
+
     /// Makes the alerts that `receiver` has refused due again, if `is_retried` selects their id.
     pub(crate) fn retry_refused(
         &mut self,

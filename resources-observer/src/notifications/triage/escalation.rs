@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use resources_model::alert_subject::is_forecast;
 use resources_model::contract::{Alert, AlertMessage, EndReason};
 
 use super::episode::{Episode, Notified, NotifiedAlert, Occasion};
@@ -102,5 +103,6 @@ fn is_waiting(episode: &Episode, silences: &Silences, now_ms: u64) -> bool {
     episode.notified == Notified::Yes
         && !episode.acknowledged
         && !episode.is_dormant()
+        && !is_forecast(&episode.raised)
         && !silences.cover(&episode.raised, now_ms)
 }

@@ -100,7 +100,7 @@ fn an_end_without_a_recovery_says_why_and_claims_no_recovery() {
     for (reason, why) in [
         ("replaced", "still has a problem, now under another alert"),
         ("host_removed", "is no longer monitored because the host was removed"),
-        ("rule_removed", "is no longer monitored because its rule was removed"),
+        ("rule_removed", "is no longer monitored because its rule was removed or turned off"),
         ("forgotten", "is no longer monitored, so its state is unknown"),
         ("gone", "is no longer reported, so its state is unknown"),
         ("of_a_newer_version", "is unknown"),

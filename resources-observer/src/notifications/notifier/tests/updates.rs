@@ -301,3 +301,22 @@ fn alertmanager_keeps_the_labels_of_an_alert_whose_host_is_renamed() {
     let end = stage.notifier.take_notifications().remove(0).1.notification.alerts.remove(0);
     assert_eq!((end.alert.host.as_str(), end.first_host), ("sql", "db".parse().ok()));
 }
+
+#[test]
+fn a_summary_lists_the_worst_open_problem_first() {
+    let mut stage =
+        Stage::new("[reaction.one]\ntype = 'log'\nsummary = 'daily'\nsummary_at = '00:00'");
+    let input = SummaryInput::default();
+    stage.notifier.summarize(Some(&input), 0, 0);
+    stage.receive("offline", json!({"kind": "silent", "resource": null}));
+    stage.now_ms += MINUTE_MS;
+    stage.raise("memory");
+    stage.now_ms += MINUTE_MS;
+    stage.receive("clock", json!({"kind": "clock", "resource": null}));
+    for now_ms in [DAY_MS, DAY_MS + 5 * MINUTE_MS] {
+        stage.notifier.summarize(Some(&input), 0, now_ms);
+    }
+    let summary = stage.notifier.take_notifications().remove(0).1.notification.summary.unwrap();
+    let open = summary.lines.iter().filter_map(|line| line.strip_prefix("• ")?.split(' ').next());
+    assert_eq!(Vec::from_iter(open.take(3)), ["db", "Memory", "The"], "{summary:?}");
+}
