@@ -120,12 +120,12 @@ impl Condition {
             false if self.uses_clear_threshold() && exceeds(true, value) => Side::Marginal,
             false => Side::Within,
         };
-        let last_value = self.basis.as_ref().and_then(|basis| basis.value());
+        let last_value = self.basis.as_ref().and_then(|basis| basis.value(self.is_met));
         let stands = (side == Side::Marginal || !self.is_met)
             && last_value.is_some_and(|value| exceeds(false, value));
         self.observe(side, stands, at_ms, rule, context);
         if let Some(basis) = self.basis.as_mut().filter(|_| side == Side::Beyond) {
-            basis.set_value(value);
+            basis.set_value(value, exceeds(false, f64::MAX));
         }
     }
 
@@ -139,7 +139,9 @@ impl Condition {
     ) {
         let edited = self.basis.as_ref().filter(|basis| basis.settings != rule.fingerprint());
         if matches!(rule.threshold, Some(Threshold::Values { .. }))
-            && edited.and_then(|basis| basis.value()).is_some_and(|it| !rule.is_exceeded(false, it))
+            && edited
+                .and_then(|basis| basis.value(self.is_met))
+                .is_some_and(|it| !rule.is_exceeded(false, it))
         {
             self.end_by_edit(subject, AlertEdit::Threshold, context);
         }

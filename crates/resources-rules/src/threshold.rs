@@ -25,9 +25,11 @@ pub struct ThresholdRule {
 /// Identifies settings by their `numbers`. See [`ConditionRule::settings`].
 ///
 /// [`ConditionRule::settings`]: crate::condition::ConditionRule::settings
-pub fn fingerprint_of(numbers: &[u64]) -> u64 {
-    let mix = |sum: u64, number: &u64| (sum.rotate_left(23) ^ number).wrapping_mul(0x100_0000_01b3);
-    numbers.iter().fold(1, mix).max(1)
+pub fn fingerprint_of(numbers: &[u64]) -> u32 {
+    let mix =
+        |sum: u64, number: &u64| (sum.rotate_left(23) ^ number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    // The upper half depends on all bits of the numbers.
+    ((numbers.iter().fold(1, mix) >> 32) as u32).max(1)
 }
 
 /// The keys of a [`ThresholdRule`] that one *entry*, a table of the rules file, sets. Each key that
@@ -89,17 +91,17 @@ impl ThresholdRule {
     };
 
     /// Identifies the threshold, to notice that it was edited.
-    pub fn fingerprint(&self) -> u64 {
+    pub fn fingerprint(&self) -> u32 {
         let bits = |bound: Option<Bound>| {
             bound.map_or([u64::MAX; 2], |it| [it.raise, it.clear].map(f64::to_bits))
         };
-        let numbers = match self.threshold {
+        let [[a, b], [c, d]] = match self.threshold {
             Some(Threshold::Values { upper, lower }) => [bits(upper), bits(lower)],
             Some(Threshold::Levels { raise, clear }) => [[1, 0], [raise as u64, clear as u64]],
             Some(Threshold::State(least)) => [[2, 0], [least as u64, 0]],
             None => [[0; 2]; 2],
         };
-        fingerprint_of(numbers.as_flattened())
+        fingerprint_of(&[a, b, c, d, self.memory_above.into()])
     }
 
     /// Whether it can raise an alert.

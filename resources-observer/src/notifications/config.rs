@@ -23,6 +23,7 @@ use super::job_tokens::JobTokens;
 use super::notification::{Clock, Notification};
 use super::outbox::{Limits, MAX_PARALLEL, Rate};
 use super::route::Route;
+use super::secret::Hidden;
 use super::sender::{Sender, types};
 use super::summary::{Period, Schedule};
 use super::values::{HttpUrl, config_error, read};
@@ -450,8 +451,7 @@ fn parse_channel(
     let common = COMMON_KEYS.iter().filter_map(|key| table.remove_entry(*key)).collect();
     let common: CommonTable = read(Spanned::new(span.clone(), DeValue::Table(common)))?;
     let addresses = DESTINATION_KEYS.iter().filter_map(|key| table.get(*key));
-    let destination =
-        addresses.chain([&kind]).map(|it| plain_text(it.get_ref())).collect::<Vec<_>>().join("\0");
+    let destination = addresses.chain([&kind]).map(plain_text).collect::<Vec<_>>().join("\0");
     let sender = Sender::read(&read(kind)?, Spanned::new(span, DeValue::Table(table)));
     let sender = sender.map_err(|mut error| {
         if SerdeErrorKind::of(&error.reason) == SerdeErrorKind::UnknownField {
@@ -481,13 +481,11 @@ fn parse_channel(
     })
 }
 
-/// The texts and whole numbers in `value`, however they are quoted.
-fn plain_text(value: &DeValue<'_>) -> String {
-    match value {
-        DeValue::String(text) => text.to_string(),
+/// The text or whole number in `value`, or the secret that it refers to.
+fn plain_text(value: &Spanned<DeValue<'_>>) -> String {
+    match value.get_ref() {
         DeValue::Integer(number) => number.to_string(),
-        DeValue::Table(table) => table.values().map(|it| plain_text(it.get_ref())).collect(),
-        _ => String::new(),
+        _ => read::<Hidden>(value.clone()).map(|it| it.reveal().to_owned()).unwrap_or_default(),
     }
 }
 

@@ -34,7 +34,7 @@ pub struct ConditionRule<'a> {
     pub delay_ms: u64,
     /// Identifies the settings that decide whether the problem is present, or 0 if there are none.
     /// If they change and no longer confirm the problem, the alert ends because of `edit`.
-    pub settings: u64,
+    pub settings: u32,
     pub edit: AlertEdit,
 }
 

@@ -22,10 +22,10 @@ pub(super) enum Side {
 pub(super) struct Basis {
     /// The [`ConditionRule::settings`](super::ConditionRule::settings) that last confirmed the
     /// problem.
-    pub(super) settings: u64,
-    /// The last value that was beyond the threshold.
+    pub(super) settings: u32,
+    /// The last value that was beyond the threshold, and the one that was furthest beyond it.
     #[serde(skip_serializing_if = "Option::is_none")]
-    value: Option<f32>,
+    values: Option<[f32; 2]>,
     /// How long the condition had been met at the last observation.
     lasted_ms: u64,
     /// The length of the current dip.
@@ -37,13 +37,19 @@ pub(super) struct Basis {
 }
 
 impl Basis {
-    pub(super) fn value(&self) -> Option<f64> {
-        self.value.map(f64::from)
+    /// The value by which an edited threshold is judged: the last one while the problem `is_met`.
+    /// Afterwards it is the furthest one, as the last one is only where the value has turned back.
+    pub(super) fn value(&self, is_met: bool) -> Option<f64> {
+        self.values.map(|[last, furthest]| f64::from(if is_met { last } else { furthest }))
     }
 
+    /// Records a `value` that is beyond the threshold, which `is_upper` or else a lower one.
     #[expect(clippy::cast_possible_truncation, reason = "seven digits suffice")]
-    pub(super) fn set_value(&mut self, value: f64) {
-        self.value = Some(value as f32).filter(|it| it.is_finite());
+    pub(super) fn set_value(&mut self, value: f64, is_upper: bool) {
+        let value = (value as f32).clamp(f32::MIN, f32::MAX);
+        let furthest = self.values.map_or(value, |[_, furthest]| furthest);
+        self.values =
+            Some([value, if is_upper { furthest.max(value) } else { furthest.min(value) }]);
     }
 
     pub(super) fn dip_ms(&self) -> u64 {

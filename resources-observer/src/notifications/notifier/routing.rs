@@ -5,6 +5,8 @@
 //! the rules that depend on state: an alert's *end*, which clears it, goes to the receivers that
 //! got its *beginning*, and the alert about a failing channel goes to channels that work.
 
+use std::collections::BTreeSet;
+
 use resources_model::contract::{AlertKind, AlertMessage, AlertState};
 
 use super::hub_alerts::failing_channel;
@@ -55,7 +57,7 @@ impl<'a> Router<'a> {
         let entries = receivers.filter_map(|(index, receiver)| {
             let target = targets.iter().find(|target| target.channel == receiver.channel)?;
             if let Occasion::Escalation(waited_ms) = notified.occasion
-                && self.was_escalated_early(alert, waited_ms, receiver)
+                && !self.reaches_new_level(alert, waited_ms, receiver)
             {
                 return None;
             }
@@ -130,23 +132,26 @@ impl<'a> Router<'a> {
         }
     }
 
-    /// Whether `receiver` has got `alert` through a route whose `after` has since been lengthened to
-    /// `waited_ms`. No current route explains that it has the alert.
-    fn was_escalated_early(
-        &self,
+    /// Records that `receiver` has reached the escalation of `alert` after `waited_ms`. Returns false
+    /// if it has already got as many messages as it has routes with different waits up to that. An
+    /// `after` was then lengthened since it had elapsed.
+    fn reaches_new_level(
+        &mut self,
         alert: &AlertMessage,
         waited_ms: u64,
         receiver: &Receiver,
     ) -> bool {
-        let Some(episode) = self.triage.episodes.notified(&alert.id) else { return false };
-        let is_routed = |alert| {
-            let earlier = targets_after(&self.config.routes, &(0..=waited_ms - 1), alert, None);
-            has_channel(&earlier, receiver.channel)
+        let routes = &self.config.routes;
+        let Some(episode) = self.triage.episodes.notified(&alert.id) else { return true };
+        let leads_there = |after_ms: &u64| {
+            let targets = [alert, &episode.raised]
+                .map(|it| targets_after(routes, &(*after_ms..=*after_ms), it, None));
+            *after_ms <= waited_ms && has_channel(&targets.concat(), receiver.channel)
         };
-        episode.beginnings.has_begun(&receiver.key)
-            && failing_channel(alert).is_none()
-            && !is_routed(alert)
-            && !is_routed(&episode.raised)
+        let levels: BTreeSet<_> =
+            routes.iter().map(|route| route.after_ms).filter(leads_there).collect();
+        self.triage.episodes.record_level(&alert.id, &receiver.key, levels.len())
+            || failing_channel(alert).is_some()
     }
 
     /// The channels that send `notified`: those of its routes, and for an end also those that were

@@ -65,6 +65,9 @@ pub(crate) struct Episode {
     /// The longest `after` of a route that has elapsed for this alert.
     #[serde(default, skip_serializing_if = "is_default")]
     pub(super) escalated_ms: u64,
+    /// For each receiver that the alert was escalated to: how many of its routes' waits had elapsed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) levels: BTreeMap<Box<str>, usize>,
     /// The keys of the receivers that were sent the current outage, and not yet its end.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) announced: BTreeSet<Box<str>>,
@@ -101,6 +104,7 @@ impl Episode {
             worsened_in_silence: false,
             waiting_since_ms: Some(waiting_since_ms),
             escalated_ms: 0,
+            levels: BTreeMap::new(),
             announced: BTreeSet::new(),
             first_host: None,
             raised,
@@ -227,7 +231,7 @@ impl Beginnings {
     }
 
     /// Whether `receiver` has the beginning, or is being sent it.
-    pub(crate) fn has_begun(&self, receiver: &str) -> bool {
+    pub(super) fn has_begun(&self, receiver: &str) -> bool {
         matches!(self.of(receiver), Some(Beginning::InGroup(_)))
     }
 

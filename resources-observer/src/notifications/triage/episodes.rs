@@ -138,6 +138,15 @@ impl Episodes {
         }
     }
 
+    /// Records that `level` waits of the routes to `receiver` have elapsed for the alert `id`.
+    /// Returns whether that is new to the receiver, or the present outage is.
+    pub(crate) fn record_level(&mut self, id: &str, receiver: &str, level: usize) -> bool {
+        let Some(episode) = self.active.get_mut(id) else { return true };
+        let knows = episode.beginnings.has_begun(receiver)
+            && (episode.announced.contains(receiver) || !is_outage(episode.raised.kind));
+        episode.levels.insert(receiver.into(), level).unwrap_or(1) < level || !knows
+    }
+
     /// Records that people know of the active alert `id`, even if it is from before the first start.
     pub(crate) fn record_inherited(&mut self, id: &str) {
         if let Some(episode) = self.active.get_mut(id).filter(|it| it.notified == Notified::Never) {

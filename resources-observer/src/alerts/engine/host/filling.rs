@@ -65,7 +65,7 @@ impl Filling {
         let now = disk.map(|disk| point(disk, sampled_ms));
         now.into_iter().for_each(|now| self.add(now));
         let percentage = now.map(|(_, used)| (f64::from(used) * 10_000.0).round() / 100.0);
-        self.warning.iter_mut().for_each(|warning| warning.percentage = percentage);
+        self.warning.iter_mut().for_each(|warning| warning.record_usage(resource, disk, context));
         let (subject, rule) =
             (Subject { percentage, ..Subject::of(resource) }, &host_rules.filling);
         if !rule.enabled {
@@ -77,13 +77,16 @@ impl Filling {
             now.zip(growth_rate).and_then(|((_, used), growth_rate)| full_in_ms(used, growth_rate));
         // The alert only clears once the disk would take twice as long to fill, so that a rate near
         // the threshold gives only one alert.
-        let within_ms = rule.within_ms * if self.condition.uses_clear_threshold() { 2 } else { 1 };
+        let is_soon =
+            |was_soon, ms| ms <= as_float(rule.within_ms) * if was_soon { 2.0 } else { 1.0 };
+        let left_ms = full_in_ms.map_or(f64::MAX, as_float);
         let above = u8::try_from(rule.above_percentage).map(f64::from).ok();
         let is_used = percentage >= above;
-        let is_growing = is_used && full_in_ms.is_some_and(|ms| ms <= within_ms);
+        let is_growing = is_used && is_soon(self.condition.uses_clear_threshold(), left_ms);
         // A full disk no longer grows. Its alert stays, unless a threshold alert replaces it.
         let is_full = percentage >= Some(FULL_PERCENTAGE) && self.condition.alert.is_raised();
-        let is_met = is_growing || (is_full && !has_level_alert);
+        let exceeds =
+            |was_soon, ms| (is_used && is_soon(was_soon, ms)) || (is_full && !has_level_alert);
         let rule = ConditionRule {
             subject: Subject { severity: f64::from(is_full && !has_level_alert), ..subject },
             hold_ms: rule.hold_ms,
@@ -111,7 +114,7 @@ impl Filling {
                 full_in_ms: full_in_ms.filter(|_| is_growing),
                 ..AlertDetails::default()
             },
-            |context| self.condition.evaluate(is_met, sampled_ms, &rule, context),
+            |context| self.condition.evaluate_value(left_ms, exceeds, sampled_ms, &rule, context),
         );
         // Both alerts have the same kind, so the warning must end before the other begins.
         if self.condition.alert.is_open() {
@@ -185,6 +188,11 @@ fn growth_rate(points: &[Point]) -> Option<f64> {
         .map(|end| rate_between(points[end - span], points[end]));
     rates.sort_unstable_by(f64::total_cmp);
     Some(rates[1])
+}
+
+#[expect(clippy::cast_precision_loss, reason = "it is an estimate")]
+const fn as_float(ms: u64) -> f64 {
+    ms as f64
 }
 
 fn rate_between((from_s, from): Point, (to_s, to): Point) -> f64 {

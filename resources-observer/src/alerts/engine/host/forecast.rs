@@ -1,7 +1,7 @@
 //! Warns once, about a week before a slowly growing disk is full. The web server computes the
 //! forecasts from history, and sends them in its heartbeats. Times are by the observer's clock.
 
-use resources_model::contract::{AlertKind, EndReason, Level};
+use resources_model::contract::{AlertKind, Disk, EndReason, Level};
 use resources_model::forecast::{DiskForecast, WARNING_MS, round_words};
 use resources_rules::HostRules;
 use resources_rules::alert_slot::{AlertContext, Subject};
@@ -24,8 +24,8 @@ const CLEANED_POINTS: f64 = 5.0;
 #[serde(default)]
 pub(super) struct Warning {
     pub(super) condition: Condition,
-    /// The current usage; `None` while the disk is not mounted.
-    pub(super) percentage: Option<f64>,
+    /// The current usage of space or inodes; `None` while the disk is not mounted.
+    percentage: Option<f64>,
     /// The usage at the last forecast.
     forecast_percentage: f64,
     /// When the warning was last open.
@@ -40,6 +40,20 @@ pub(super) fn is_enabled(resource: &str, rules: &HostRules) -> bool {
 }
 
 impl Warning {
+    /// Records the usage of `disk`. Ends the warning if the web server has long sent no forecasts,
+    /// as without history.
+    pub(super) fn record_usage(
+        &mut self,
+        resource: &str,
+        disk: Option<&Disk>,
+        context: &mut AlertContext<'_>,
+    ) {
+        self.percentage = disk.map(Disk::percentage);
+        if self.open_ms > 0 && context.now_ms >= self.open_ms + 2 * STEADY_MS {
+            self.end(Subject::of(resource), EndReason::Gone, context);
+        }
+    }
+
     pub(super) fn end(
         &mut self,
         subject: Subject<'_>,
@@ -74,7 +88,12 @@ impl Warning {
         let rule = ConditionRule {
             subject: Subject { percentage: self.percentage, note: note.as_deref(), ..rule.subject },
             clear_hold_ms: if is_cleaned { 0 } else { STEADY_MS },
-            end: if self.percentage.is_some() { EndReason::Recovered } else { EndReason::Gone },
+            end: match self.percentage {
+                None => EndReason::Gone,
+                // A full disk has no forecast either.
+                Some(_) if has_alert && !is_cleaned => EndReason::Replaced,
+                Some(_) => EndReason::Recovered,
+            },
             ..rule
         };
         self.condition.evaluate(forecast.is_some(), context.now_ms, &rule, context);

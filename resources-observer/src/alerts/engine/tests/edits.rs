@@ -5,6 +5,7 @@ use resources_model::alert_text::title;
 use resources_model::checks::{EDITED_MS, FAILURES, HOLD_MS};
 
 use super::checks::NONE;
+use super::trends::fill;
 use super::world::World;
 use super::*;
 
@@ -209,4 +210,28 @@ fn a_lower_certificate_threshold_ends_its_alert_at_once() {
     world.stage.edit("check.shop.certificate = 5");
     assert_eq!(world.run(20), ["-certificate:shop RuleRemoved"]);
     assert!(last_title(&world).ends_with("is within its new threshold"), "{}", last_title(&world));
+}
+
+#[test]
+fn a_past_problem_is_judged_by_its_peak_and_not_by_its_way_down() {
+    for (raise, expected) in [(95, "CPU on web is back to normal"), (99, WITHIN)] {
+        let mut stage = Stage::new(&cpu_rule(""));
+        [(98.0, 90), (91.0, 5), (5.0, 5)]
+            .iter()
+            .for_each(|(cpu, seconds)| stage.use_cpu(*cpu, *seconds));
+        stage.take();
+        stage.edit(&cpu_rule(&format!("cpu.raise = {raise}")));
+        stage.use_cpu(5.0, 100);
+        assert_eq!(stage.take_titles(), [expected]);
+    }
+}
+
+#[test]
+fn a_shorter_time_to_full_ends_the_alert_of_a_disk_that_lasts_longer() {
+    let (mut stage, growing) = (Stage::new(""), |hours| 60.0 + 2.0 * hours);
+    fill(&mut stage, 0..13 * 60, growing);
+    assert_eq!(stage.take(), one(AlertKind::Filling, true));
+    stage.edit("default.filling.within = '4h'");
+    fill(&mut stage, 13 * 60..13 * 60 + 5, growing);
+    assert_eq!(stage.take_titles(), ["Disk /var on web is within its new threshold"]);
 }

@@ -66,3 +66,17 @@ fn a_warning_is_replaced_before_the_alert_about_fast_growth() {
     let ends = [(AlertKind::Filling, Some(EndReason::Replaced)), (AlertKind::Filling, None)];
     assert_eq!(stage.take_ends(), ends);
 }
+
+#[test]
+fn a_warning_has_no_all_clear_if_the_disk_is_full_or_the_forecasts_stop() {
+    let mut stage = Stage::new("default.filling.above = 99");
+    pass(&mut stage, 1, 80.0, Some(7));
+    pass(&mut stage, 6 * 24, 98.0, None);
+    let last = pass(&mut stage, 2 * 24, 98.0, None);
+    assert_eq!(last, ["Disk /var on web still has a problem, now under another alert"]);
+
+    let mut stage = Stage::new("");
+    pass(&mut stage, 1, 60.0, Some(7));
+    fill(&mut stage, 60..15 * 24 * 60, |_| 60.0);
+    assert_eq!(stage.take_ends(), [(AlertKind::Filling, Some(EndReason::Gone))]);
+}

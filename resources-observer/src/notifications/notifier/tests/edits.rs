@@ -165,3 +165,48 @@ fn a_heartbeat_that_keeps_failing_is_an_alert_until_it_works_or_is_removed() {
     assert_eq!(after(&failing, &rules).len(), 1);
     assert_eq!(after(&failing, &hook("one")), ["one hub-heartbeat RuleRemoved"]);
 }
+
+#[test]
+fn a_channel_with_several_routes_gets_one_message_for_each_whatever_their_waits_become() {
+    let rules = |waits: [&str; 2]| {
+        let routes = waits.map(|after| format!("[[route]]\nto = ['one']\nafter = '{after}'\n"));
+        hook("one") + &routes.concat()
+    };
+    let mut stage = told(&rules(["10m", "60m"]));
+    assert_eq!(stage.calls_after(15 * MINUTE_MS), ["one a"]);
+    assert_eq!(stage.edit(&rules(["20m", "60m"])), NONE);
+    assert_eq!(stage.calls_after(30 * MINUTE_MS), NONE);
+    assert_eq!(stage.calls_after(30 * MINUTE_MS), ["one a"]);
+}
+
+#[test]
+fn a_later_outage_escalates_after_a_longer_wait_although_an_earlier_one_has() {
+    let rules = |after: &str| hook("on-call") + &format!("after = '{after}'");
+    let mut stage = Stage::new(&rules("10m"));
+    let outage = |stage: &mut Stage, revision: u64, ended_ms: Option<u64>| {
+        let recurrence =
+            json!({"episodes": 3, "first_ms": 1, "latest_ms": revision, "ended_ms": ended_ms});
+        let progress = json!({"revision": revision, "recurrence": recurrence});
+        stage.receive(
+            "a",
+            json!({"kind": "failed", "is_update": revision > 1, "progress": progress}),
+        );
+    };
+    outage(&mut stage, 1, None);
+    assert_eq!(stage.calls_after(15 * MINUTE_MS), ["on-call a"]);
+    outage(&mut stage, 2, Some(9));
+    assert_eq!(stage.edit(&rules("60m")), ["on-call a Recovered"]);
+    outage(&mut stage, 3, None);
+    assert_eq!(stage.calls_after(60 * MINUTE_MS), ["on-call a"]);
+}
+
+#[test]
+fn the_destination_of_a_channel_is_the_value_of_a_secret_and_not_its_file() {
+    let (file, url) = (tempfile::NamedTempFile::new().unwrap(), "'http://127.0.0.1:1/'");
+    let rules = hook("one").replace(url, &format!("{{ file = '{}' }}", file.path().display()));
+    let mut stage = told(&hook("one"));
+    for (url, expected) in [("http://127.0.0.1:1/", 0), ("http://127.0.0.1:1/new", 2)] {
+        std::fs::write(&file, url).unwrap();
+        assert_eq!(stage.edit(&rules).len(), expected);
+    }
+}
