@@ -13,6 +13,7 @@ use resources_model::contract::{
     Acknowledgement, AcknowledgementMessage, Alert, AlertMessage, Removal, SilenceMessage,
     TraceParent,
 };
+use resources_model::decoded_report::{DecodedReport, ReportContent};
 use resources_model::jobs::{PING_KEY, Ping, Signal};
 use resources_model::uptime::{DigestRow, Times, UptimeDigest};
 use resources_observer::test_support::{ChannelFault, SimulatedObserver, Time};
@@ -467,6 +468,11 @@ impl<'a> Hub<'a> {
             if message.topic.last_word() == "alert" {
                 let alert = AlertMessage::decode(message.topic.as_str(), &message.body);
                 self.transcript.published.push((self.now, alert.expect("a valid alert")));
+            } else if let Ok(report) = DecodedReport::decode(&message.body)
+                && let ReportContent::AlertUpdate(unannounced) = report.content
+                && !unannounced.is_update
+            {
+                self.transcript.published.push((self.now, *unannounced));
             }
         }
         !messages.is_empty()

@@ -1,4 +1,4 @@
-//! Checks a transcript against the six guarantees in `docs/internals/guarantees.md`.
+//! Checks a transcript against the seven guarantees in `docs/internals/guarantees.md`.
 //!
 //! The oracle knows only the story and the times that the manual states, and uses no logic of the
 //! product. `subject` and `truth` derive the expected problems, and the other modules hold the
@@ -6,9 +6,11 @@
 //!
 //! An *excuse* lifts a rule for one case. It follows from the story alone, and is decided before
 //! the product's output is looked at. Where a rule depends on what the product says, as that a
-//! problem recurs, `claims` checks that statement against the story.
+//! problem recurs, `claims` checks that statement against the story. An excuse for a time only
+//! widens its tolerance, by what its cause explains.
 
 mod claims;
+mod edits;
 mod escalation;
 mod last_word;
 mod loudness;
@@ -70,6 +72,7 @@ pub(crate) fn check(world: &World, transcript: &Transcript) -> Findings {
         people::check,
         escalation::check,
         loudness::check,
+        edits::check,
     ] {
         check(&oracle, &mut findings);
     }

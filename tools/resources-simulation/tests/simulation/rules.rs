@@ -7,7 +7,7 @@ use std::sync::Mutex;
 use resources_observer::alerts::Rules;
 use resources_observer::notifications::Channels;
 
-use crate::story::{HOUR, Host, Job, MINUTE, Setup};
+use crate::story::{DAY, HOUR, Host, Job, MINUTE, Setup};
 use crate::world::Settings;
 use crate::zone::Zone;
 
@@ -30,7 +30,8 @@ fn rules_file(setup: &Setup, settings: &Settings) -> String {
     let seconds =
         |key, value: Option<u64>| value.map(|it| format!("{key} = '{it}s'")).unwrap_or_default();
     let (reminder, group) = (seconds("repeat", setup.reminder), seconds("group", setup.group));
-    let (escalation, grace, period) = (setup.escalation, Job::GRACE, Job::Sync.period());
+    let (escalation, grace) = (setup.escalation, Job::GRACE);
+    let period = if settings.has_long_period { 7 * DAY } else { Job::Sync.period() };
     let pager_route = if settings.lacks_route { "" } else { "[[route]]\nto = ['pager']" };
     let name = |host: Host| host.name(settings.renames[host as usize]);
     let clock = |time: u64| format!("'{:02}:{:02}'", time / HOUR, time % HOUR / MINUTE);
@@ -45,8 +46,10 @@ fn rules_file(setup: &Setup, settings: &Settings) -> String {
             (settings.is_paused[host as usize], "paused = true".to_owned()),
             (
                 settings.has_high_threshold[host as usize],
-                "cpu = { raise = 99, clear = 98 }".to_owned(),
+                "cpu.raise = 99\ncpu.clear = 98".to_owned(),
             ),
+            (settings.has_high_disk_threshold[host as usize], "disk.raise = 95".to_owned()),
+            (settings.has_long_hold[host as usize], "cpu.hold = '7d'".to_owned()),
             (host == Host::Pi, format!("depends_on = {{ host = '{}' }}", name(Host::Gw))),
         ];
         let keys: Vec<String> =

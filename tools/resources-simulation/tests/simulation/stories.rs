@@ -2,7 +2,7 @@
 //! guarantee. When the search prints a new story, paste it here.
 
 use crate::search::run;
-use crate::story::{DAY, HOUR, MINUTE};
+use crate::story::{Channel, DAY, HOUR, MINUTE};
 use crate::transcript::Transcript;
 
 #[track_caller]
@@ -748,5 +748,74 @@ fn a_domain_that_becomes_due_between_two_stops_is_reported_after_the_second() {
         "day 10 03:51:51 for 582 s: the services are stopped
          day 10 03:53:27 for 3600 s: the domain needs renewal
          day 10 04:01:35 for 1000 s: the observer is killed",
+    );
+}
+
+#[test]
+fn an_edit_of_a_threshold_ends_its_alert_and_the_new_threshold_notifies() {
+    assert_holds(
+        "day 1 10:00:00 for 3000 s: the disk of nas is at 92 %
+         day 1 10:10:00 for 3000 s: the disk threshold of nas is raised
+         day 1 10:30:00 for 600 s: the disk of nas is at 100 %",
+    );
+}
+
+#[test]
+fn an_edit_of_a_hold_ends_its_alert_until_it_is_undone() {
+    assert_holds(
+        "day 1 10:00:00 for 3000 s: the CPU of nas is full
+         day 1 10:10:00 for 900 s: the CPU hold of nas is longer",
+    );
+}
+
+#[test]
+fn an_edit_of_a_period_is_named_and_its_undo_finds_the_job_overdue() {
+    assert_holds(
+        "day 1 11:00:00 for 300 s: the job sync does not run
+         day 1 11:40:00 for 900 s: the job sync has a longer period",
+    );
+}
+
+#[test]
+fn an_edit_that_pauses_a_check_is_named() {
+    assert_holds(
+        "day 1 10:00:00 for 3000 s: check 0 fails
+         day 1 10:10:00 for 900 s: check 0 is paused",
+    );
+}
+
+#[test]
+fn a_problem_within_quiet_hours_raises_no_alert_from_a_backlog() {
+    let transcript = assert_holds(
+        "day 1 10:00:00 for 1800 s: nas has quiet hours
+         day 1 10:02:00 for 1800 s: the observer is killed
+         day 1 10:05:00 for 900 s: the CPU of nas is full",
+    );
+    assert!(transcript.published.is_empty(), "{transcript}");
+}
+
+#[test]
+fn a_known_problem_notifies_only_when_it_lasts_longer_than_before() {
+    let transcript = assert_holds(
+        "day 1 02:00:00 for 1800 s: the CPU of nas is full
+         day 4 02:00:00 for 1800 s: the CPU of nas is full
+         day 7 02:00:00 for 1800 s: the CPU of nas is full
+         day 10 02:00:00 for 1800 s: the CPU of nas is full
+         day 10 02:10:00 for 120 s: the observer is killed
+         day 13 02:00:00 for 1800 s: the CPU of nas is full
+         day 13 02:10:00 for 120 s: the broker is down and loses its data
+         day 16 02:00:00 for 9000 s: the CPU of nas is full",
+    );
+    let loud = transcript.of(Channel::Phone).filter(|it| it.is_loud && it.title.contains("CPU"));
+    let first = loud.clone().next().map_or(0, |it| it.at / DAY);
+    assert_eq!(Vec::from_iter(loud.map(|it| it.at / DAY - first)), [0, 3, 6, 15], "{transcript}");
+}
+
+#[test]
+fn an_end_that_a_channel_refuses_is_sent_once_the_channel_works() {
+    assert_holds(
+        "day 1 10:00:00 for 900 s: check 0 fails
+         day 1 10:10:00 for 1800 s: the channel phone refuses
+         day 1 10:30:00 for 120 s: the observer is killed",
     );
 }

@@ -137,6 +137,11 @@ pub(crate) enum EventKind {
     Rename(Host),
     Remove(Host),
     RaiseThreshold(Host),
+    /// To 95 %, so that a nearly full disk is between `clear` and `raise`.
+    RaiseDiskThreshold(Host),
+    LengthenHold(Host),
+    LengthenPeriod,
+    PauseCheck,
     RemoveRoute,
 
     Kill(Component),
@@ -173,7 +178,11 @@ impl EventKind {
             [remote(Self::QuietHours), vec![Self::Maintenance, Self::NightlyMaintenance]].concat(),
             [remote(Self::Pause), remote(Self::Remove), remote(Self::MarkOftenOff)].concat(),
             all(Self::Rename),
-            [all(Self::RaiseThreshold), vec![Self::RemoveRoute]].concat(),
+            [Self::RaiseThreshold, Self::RaiseDiskThreshold, Self::LengthenHold]
+                .into_iter()
+                .flat_map(all)
+                .chain([Self::RemoveRoute, Self::LengthenPeriod, Self::PauseCheck])
+                .collect(),
             Component::ALL.map(Self::Kill).into(),
             vec![
                 Self::Kill(Component::Observer),
@@ -208,6 +217,8 @@ impl EventKind {
             | Self::Pause(host)
             | Self::Rename(host)
             | Self::Remove(host)
+            | Self::RaiseDiskThreshold(host)
+            | Self::LengthenHold(host)
             | Self::RaiseThreshold(host) => Some(host),
             Self::ContainerFails(_) | Self::Reinstall => Some(Host::Nas),
             Self::PowerCut => Some(Host::Hub),
@@ -354,6 +365,10 @@ impl fmt::Display for EventKind {
             Self::Rename(host) => write!(f, "{host} is renamed"),
             Self::Remove(host) => write!(f, "{host} is removed"),
             Self::RaiseThreshold(host) => write!(f, "the CPU threshold of {host} is raised"),
+            Self::RaiseDiskThreshold(host) => write!(f, "the disk threshold of {host} is raised"),
+            Self::LengthenHold(host) => write!(f, "the CPU hold of {host} is longer"),
+            Self::LengthenPeriod => f.write_str("the job sync has a longer period"),
+            Self::PauseCheck => f.write_str("check 0 is paused"),
             Self::RemoveRoute => f.write_str("the pager has no route"),
             Self::Kill(Component::Observer) => f.write_str("the observer is killed"),
             Self::Kill(Component::Web) => f.write_str("the web server is killed"),

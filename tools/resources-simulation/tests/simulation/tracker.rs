@@ -91,9 +91,14 @@ impl Tracker {
         };
         if let Some((kind, items)) = list {
             let items = items.join(",");
+            let paused = match (self.host, state.settings.is_check_paused) {
+                (Host::Hub, true) => r#","paused":["site0"]"#,
+                (Host::Hub, false) => r#","paused":[]"#,
+                _ => "",
+            };
             write!(
                 body,
-                r#","lists":[{{"kind":"{kind}","every_ms":{interval_ms},"items":[{items}]}}]"#
+                r#","lists":[{{"kind":"{kind}","every_ms":{interval_ms},"items":[{items}]{paused}}}]"#
             )
             .expect("a string takes it");
         }
@@ -137,7 +142,9 @@ impl Tracker {
         let domain = format!(
             r#"{{"name":"example.com","state":"ok","read_ms":{now_ms},"facts":{{"domain_days":"21","expires_ms":"{expires_ms}"}}}}"#
         );
-        self.checks.iter_mut().enumerate().map(item).chain([domain]).collect()
+        let paused = usize::from(state.settings.is_check_paused);
+        self.checks[..paused].fill(CheckResult::default());
+        self.checks.iter_mut().enumerate().skip(paused).map(item).chain([domain]).collect()
     }
 
     /// Takes the unsent samples: the newest first, and then the backlog from its oldest sample on.

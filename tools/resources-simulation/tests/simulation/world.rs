@@ -39,6 +39,8 @@ const MOVING_SETTINGS: u64 = 6;
 pub(crate) struct HostState {
     pub(crate) has_full_cpu: bool,
     pub(crate) disk_percentage: u8,
+    /// Whether the disk was full in the last hours, so that its alert may stay until `clear`.
+    pub(crate) was_disk_full: bool,
     /// Whether it is switched off or asleep.
     pub(crate) is_off: bool,
     pub(crate) is_cut_off: bool,
@@ -68,6 +70,10 @@ pub(crate) struct Settings {
     /// The start and the end of each host's quiet hours.
     pub(crate) quiet: [Option<[u64; 2]>; 4],
     pub(crate) has_high_threshold: [bool; 4],
+    pub(crate) has_high_disk_threshold: [bool; 4],
+    pub(crate) has_long_hold: [bool; 4],
+    pub(crate) has_long_period: bool,
+    pub(crate) is_check_paused: bool,
     pub(crate) lacks_route: bool,
 }
 
@@ -79,6 +85,8 @@ pub(crate) enum JobState {
     Unclear,
     /// The run that was due at this time has failed, or its ping was lost.
     Down(u64),
+    /// Like `Down`, but only because of the job's period.
+    Late(u64),
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -91,9 +99,9 @@ pub(crate) struct State {
     pub(crate) are_checks_silenced: bool,
     pub(crate) is_maintenance: bool,
     pub(crate) settings: Settings,
-    is_down: [bool; 4],
+    pub(crate) is_down: [bool; 4],
     pub(crate) disk_fault: Option<DiskFault>,
-    channel_fails: [bool; 3],
+    pub(crate) channel_fails: [bool; 3],
     pub(crate) channel_refuses: [bool; 3],
     pub(crate) clock_offset: i64,
     /// Whether the hub's clock has jumped in the last minute.
@@ -187,6 +195,9 @@ impl State {
                 self.settings.renames[host as usize] +=
                     u8::from(since_end >= Some(MOVING_SETTINGS));
             }
+            (EventKind::FullDisk(host), _) => {
+                self.hosts[host as usize].was_disk_full = since_end < Some(6 * HOUR);
+            }
             // Removing a host ends its earlier silences.
             (EventKind::Remove(host), _) => self.hosts[host as usize].is_silenced = false,
             (EventKind::ClockIsOff(_), _) => {
@@ -227,6 +238,12 @@ impl State {
             EventKind::RaiseThreshold(host) => {
                 self.settings.has_high_threshold[host as usize] = true;
             }
+            EventKind::RaiseDiskThreshold(host) => {
+                self.settings.has_high_disk_threshold[host as usize] = true;
+            }
+            EventKind::LengthenHold(host) => self.settings.has_long_hold[host as usize] = true,
+            EventKind::LengthenPeriod => self.settings.has_long_period = true,
+            EventKind::PauseCheck => self.settings.is_check_paused = true,
             EventKind::RemoveRoute => self.settings.lacks_route = true,
             EventKind::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),
             EventKind::HubDiskIsReadOnly => self.disk_fault = Some(DiskFault::ReadOnly),
@@ -327,6 +344,11 @@ impl World {
             let maintenance = self.events.iter().find(|it| {
                 it.kind.is_maintenance() && it.at <= due + MINUTE && run < it.end() + job.period()
             });
+            let is_missed = failure == Some(EventKind::JobDoesNotRun(Job::Sync));
+            let next_end = end + job.period();
+            let is_edited = self.events.iter().any(|it| {
+                it.kind == EventKind::LengthenPeriod && it.at < next_end && end < it.end()
+            });
             if is_blurred || self.may_forget(end) {
                 // The hub may take the run for a success, so a later alert counts as a new one.
                 changes.retain(|(at, _)| *at < run - 3 * HOUR);
@@ -338,22 +360,26 @@ impl World {
                 ]);
             } else if failure.is_none() && !is_deaf(end..end) {
                 changes.extend((!was_up).then_some((end, JobState::Up)));
-            } else if job == Job::Photos {
+            } else if job == Job::Photos
+                || (job == Job::Sync && is_edited && is_deaf(run - job.period()..next_end))
+                || (is_missed && is_edited && !was_up)
+            {
                 changes.push((run, JobState::Unclear));
             } else if let Some(window) = maintenance.filter(|it| run < it.end() || job == Job::Sync)
             {
                 // A job with a period gets that period from the end of the maintenance.
-                let is_postponed = failure == Some(EventKind::JobDoesNotRun(Job::Sync))
+                let is_postponed = is_missed
                     && was_up
                     && (window.at < run && end < window.end())
                     && !is_deaf(window.at - job.period()..due);
                 changes.extend((!is_postponed).then_some((run, JobState::Unclear)));
             } else if is_deaf(run - job.period()..due) {
                 changes.extend([(run, JobState::Unclear), (due, JobState::Down(run))]);
+            } else if is_missed {
+                changes.push((due, JobState::Late(run)));
             } else {
                 let failed = match failure {
                     Some(EventKind::JobFails(_)) => end,
-                    Some(EventKind::JobDoesNotRun(Job::Sync)) => due,
                     _ => run + Job::GRACE,
                 };
                 changes.push((failed, JobState::Down(run)));

@@ -1,17 +1,43 @@
-//! Checks the statements of the product on which other rules rely: that a problem recurs, and that
-//! an alert is replaced by another. Each must follow from the story, so that the product cannot
+//! Checks the statements of the product on which other rules rely: that a problem recurs or is known,
+//! and that an alert is replaced by another. Each must follow from the story, so that the product cannot
 //! excuse itself.
 
-use resources_model::contract::{AlertKind, EndReason};
+use resources_model::contract::{AlertKind, AlertState, EndReason};
 
 use super::subject::Subject;
-use super::truth::touches;
-use super::{Findings, Oracle, subject_of_entry};
-use crate::story::{Channel, EventKind, HOUR, MINUTE};
+use super::truth::{Spans, touches};
+use super::{Findings, Message, Oracle, subject_of_entry};
+use crate::story::{Channel, DAY, EventKind, HOUR, MINUTE};
 
 /// For how long an episode of the subject's problem is remembered.
 pub(super) const fn memory(subject: Subject) -> u64 {
-    if subject.is_outage() { 26 * HOUR } else { 7 * 26 * HOUR }
+    match subject {
+        Subject::Cpu(_) => 28 * DAY,
+        _ if subject.is_outage() => 26 * HOUR,
+        _ => 7 * 26 * HOUR,
+    }
+}
+
+/// Whether the subject's problem may be a *known* one at `time`, which returns without notifying:
+/// CPU usage in its fourth or a later episode.
+pub(super) fn may_be_known(oracle: &Oracle<'_>, subject: Subject, time: u64) -> bool {
+    matches!(subject, Subject::Cpu(_))
+        && count_episodes(oracle, subject, first_episode(oracle, subject, time), time) >= 4
+}
+
+/// The spans in which an alert about `subject` says that it is open without having notified.
+pub(super) fn unannounced(oracle: &Oracle<'_>, subject: Subject) -> Spans {
+    if !matches!(subject, Subject::Cpu(_)) {
+        return Spans::new();
+    }
+    let mut messages = oracle.messages();
+    messages.retain(|it| it.subject == subject);
+    let is_start = |it: &&Message<'_>| it.alert.state == AlertState::Raised && !it.alert.notifies();
+    let span = |start: &Message<'_>| {
+        let end = messages.iter().find(|it| it.alert.id == start.alert.id && !is_start(it));
+        start.made_at..end.map_or(u64::MAX / 2, |it| it.at)
+    };
+    messages.iter().filter(is_start).map(span).collect()
 }
 
 /// Whether the subject's problem may be in its third or a later episode at `time`.
@@ -48,6 +74,18 @@ pub(super) fn long_episode(oracle: &Oracle<'_>, subject: Subject, time: u64) -> 
 }
 
 pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
+    for Message { at, subject, .. } in
+        oracle.messages().into_iter().filter(|it| !it.alert.notifies())
+    {
+        let is_known = may_be_known(oracle, subject, at);
+        findings.require(
+            "1: only a known problem of the CPU does not notify",
+            is_known,
+            at,
+            subject,
+        );
+    }
+
     let mut recurring = Vec::new();
     for (at, entries) in &oracle.transcript.dashboards {
         let claimed =

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::contract::{AlertState, EndReason};
 
+use super::reported::REFUSED_RETRY;
 use super::subject::Subject;
 use super::truth::{after, covers};
 use super::{Findings, Notified, Oracle, first_excuse, subject_of_entry};
@@ -77,12 +78,14 @@ fn check_channel(
                 && !subject.is_muted(state)
                 && !is_settling
         };
-        for time in calm_times(
-            oracle,
-            subject,
-            3 * MINUTE + oracle.delivery_time(Channel::Phone),
-            is_reachable,
-        ) {
+        let wait = 3 * MINUTE + oracle.delivery_time(Channel::Phone);
+        for time in calm_times(oracle, subject, wait, is_reachable) {
+            // A channel that has refused an end is sent it again only after a pause.
+            if oracle.happens(&(time - REFUSED_RETRY - wait..time), |it| {
+                it == EventKind::ChannelRefuses(channel)
+            }) {
+                continue;
+            }
             let about_subject = notified.iter().filter(|it| it.subject == subject && it.at <= time);
             let last: BTreeMap<_, _> = about_subject.map(|it| (&it.listed.alert.id, it)).collect();
             for Notified { at, listed, .. } in last.into_values() {
@@ -108,10 +111,6 @@ fn check_channel(
                     (
                         world.may_seem_undelivered(channel, *at),
                         "the observer is killed at once, and the channel then fails",
-                    ),
-                    (
-                        oracle.happens(&(*at..time), |it| it == EventKind::ChannelRefuses(channel)),
-                        "the channel may refuse the end",
                     ),
                 ]);
                 let holds = alert.state == AlertState::Cleared || !needs_end;
@@ -143,22 +142,4 @@ fn check_end(
     let since = oracle.truths[&subject].believed_since(raised_at.min(ended_at));
     let lasts = covers(&oracle.truths[&subject].present, &(since..ended_at));
     findings.require("3: no alert ends while its problem lasts", !lasts, at, (subject, reason));
-    let may_be_off = subject.host().is_some_and(|host| {
-        let settings = &world.at(ended_at).settings;
-        settings.is_paused[host as usize]
-            || (subject == Subject::Offline(host) && settings.is_often_off[host as usize])
-    });
-    if may_be_off {
-        let mut sent = oracle
-            .transcript
-            .of(Channel::Phone)
-            .filter(|it| it.at == at && it.alerts.len() == 1 && it.alerts[0].alert.id == alert.id);
-        let is_misleading = sent.any(|it| it.body.contains("rule was removed"));
-        findings.require(
-            "3: a pause or a mark is not reported as a removed rule",
-            !is_misleading,
-            at,
-            subject,
-        );
-    }
 }

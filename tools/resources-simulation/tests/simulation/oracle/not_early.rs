@@ -8,7 +8,7 @@ use resources_model::contract::{AlertKind, AlertState, EndReason};
 
 use super::subject::Subject;
 use super::truth::{covers, length_within, touches};
-use super::{Findings, Message, Oracle, WRONG_CLOCK, first_excuse};
+use super::{Findings, Message, Oracle, WRONG_CLOCK};
 use crate::story::{Component, DAY, EventKind, HOUR, Host, MINUTE};
 
 pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
@@ -58,9 +58,12 @@ fn check_raise(oracle: &Oracle<'_>, message: Message<'_>, findings: &mut Finding
         subject,
     );
 
+    // Quiet hours go by the time of the sample, which may be any time of a backlog.
+    let backlogs = world.spans(|state| !subject.is_visible(state));
+    let backlog = backlogs.iter().find(|it| (it.start..it.end + 30).contains(&made_at));
     let is_quiet = covers(
         &world.spans(|state| subject.host().is_some_and(|it| state.host(it).is_quiet)),
-        &(made_at - 2..made_at + 2),
+        &(backlog.map_or(made_at, |it| it.start) - 2..made_at + 2),
     );
     let is_renamed = oracle.happens(&(made_at - 3 * HOUR..made_at), |it| {
         Some(it) == subject.host().map(EventKind::Rename)
@@ -138,9 +141,7 @@ fn check_repeat(
             }
             _ => false,
         };
-        let is_flapping = !subject.is_outage() && touches(&truth.flapping, &(made_at..made_at));
-        findings.require_unless(
-            is_flapping.then_some("a flapping value now stays high"),
+        findings.require(
             "2: only a problem that is worse is reported as worse",
             is_worse,
             made_at,
@@ -187,19 +188,7 @@ fn check_end(
     };
     let episodes = if recurrence.is_some() { truth.episodes(made_at, 2 * HOUR) } else { vec![] };
     let first = episodes.last().map_or(since, |episode| episode.start.min(since));
-    let recent = made_at - subject.clearing_time()..made_at;
-    let mut backlogs = world.spans(|state| !subject.is_visible(state));
-    backlogs.retain(|it| it.start <= recent.end && recent.start < it.end);
-    let has_new_threshold = |backlog: &Range<u64>| {
-        world.events.iter().any(|it| {
-            matches!(subject, Subject::Cpu(host) if it.kind == EventKind::RaiseThreshold(host))
-                && (backlog.start..=backlog.end).contains(&it.at)
-        })
-    };
-    let excuse = first_excuse([
-        (oracle.has_wrong_clock(&(first..message.at)), WRONG_CLOCK),
-        (backlogs.iter().any(has_new_threshold), "a backlog meets a later threshold"),
-    ]);
+    let excuse = oracle.has_wrong_clock(&(first..message.at)).then_some(WRONG_CLOCK);
     let holds = ends.into_iter().any(is_calm);
     findings.require_unless(
         excuse,

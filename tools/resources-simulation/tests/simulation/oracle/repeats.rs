@@ -49,7 +49,19 @@ fn check_reminders(
     let longest = reminder + REMINDER_INTERVAL + oracle.delivery_time(Channel::Phone);
     // Later on, samples are too rare for reminders.
     let last_due = window.end.min(window.start + 90 * MINUTE);
-    for due in (window.start + longest..last_due).step_by(reminder as usize) {
+    // An episode of a known problem has reminders once it has notified.
+    let mut start = window.start;
+    if claims::may_be_known(oracle, subject, start) {
+        let truth = &oracle.truths[&subject];
+        let since = truth.present.iter().rfind(|it| it.start <= start).map_or(start, |it| it.start);
+        let is_of_it = |it: &&Notified<'_>| {
+            oracle.world.time_of(it.listed.alert.timestamp_ms, it.at) >= since
+                && it.listed.alert.progress().is_worse()
+        };
+        let Some(first) = notified.iter().find(is_of_it) else { return };
+        start = start.max(first.at);
+    }
+    for due in (start + longest..last_due).step_by(reminder as usize) {
         let is_sent = notified.iter().any(|it| (due - longest..=due).contains(&it.at));
         let excuse = is_acknowledged(oracle, subject, due).then_some("it was acknowledged");
         findings.require_unless(
@@ -116,8 +128,12 @@ fn long_episode(
     }
     // Use the second longest episode, as a single long one does not show what is normal.
     let usual = lengths.iter().rev().nth(1).or(lengths.last())?;
-    matches!(subject, Subject::Cpu(_) | Subject::Disk(_))
-        .then(|| (8 * usual).min(26 * HOUR) + MAX_INTERVAL)
+    let most = match subject {
+        Subject::Cpu(_) => 12 * HOUR,
+        Subject::Disk(_) => 26 * HOUR,
+        _ => return None,
+    };
+    Some((8 * usual).min(most) + MAX_INTERVAL)
 }
 
 /// Checks that a disk that fills up from 92 % notifies again, and loses its acknowledgement.

@@ -19,7 +19,7 @@ pub(crate) const NO_POWER: &str = "the hub has no power";
 /// reconnect, and a channel for its next attempt.
 const RECOVERY: u64 = 70;
 /// The longest wait until an alert that a channel has refused is sent again.
-const REFUSED_RETRY: u64 = 15 * MINUTE + RECOVERY;
+pub(super) const REFUSED_RETRY: u64 = 15 * MINUTE + RECOVERY;
 
 pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     let notified = Channel::ALL.map(|channel| oracle.notified(channel));
@@ -77,6 +77,13 @@ pub(super) fn within(spans: &[Range<u64>], others: &[Range<u64>], delay: u64) ->
     both.filter(|span| !span.is_empty()).collect()
 }
 
+/// The parts of `spans` that are in none of `others`.
+fn without(spans: Spans, others: &[Range<u64>]) -> Spans {
+    others
+        .iter()
+        .fold(spans, |spans, other| within(&spans, &[0..other.start, other.end..u64::MAX], 0))
+}
+
 /// The parts of `spans` in which `channel` can be told about `subject`.
 pub(super) fn reachable(
     oracle: &Oracle<'_>,
@@ -129,8 +136,9 @@ fn check_channel(
     findings: &mut Findings,
 ) {
     let delivery = oracle.delivery_time(channel);
-    let reachable =
-        reachable(oracle, &raised(subject, &windows(oracle, subject)), subject, channel);
+    let unannounced = super::claims::unannounced(oracle, subject);
+    let open = without(raised(subject, &windows(oracle, subject)), &unannounced);
+    let reachable = reachable(oracle, &open, subject, channel);
     let dues = within(&reachable, &reachable, delivery);
     let is_acknowledged = |since: u64, until: u64| {
         let mut all = oracle.transcript.acknowledgements.iter();
@@ -158,6 +166,11 @@ fn check_channel(
     }
     for problem in lasting(oracle, subject, raising_time(subject) + delivery) {
         let due = dues.iter().map(|it| it.start).find(|due| problem.contains(due));
+        // `claims` checks that the problem is known, and `repeats` that it notifies if it is long.
+        let noticed = problem.start..due_after_recovery(oracle, subject, &problem).0;
+        if due.is_none() && touches(&unannounced, &noticed) {
+            continue;
+        }
         if due.is_none() {
             check_power_cut(oracle, subject, &problem, findings);
         }

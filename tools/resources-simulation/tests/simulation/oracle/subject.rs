@@ -95,23 +95,37 @@ impl Subject {
         match kind {
             EventKind::Pause(host) => self.host() == Some(host),
             EventKind::MarkOftenOff(host) => self == Self::Offline(host),
-            EventKind::RaiseThreshold(host) => self == Self::Cpu(host),
+            EventKind::RaiseThreshold(host) | EventKind::LengthenHold(host) => {
+                self == Self::Cpu(host)
+            }
+            EventKind::RaiseDiskThreshold(host) => self == Self::Disk(host),
+            EventKind::LengthenPeriod => self == Self::Job(Job::Sync),
+            EventKind::PauseCheck => self == Self::Check(0),
             EventKind::RemoveRoute => self == Self::Channel(Channel::Pager),
             _ => false,
         }
     }
 
+    /// Whether the settings let the subject's current state raise an alert.
     pub(crate) fn is_watched(self, state: &State) -> bool {
-        self.host().is_none_or(|host| {
-            let has_threshold =
-                self != Self::Cpu(host) || !state.settings.has_high_threshold[host as usize];
-            let is_often_off =
-                self == Self::Offline(host) && state.settings.is_often_off[host as usize];
-            has_threshold
-                && !is_often_off
-                && !state.host(host).is_removed
-                && !state.settings.is_paused[host as usize]
-        })
+        let settings = &state.settings;
+        let is_edited_away = match self {
+            Self::Cpu(host) => {
+                settings.has_high_threshold[host as usize] || settings.has_long_hold[host as usize]
+            }
+            Self::Disk(host) => {
+                settings.has_high_disk_threshold[host as usize]
+                    && state.host(host).disk_percentage < 95
+            }
+            Self::Offline(host) => settings.is_often_off[host as usize],
+            Self::Check(0) => settings.is_check_paused,
+            Self::Job(job) => {
+                settings.has_long_period && matches!(state.jobs[job as usize], JobState::Late(_))
+            }
+            _ => false,
+        };
+        let is_left_out = |host| state.host(host).is_removed || settings.is_paused[host as usize];
+        !is_edited_away && !self.host().is_some_and(is_left_out)
     }
 
     /// A value that changes whenever the subject's problem changes: the usage of a disk, or the
@@ -132,7 +146,7 @@ impl Subject {
                     || (number > 0 && !nas.is_online() && !nas.is_removed)
             }
             Self::Job(job) => {
-                return if let JobState::Down(run) = state.jobs[job as usize] {
+                return if let JobState::Down(run) | JobState::Late(run) = state.jobs[job as usize] {
                     Some(run)
                 } else {
                     None
@@ -163,7 +177,12 @@ impl Subject {
         if !self.is_visible(state) {
             state.settings = Settings::default();
         }
+        let is_within_margin = matches!(self, Self::Disk(host) if {
+            let host = state.host(host);
+            host.was_disk_full && host.disk_percentage > 0 && !host.is_removed
+        });
         self.is_present(state)
+            || is_within_margin
             || self.is_watched(state)
                 && match self {
                     Self::Offline(_) => state.is_stall_ambiguous,

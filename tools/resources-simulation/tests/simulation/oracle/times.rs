@@ -7,8 +7,8 @@ use std::ops::Range;
 use resources_model::contract::{AlertKind, EndReason};
 
 use super::subject::Subject;
-use super::truth::touches;
-use super::{Excuse, Findings, OUTDATED_FILE, Oracle, WRONG_CLOCK, first_excuse, subject_of_entry};
+use super::truth::{length_within, touches};
+use super::{Findings, OUTDATED_FILE, Oracle, WRONG_CLOCK, subject_of_entry};
 use crate::bus::UNWRITTEN;
 use crate::story::{Channel, Component, EventKind, HOUR, Host, MINUTE};
 use crate::world::{EPOCH_MS, JobState, State};
@@ -79,21 +79,32 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
         Edge::Start => truth.present.iter().find(is_resumed),
         Edge::End => earlier.filter(|_| time < problem.end),
     };
-    let excuse = excuse(oracle, subject, edge, time, &problem)
-        .or_else(|| excuse(oracle, subject, edge, time, other?))
-        .or_else(|| {
-            (edge == Edge::Start && is_moved_by_gap(oracle, subject, time))
-                .then_some("a gap moves the start of its flapping")
-        });
-    let real = real(&problem);
-    let error = time.cast_signed() - real.cast_signed();
-    findings.require_unless(
-        excuse,
-        TRUE_TIME,
-        error.unsigned_abs() <= tolerance,
-        time,
-        (subject, edge, error),
-    );
+    let error = |problem: &Range<u64>| time.cast_signed() - real(problem).cast_signed();
+    let excuses = |problem: &Range<u64>| excuses(oracle, subject, edge, time, problem);
+    let is_moved = edge == Edge::Start && is_moved_by_gap(oracle, subject, time);
+    let causes: Vec<_> = std::iter::once(&problem).chain(other).flat_map(excuses).collect();
+    let excuse = causes
+        .first()
+        .map(|it| it.0)
+        .or(is_moved.then_some("a gap moves the start of its flapping"));
+    let (is_true, detail) =
+        (error(&problem).unsigned_abs() <= tolerance, (subject, edge, error(&problem)));
+    findings.require_unless(excuse, TRUE_TIME, is_true, time, detail);
+    if excuse.is_some() {
+        // A time that is off may be nearer to another problem than to its own.
+        let is_explained = |problem: &Range<u64>| {
+            let explained: u64 = excuses(problem).iter().map(|(_, seconds)| seconds).sum();
+            error(problem).unsigned_abs() <= tolerance + explained
+        };
+        let holds =
+            is_true || is_moved || truth.present.iter().chain(&truth.possible).any(is_explained);
+        findings.require(
+            "3: an excused time is off by no more than its causes explain",
+            holds,
+            time,
+            (detail, causes),
+        );
+    }
 }
 
 /// Whether `time` is the start of a peak, plus the length of a gap in its samples that begins
@@ -115,17 +126,18 @@ const fn tolerance(subject: Subject) -> u64 {
     subject.resolution() + if subject.host().is_some() { 0 } else { 10 }
 }
 
-/// Why `time` may differ from the `edge` of `problem`.
-fn excuse(
+/// Why `time` may differ from the `edge` of `problem`, each reason with the seconds that it explains.
+fn excuses(
     oracle: &Oracle<'_>,
     subject: Subject,
     edge: Edge,
     time: u64,
     problem: &Range<u64>,
-) -> Excuse {
+) -> Vec<(&'static str, u64)> {
     let (world, truth, tolerance) = (oracle.world, &oracle.truths[&subject], tolerance(subject));
     let is_offline = matches!(subject, Subject::Offline(_));
     let real = if edge == Edge::Start { problem.start } else { problem.end };
+    let between = &(time.min(real)..time.max(real));
 
     // A gap in the samples moves the time for as long as a hold time is running.
     let hold = if edge == Edge::Start {
@@ -189,23 +201,42 @@ fn excuse(
         }
         _ => false,
     };
+    let steps = world.events.iter().filter(|it| shifts_time(it));
+    let clock_error: u64 = steps
+        .map(|it| if let EventKind::ClockIsOff(by) = it.kind { by.unsigned_abs() } else { 0 })
+        .sum();
+    // A cause explains the time for which it lasts, and a hold time that it interrupts.
+    let lasting = |is_cause: &dyn Fn(&State) -> bool| {
+        length_within(&world.spans(is_cause), between) + hold + 2 * tolerance
+    };
+    let unseen = lasting(&|state| !subject.is_visible(state));
     let restarts_tracker = |kind: EventKind| {
         subject.host().is_some_and(|host| {
             kind.booting_host() == Some(host) || kind == EventKind::Rename(host)
         })
     };
-    first_excuse([
-        (world.events.iter().any(shifts_time), WRONG_CLOCK),
-        (oracle.is_ever(&noticing, is_unsent), "the samples or pings of that time do not arrive"),
+    let restores = world.events.iter().filter(|it| it.kind == EventKind::Restore);
+    let outdated = length_within(&Vec::from_iter(restores.map(|it| it.span())), between);
+    let is_unwatched = |state: &State| !subject.is_watched(state);
+    let is_observer_down = |state: &State| !state.runs(Component::Observer);
+    let all = [
+        (clock_error > 0, WRONG_CLOCK, clock_error + unseen),
         (
-            is_about_hub && oracle.is_ever(&noticing, |state| !state.runs(Component::Observer)),
+            oracle.is_ever(&noticing, is_unsent),
+            "the samples or pings of that time do not arrive",
+            lasting(&|state| is_unsent(state) || !subject.is_visible(state)),
+        ),
+        (
+            is_about_hub && oracle.is_ever(&noticing, is_observer_down),
             "the observer is down, and cannot watch the hub",
+            lasting(&is_observer_down),
         ),
         (
             subject == Subject::Domain
                 && oracle.is_ever(&noticing, |state| !subject.is_visible(state))
                 && (real..=visible_for(tolerance)).contains(&time),
             "an expiry is dated when the observer learns of it",
+            unseen,
         ),
         (
             oracle.is_ever(&(noticing.start..real + tolerance), is_uncertain)
@@ -214,21 +245,33 @@ fn excuse(
                     && time < real
                     && oracle.is_ever(&(time..time), is_uncertain)),
             "the story does not say exactly when",
+            lasting(&|state| is_uncertain(state) || !subject.is_visible(state)),
         ),
         (
             matches!(subject, Subject::Check(_))
                 && oracle.happens(&until_read, |it| it.booting_host() == Some(Host::Hub)),
             "the checker restarts before its results are read",
+            unseen,
         ),
         (
             !is_offline && oracle.happens(&(real - 40..real + tolerance), restarts_tracker),
             "its tracker restarts just then",
+            unseen,
         ),
-        (!subject.is_outage() && touches(&truth.flapping, &(real..real + 1)), "it is flapping"),
-        (oracle.is_ever(&until_read, |state| !subject.is_watched(state)), "its rule is turned off"),
+        (
+            !subject.is_outage() && touches(&truth.flapping, &(real..real + 1)),
+            "it is flapping",
+            length_within(&truth.believed, between) + 20 * MINUTE,
+        ),
+        (
+            oracle.is_ever(&until_read, is_unwatched),
+            "its rule is turned off",
+            lasting(&|state| is_unwatched(state) || !subject.is_visible(state)),
+        ),
         (
             oracle.happens(&until_read, |it| it == EventKind::BrokerLosesData),
             "the broker loses the samples",
+            unseen,
         ),
         (
             real.abs_diff(time) <= UNWRITTEN + tolerance
@@ -236,11 +279,14 @@ fn excuse(
                     it == EventKind::PowerCut
                 }),
             "a power cut loses the last samples",
+            UNWRITTEN,
         ),
         (
             oracle
                 .is_state_set_back(&(reading.start.max(real.saturating_sub(HOUR))..until_read.end)),
             OUTDATED_FILE,
+            lasting(&|state| state.disk_fault.is_some() || !subject.is_visible(state)) + outdated,
         ),
-    ])
+    ];
+    all.into_iter().filter(|it| it.0).map(|(_, excuse, seconds)| (excuse, seconds)).collect()
 }

@@ -112,6 +112,7 @@ impl Truth {
         let mut timed = possible.clone();
         timed.extend(world.spans(|state| match subject {
             Subject::Offline(host) => !state.host(host).is_online(),
+            Subject::Cpu(host) => state.host(host).has_full_cpu,
             Subject::Clock(_) => state.clock_offset != 0,
             _ => false,
         }));

@@ -69,7 +69,7 @@ impl Author {
     /// Adds a few events that belong together, and that chance alone would seldom combine.
     pub(super) fn add_scene(&mut self, start: u64) {
         let host = self.pick(&Host::ALL[1..]);
-        match self.rng.u8(..9) {
+        match self.rng.u8(..11) {
             0 => {
                 let length = self.rng.u64(40..150);
                 self.add(start, length, EventKind::Reboot(Host::Nas));
@@ -119,6 +119,7 @@ impl Author {
                     .for_each(|it| self.add(start, 30 * MINUTE, EventKind::ChannelFails(it)));
                 self.add(start + MINUTE, 45 * MINUTE, EventKind::FullCpu(host));
             }
+            8 | 9 => self.add_edit(start, host),
             // Somebody silences a host before the hub's clock is corrected.
             _ => {
                 self.add(start, 10 * MINUTE, EventKind::ClockIsOff(-5_400));
@@ -126,6 +127,28 @@ impl Author {
                 self.add(start + 5 * MINUTE, 40 * MINUTE, EventKind::NearlyFullDisk(host));
             }
         }
+    }
+
+    /// Somebody answers a problem with an edit, while its alert is pending, open or acknowledged.
+    /// The edit may be undone while the problem lasts.
+    fn add_edit(&mut self, start: u64, host: Host) {
+        let (problem, edit) = self.pick(&[
+            (EventKind::FullCpu(host), EventKind::RaiseThreshold(host)),
+            (EventKind::FullCpu(host), EventKind::LengthenHold(host)),
+            (EventKind::NearlyFullDisk(host), EventKind::RaiseDiskThreshold(host)),
+            (EventKind::FullDisk(host), EventKind::RaiseDiskThreshold(host)),
+            (EventKind::JobDoesNotRun(Job::Sync), EventKind::LengthenPeriod),
+            (EventKind::CheckFails(0), EventKind::PauseCheck),
+        ]);
+        let run = problem.job().map(|job| job.next_run(start, self.story.setup.zone));
+        self.add(run.unwrap_or(start), run.map_or(40 * MINUTE, |_| Job::RUN), problem);
+        let began = run.map_or(start, |run| run + Job::RUN + Job::GRACE - MINUTE);
+        let edited = began + self.pick(&[30, 3 * MINUTE, 12 * MINUTE]);
+        if self.rng.bool() {
+            self.add(edited - 20, 0, EventKind::Acknowledge);
+        }
+        let length = self.rng.u64(MINUTE..HOUR);
+        self.add(edited, length, edit);
     }
 
     /// All hosts lose power, and boot one by one. The hub may have no clock battery.

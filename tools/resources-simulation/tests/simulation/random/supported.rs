@@ -51,7 +51,6 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
             })
         };
         match event.kind {
-            EventKind::QuietHours(_) if is_end_read_again() => false,
             // These have fixed times, so they follow a wrong clock.
             EventKind::QuietHours(_) | EventKind::RepeatedMaintenance => {
                 !any(2 * HOUR, &is_wrong_clock)
@@ -72,9 +71,11 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                     && !is_down(Component::Broker, &start)
                     && !stays_unread
             }
-            EventKind::Pause(_) | EventKind::RaiseThreshold(_) | EventKind::MarkOftenOff(_) => {
-                !is_end_read_again()
-            }
+            EventKind::Pause(_)
+            | EventKind::RaiseThreshold(_)
+            | EventKind::RaiseDiskThreshold(_)
+            | EventKind::LengthenHold(_)
+            | EventKind::MarkOftenOff(_) => !is_end_read_again(),
             kind if kind.booting_host().is_some() => !any(30, &restarts_tracker),
             // The samples that a restarted observer reads again look like a working analyzer.
             EventKind::Kill(Component::Analyzer) => {
