@@ -148,7 +148,7 @@ impl Condition {
     }
 
     /// Applies an observation. `stands` says whether the problem outlasts an edit of the threshold
-    /// without being confirmed anew.
+    /// without being confirmed again.
     fn observe(
         &mut self,
         mut side: Side,

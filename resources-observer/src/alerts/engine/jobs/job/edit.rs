@@ -49,7 +49,7 @@ impl Job {
             after_success.filter(|it| self.succeeded_ms == Some(self.planned_ms) || is_in_time(it));
         if has_new_times {
             self.window = after_success.unwrap_or_else(|| rule.first_window(self.planned_ms));
-            // Whoever moves a punctual job from 03:00 to 05:00 at noon expects no run that morning.
+            // If a job that is up is moved from 03:00 to 05:00 at noon, no run is due that morning.
             if rule.has_schedule() && !is_in_time(&self.window) && !self.has_missed {
                 self.wait_from(now_ms, rule);
             }
