@@ -22,7 +22,14 @@ import {
 import { isDormant } from '../alerts/recurrence';
 import { checkTitle, hostTitle } from '../fleet/display-names.svelte';
 import * as format from '../format';
-import type { AlertEdit, AlertEntry, AlertingState, AlertKind, EndReason, Silence } from '../generated';
+import type {
+  AlertEdit,
+  AlertEntry,
+  AlertingState,
+  AlertKind,
+  EndReason,
+  Silence,
+} from '../generated';
 import { itemName, metricName } from './metrics';
 
 export const KIND_NAMES: Readonly<Record<AlertKind, string>> = {
