@@ -35,6 +35,7 @@ mod route;
 pub(crate) mod secret;
 mod sender;
 mod service;
+mod severity;
 mod summary;
 mod test_notification;
 #[cfg(feature = "test-support")]

@@ -15,9 +15,10 @@ const SECOND_MS: u64 = 1_000;
 const START_MS: u64 = 1_800_000_000_000;
 
 /// The most bytes for one host, including its share of the tables and of the allocator's overhead.
-/// The second term is for its awaited event, which has space for a schedule, and the third for the
-/// second timescale of `unusual`.
-const HOST_BYTES: usize = 1_488 + 32 + 112;
+/// The second term is for its awaited event, which has space for a schedule, the third for the
+/// second timescale of `unusual`, and the fourth for a pointer in each condition and each disk, to
+/// the basis of a problem and to a warning.
+const HOST_BYTES: usize = 1_488 + 32 + 112 + 96;
 
 const FULL: &[u8] = include_bytes!("../../resources-core/tests/golden/analysis_full.json");
 const ALL_RULES: &str = include_str!("all-rules.toml");

@@ -21,7 +21,7 @@ use resources_model::text::without_direction_marks;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
-pub(super) use self::listed::{ListedAlert, Severity};
+pub(super) use self::listed::ListedAlert;
 use self::listed::{last_messages, leading};
 pub(super) use self::text::Clock;
 use self::text::{add_explanation, delay_note, line_of};

@@ -18,7 +18,7 @@ use resources_model::zone::Zone;
 use resources_rules::TimeOfDay;
 use serde::{Deserialize, Serialize};
 
-use super::notification::Severity;
+use super::severity::Severity;
 use super::triage::Silences;
 use crate::engine_event::SummaryInput;
 

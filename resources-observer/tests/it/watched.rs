@@ -155,7 +155,7 @@ async fn a_heartbeat_that_is_refused_twice_is_an_alert_until_it_is_accepted() {
     let mut web = Web::refusing(move |call| {
         let is_refused = call.path == "/beat" && sent.load(Ordering::SeqCst) == 0;
         sent.fetch_add(usize::from(call.path == "/phone"), Ordering::SeqCst);
-        is_refused.then(|| StatusCode::NOT_FOUND.into_response())
+        is_refused.then(|| StatusCode::GONE.into_response())
     })
     .await;
     let text = format!(
@@ -168,7 +168,7 @@ async fn a_heartbeat_that_is_refused_twice_is_an_alert_until_it_is_accepted() {
     let observer = Observer::with_rules(&bus, &text, Location::Memory, false);
     let raised = next_alert(&mut web).await;
     assert_eq!(raised["resource"], "hub-heartbeat");
-    assert!(raised["note"].as_str().expect("a cause").contains("404"), "{raised}");
+    assert!(raised["note"].as_str().expect("a cause").contains("410"), "{raised}");
     let mut call = web.next().await;
     while call.path != "/phone" {
         call = web.next().await;

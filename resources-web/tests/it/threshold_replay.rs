@@ -65,10 +65,10 @@ async fn a_threshold_is_replayed_for_a_host_a_label_or_all() {
     assert!((600_000..800_000).contains(&one["covered_ms"].as_u64().unwrap()), "{one}");
     for (query, alerts) in [
         ("raise=90&hold=1m&clear_hold=0s", 2),
-        // Six changes in ten minutes add an alert for flapping.
-        ("raise=60&hold=1m&clear_hold=0s", 4),
+        // The sixth change adds no alert for flapping, as it is to a healthy value.
+        ("raise=60&hold=1m&clear_hold=0s", 3),
         ("raise=60&hold=1m&clear_hold=0s&label=role%3Dweb-2", 1),
-        ("raise=60&hold=1m&clear_hold=0s&except=web-2", 3),
+        ("raise=60&hold=1m&clear_hold=0s&except=web-2", 2),
         ("resource=load&raise=2&hold=0s&clear_hold=0s", 1),
         ("resource=disk:*&raise=80%25&hold=0s&clear_hold=0s", 2),
         ("resource=disk_free:/var&raise_below=0.1kB&hold=0s", 1),

@@ -5,11 +5,13 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use resources_model::alert_subject::{AlertSubject, is_forecast, is_outage};
+use resources_model::alert_subject::{AlertSubject, is_forecast};
 use resources_model::contract::{
     AlertDelivery, AlertKind, AlertMessage, AlertState, HostName, Level, TraceParent,
 };
 use serde::{Deserialize, Serialize};
+
+use crate::notifications::severity::Severity;
 
 /// An alert message in the list of a notification.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -111,37 +113,6 @@ impl SharedFlag {
 impl PartialEq for SharedFlag {
     fn eq(&self, other: &Self) -> bool {
         self.get() == other.get()
-    }
-}
-
-/// How bad a problem is, from least to worst.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Severity {
-    Notice,
-    Warning,
-    Threshold,
-    Failure,
-    /// A host, a location or the whole fleet cannot be seen at all.
-    Blackout,
-}
-
-impl Severity {
-    pub(crate) fn of(alert: &AlertMessage) -> Self {
-        match (AlertSubject::of(alert), alert.kind) {
-            (AlertSubject::Pipeline | AlertSubject::CutOff, _)
-            | (_, AlertKind::Silent | AlertKind::Stopped) => Self::Blackout,
-            (
-                AlertSubject::Certificate(_)
-                | AlertSubject::Domain(_)
-                | AlertSubject::HubCertificate,
-                _,
-            )
-            | (_, AlertKind::Filling) => Self::Warning,
-            // Among these kinds, only a warning has a `level`. A real failure has none.
-            (_, kind) if is_outage(kind) => alert.level.map_or(Self::Failure, |_| Self::Warning),
-            (_, AlertKind::Level) => Self::Threshold,
-            _ => Self::Notice,
-        }
     }
 }
 

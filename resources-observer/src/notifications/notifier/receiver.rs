@@ -14,9 +14,9 @@
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
+use resources_model::alert_subject::AlertSubject;
 use resources_model::contract::{Alert, AlertMessage, AlertState, EndReason, TraceParent};
 
-use super::hub_alerts::failing_channel;
 use super::status::Status;
 use crate::notifications::config::ReceiverConfig;
 use crate::notifications::delivery::{FailedAttempt, ResendPolicy, Undelivered};
@@ -364,7 +364,8 @@ impl ReceiverState {
             if *state != AlertState::Cleared || !is_recent || is_unknown {
                 continue;
             }
-            let is_probe = failing_channel(&listed.alert) == Some(&self.config.channel().name);
+            let is_probe = AlertSubject::of(&listed.alert)
+                == AlertSubject::Channel(&self.config.channel().name);
             if let Some(window_ms) = window_ms {
                 let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
                 self.add(entry, episodes, now_ms);
