@@ -50,7 +50,7 @@ pub struct Subject<'a> {
     pub note: Option<&'a str>,
     pub item: Option<&'a AlertItem>,
     pub log_lines: Option<&'a LogLines>,
-    /// See [`severity`](crate::severity).
+    /// See [`severity`].
     pub severity: f64,
     /// Whether the value is between `clear` and `raise`.
     pub is_marginal: bool,

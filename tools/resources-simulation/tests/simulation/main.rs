@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use search::{run, search};
 
-/// Seeds whose stories together make every rule of the oracle binding, and are short enough for
+/// Seeds whose stories together make most rules of the oracle binding, and are short enough for
 /// `make test`.
 const FIXED_SEEDS: [u64; 12] = [4, 5, 11, 13, 14, 21, 24, 30, 45, 58, 80, 112];
 
