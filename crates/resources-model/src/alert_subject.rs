@@ -37,6 +37,12 @@ pub const fn is_outage(kind: AlertKind) -> bool {
     matches!(kind.slot(), AlertKind::Silent | AlertKind::Failed | AlertKind::Missing)
 }
 
+/// Whether alerts of this `kind` and `resource` are about a *workload*: CPU or memory usage, which
+/// scheduled jobs raise again and again.
+pub fn is_workload(kind: AlertKind, resource: &str) -> bool {
+    matches!(kind, AlertKind::Level | AlertKind::Flapping) && matches!(resource, "cpu" | "memory")
+}
+
 /// Whether `alert` is the early warning that a disk will be full in some days. It is sent once,
 /// without alarm priority.
 pub fn is_forecast(alert: &Alert) -> bool {

@@ -19,6 +19,7 @@
 
 mod catch_up;
 mod hub_alerts;
+mod missed;
 mod other_observers;
 mod publish_queue;
 mod receiver;
@@ -95,10 +96,21 @@ pub(super) struct Notifier {
 /// The stages of the pipeline.
 impl Notifier {
     /// Takes an alert through stages 1 to 4.
-    fn process_alert(&mut self, mut alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
-        self.hub.alerts.add_restart_advice(&mut alert);
-        let notified = self.triage.receive_alert(alert, trace, now_ms);
+    fn process_alert(&mut self, alert: AlertMessage, trace: Option<TraceParent>, now_ms: u64) {
+        let notified = self.triage_alert(alert, trace, now_ms);
         self.route_and_group(notified, now_ms);
+    }
+
+    /// Stages 1 and 2.
+    fn triage_alert(
+        &mut self,
+        mut alert: AlertMessage,
+        trace: Option<TraceParent>,
+        now_ms: u64,
+    ) -> Vec<NotifiedAlert> {
+        self.hub.alerts.add_restart_advice(&mut alert);
+        self.hub.missed.observe(&mut alert, &self.triage.episodes);
+        self.triage.receive_alert(alert, trace, now_ms)
     }
 
     /// Stages 3 and 4: adds each alert to the outboxes of the receivers that its routes lead to.
@@ -271,15 +283,14 @@ impl Notifier {
 
     fn receive_published(
         &mut self,
-        mut alert: AlertMessage,
+        alert: AlertMessage,
         trace: TraceParent,
         now_ms: u64,
     ) -> Vec<NotifiedAlert> {
         self.alert_lag.observe(metrics::seconds_between(alert.timestamp_ms, now_ms));
         self.hub.alerts.adopt(&alert, &self.triage, self.started_ms);
         self.hub.publish_queue.observe(&alert, &self.triage.episodes);
-        self.hub.alerts.add_restart_advice(&mut alert);
-        self.triage.receive_alert(alert, Some(trace), now_ms)
+        self.triage_alert(alert, Some(trace), now_ms)
     }
 
     fn receive_report(
@@ -321,6 +332,7 @@ impl Notifier {
             self.triage.rename_host(&removal.host, successor);
         }
         self.hub.summaries.apply_removal(removal);
+        self.hub.missed.apply_removal(removal);
     }
 
     /// Sends the summaries that are due. The observer was down for `absence_ms` since the last

@@ -1,7 +1,7 @@
 //! Defines the settings with which one possible problem is evaluated: its hold times, its reminder
 //! interval, and what its alert is about.
 
-use resources_model::alert_subject::is_outage;
+use resources_model::alert_subject::{is_outage, is_workload};
 use resources_model::contract::{AlertEdit, AlertKind, EndReason};
 
 use super::Subject;
@@ -88,10 +88,9 @@ impl<'a> ConditionRule<'a> {
         is_outage(self.kind)
     }
 
-    /// Whether the alert is about CPU or memory usage, which scheduled jobs raise again and again.
+    /// See [`is_workload`].
     pub(super) fn is_workload(&self) -> bool {
-        matches!(self.kind, AlertKind::Level | AlertKind::Flapping)
-            && matches!(self.subject.resource, Some("cpu" | "memory"))
+        self.subject.resource.is_some_and(|it| is_workload(self.kind, it))
     }
 
     /// How long an outage must last to cause a notification even if the problem keeps recurring.

@@ -15,6 +15,7 @@ use rusqlite::{Connection, OptionalExtension as _, params};
 use serde::{Deserialize, Serialize};
 
 use super::hub_alerts::HubAlerts;
+use super::missed::Missed;
 use super::publish_queue::PublishQueue;
 use super::receivers::{Receivers, StoredReceiver};
 use super::summaries::Summaries;
@@ -73,17 +74,23 @@ pub(super) struct HubState {
     pub(super) publish_queue: PublishQueue,
     #[serde(flatten)]
     pub(super) summaries: Summaries,
+    #[serde(flatten)]
+    pub(super) missed: Missed,
 }
 
 impl HubState {
     pub(super) const fn has_changes(&self) -> bool {
-        self.alerts.has_changes || self.publish_queue.has_changes || self.summaries.has_changes
+        self.alerts.has_changes
+            || self.publish_queue.has_changes
+            || self.summaries.has_changes
+            || self.missed.has_changes
     }
 
     pub(super) const fn mark_stored(&mut self) {
         self.alerts.has_changes = false;
         self.publish_queue.has_changes = false;
         self.summaries.has_changes = false;
+        self.missed.has_changes = false;
     }
 }
 

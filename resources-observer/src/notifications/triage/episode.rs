@@ -127,6 +127,12 @@ impl Episode {
         self.current().progress().is_dormant()
     }
 
+    /// Whether people should have been notified of the alert, and no receiver was sent it.
+    pub(crate) fn is_missed(&self) -> bool {
+        let is_sent = |(_, beginning): &_| matches!(beginning, Beginning::InGroup(_));
+        self.notified != Notified::Never && !self.beginnings.0.iter().any(is_sent)
+    }
+
     pub(super) fn trace(&self) -> Option<TraceParent> {
         self.trace.as_deref().and_then(|trace| trace.parse().ok())
     }

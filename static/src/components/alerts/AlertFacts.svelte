@@ -34,7 +34,7 @@
     joined([
       isActive ? messages.presence(alert) || ALERT.active : messages.end(alert.reason, alert),
       recurrence,
-      messages.unannounced(alert),
+      !deliveries?.length && messages.unannounced(alert),
       acknowledged &&
         `${ROW.acknowledged(acknowledged.by)} (${dayAndTime(acknowledged.at_ms, nowMs)})`,
       acknowledged?.note,

@@ -812,6 +812,21 @@ fn a_known_problem_notifies_only_when_it_lasts_longer_than_before() {
 }
 
 #[test]
+fn a_problem_that_became_known_during_a_silence_notifies_once_afterwards() {
+    let transcript = assert_holds(
+        "day 1 01:00:00 for 691200 s: nas is silenced
+         day 1 02:00:00 for 1800 s: the CPU of nas is full
+         day 4 02:00:00 for 1800 s: the CPU of nas is full
+         day 7 02:00:00 for 1800 s: the CPU of nas is full
+         day 9 12:00:00 for 120 s: the observer is killed
+         day 10 02:00:00 for 1800 s: the CPU of nas is full
+         day 13 02:00:00 for 1800 s: the CPU of nas is full",
+    );
+    let loud = transcript.of(Channel::Phone).filter(|it| it.is_loud && it.title.contains("CPU"));
+    assert_eq!(loud.count(), 1, "{transcript}");
+}
+
+#[test]
 fn an_end_that_a_channel_refuses_is_sent_once_the_channel_works() {
     assert_holds(
         "day 1 10:00:00 for 900 s: check 0 fails

@@ -141,6 +141,48 @@ fn an_unannounced_alert_reaches_no_channel_until_it_notifies_and_escalates_from_
     assert_eq!(stage.calls_after(MINUTE_MS), ["on-call a"]);
 }
 
+/// Raises and clears the alert `id` about the CPU of `host`, and returns the calls for it.
+fn cpu_episode(stage: &mut Stage, host: &str, id: &str, is_known: bool) -> Vec<String> {
+    let progress = json!({"revision": 0, "unannounced": is_known});
+    let calls = ["raised", "cleared"].map(|state| {
+        let fields = json!({"host": host, "resource": "cpu", "state": state, "progress": progress});
+        stage.receive(id, fields.clone());
+        stage.receive(id, fields);
+        stage.calls_after(MINUTE_MS)
+    });
+    calls.concat()
+}
+
+#[test]
+fn a_known_problem_that_no_channel_was_sent_notifies_once() {
+    for before in ["", &hook("refusing"), &channel("one", "webhook", "host=other")] {
+        let mut stage = Stage::new(before);
+        stage.refused = vec!["refusing"];
+        cpu_episode(&mut stage, "db", "a", false);
+        cpu_episode(&mut stage, "db", "b", true);
+        stage.restart(&hook("one"));
+        stage.calls();
+        assert_eq!(cpu_episode(&mut stage, "web", "c", true), NONE);
+        assert_eq!(cpu_episode(&mut stage, "db", "d", true), ["one d", "one d Recovered"]);
+        assert_eq!(cpu_episode(&mut stage, "db", "e", true), NONE);
+        assert_eq!(cpu_episode(&mut stage, "db", "f", true), NONE);
+    }
+}
+
+#[test]
+fn a_missed_problem_follows_a_rename_and_a_removal() {
+    let mut stage = Stage::new("");
+    for (host, successor) in [("old", Some("new")), ("gone", None)] {
+        cpu_episode(&mut stage, host, host, false);
+        let removal = json!({"host": host, "successor": successor, "timestamp_ms": 1});
+        stage.notifier.apply_removal(&serde_json::from_value(removal).unwrap());
+    }
+    stage.restart(&hook("one"));
+    for (host, calls) in [("old", 0), ("gone", 0), ("new", 2)] {
+        assert_eq!(cpu_episode(&mut stage, host, &format!("{host}2"), true).len(), calls, "{host}");
+    }
+}
+
 #[test]
 fn a_forecast_is_no_alarm_and_does_not_escalate() {
     let mut stage = Stage::new(&(hook("chat") + &hook("on-call") + "after = '15m'"));
