@@ -2,7 +2,7 @@
 
 use super::names::capitalized;
 use super::{Phrases, Predicate, WORSE, deviation, duration};
-use crate::alert_subject::AlertSubject as Subject;
+use crate::alert_subject::{AlertSubject as Subject, is_forecast};
 use crate::contract::{AlertEdit, AlertKind, AlertMessage, EndReason, Level};
 use crate::text::plain_line;
 
@@ -26,6 +26,9 @@ pub fn title(alert: &AlertMessage) -> String {
         (Some(EndReason::Improved), _) => format!("{subject} still needs attention"),
         (Some(EndReason::Replaced), _) => {
             format!("{subject} still has a problem, now under another alert")
+        }
+        (Some(EndReason::Gone), _) if is_forecast(alert) => {
+            format!("{subject} no longer has a forecast")
         }
         (Some(EndReason::Gone), _) => format!("{subject} is no longer reported"),
         (Some(_), _) if progress.paused => format!("{} is paused", phrases.owner),

@@ -78,5 +78,7 @@ fn a_warning_has_no_all_clear_if_the_disk_is_full_or_the_forecasts_stop() {
     let mut stage = Stage::new("");
     pass(&mut stage, 1, 60.0, Some(7));
     fill(&mut stage, 60..15 * 24 * 60, |_| 60.0);
+    let title = resources_model::alert_text::title(stage.alerts.last().unwrap());
+    assert!(title.ends_with("no longer has a forecast"), "{title}");
     assert_eq!(stage.take_ends(), [(AlertKind::Filling, Some(EndReason::Gone))]);
 }
