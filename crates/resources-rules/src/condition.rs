@@ -129,6 +129,15 @@ impl Condition {
         }
     }
 
+    /// Whether a value of at most `value` was beyond an upper threshold. See `Basis::value` for
+    /// which value that is; the last one counts until the alert's clear hold is over.
+    #[expect(clippy::cast_possible_truncation, reason = "it is stored with that precision")]
+    pub fn was_met_at(&self, value: f64) -> bool {
+        let is_present = self.is_met || self.alert.is_raised();
+        let beyond = self.basis.as_ref().and_then(|basis| basis.value(is_present));
+        beyond.is_some_and(|beyond| beyond <= f64::from(value as f32))
+    }
+
     /// Applies an edited threshold while no values arrive: the alert ends if the last value that was
     /// beyond the former threshold is not beyond that of `rule`.
     pub fn apply_threshold(

@@ -104,6 +104,11 @@ impl ThresholdRule {
         fingerprint_of(&[a, b, c, d, self.memory_above.into()])
     }
 
+    /// Whether its threshold is a level that the analyzer assigns.
+    pub const fn is_by_level(&self) -> bool {
+        matches!(self.threshold, Some(Threshold::Levels { .. }))
+    }
+
     /// Whether it can raise an alert.
     pub(crate) const fn is_on(&self) -> bool {
         self.enabled && self.threshold.is_some()

@@ -36,6 +36,14 @@ impl<'a> Sample<'a> {
         Self { lists, ..self }
     }
 
+    /// Gives the usage of CPU, memory, swap and disks as it was measured, and not as an analysis
+    /// has rounded it.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn unrounded(self) -> Self {
+        Self { resources: &[], ..self }
+    }
+
     /// Sets the number of cores by which the load is divided. Use 0 if the load is unrelated to the
     /// host's cores, as in a container that sees the load of the outer host. By default the number
     /// comes from the sample.

@@ -1,8 +1,10 @@
 //! Evaluates the usage of one resource that has a level: CPU, memory, swap or a disk.
 
 use compact_str::CompactString;
-use resources_model::contract::{AlertKind, Analysis, Disk, EndReason, ResourceLevel, Unreadable};
-use resources_model::metric::MetricName;
+use resources_model::contract::{
+    AlertEdit, AlertKind, Analysis, Disk, EndReason, ResourceLevel, Unreadable,
+};
+use resources_model::metric::{Family, MetricName, Sample};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
 use resources_rules::{HostRules, severity};
@@ -58,6 +60,16 @@ impl Resource {
             self.too_high.evaluate_missing(EndReason::Gone, analysis.timestamp_ms, &rule, context);
             return;
         };
+        let mut value = usage.percentage;
+        if threshold_rule.is_by_level() {
+            value = exact_percentage(usage, analysis);
+            // The analyzer's levels are not known here. But they must have been edited if a usage
+            // that had the level no longer has it.
+            if !threshold_rule.is_exceeded_by_usage(false, usage) && self.too_high.was_met_at(value)
+            {
+                self.too_high.end_by_edit(subject, AlertEdit::Threshold, context);
+            }
+        }
         let is_plenty =
             |was_exceeded| threshold_rule.is_memory_plenty(was_exceeded, &analysis.resources);
         let exceeds = |was_exceeded, percentage| {
@@ -72,13 +84,7 @@ impl Resource {
             rule.subject.note =
                 self.too_high.alert.is_raised().then_some("enough memory is available again");
         }
-        self.too_high.evaluate_value(
-            usage.percentage,
-            exceeds,
-            analysis.timestamp_ms,
-            &rule,
-            context,
-        );
+        self.too_high.evaluate_value(value, exceeds, analysis.timestamp_ms, &rule, context);
     }
 
     /// See [`unreadable::is_in_gap`].
@@ -169,6 +175,20 @@ impl Resource {
         let filling = self.filling.as_ref().map_or(0, |_| size_of::<Filling>());
         self.too_high.heap_bytes() + filling
     }
+}
+
+/// The percentage of `usage` before it was rounded, from which its level was computed.
+fn exact_percentage(usage: &ResourceLevel, analysis: &Analysis) -> f64 {
+    let mut exact = usage.percentage;
+    for family in Family::WITH_LEVEL {
+        Sample::from(analysis).unrounded().each_of(family, |metric| {
+            // The usage may also be that of another host with the same name.
+            if metric.name.has_resource(&usage.name) && (metric.value - exact).abs() < 0.01 {
+                exact = metric.value;
+            }
+        });
+    }
+    exact
 }
 
 /// The disk that `resource` names, if its size is known.

@@ -92,6 +92,29 @@ fn a_value_between_clear_and_raise_keeps_its_alert_if_it_was_beyond_the_new_thre
 }
 
 #[test]
+fn a_moved_level_ends_an_alert_by_its_edit_and_a_falling_usage_as_a_recovery() {
+    // Each step is a usage, and the percentage from which it is High.
+    for (steps, is_edit) in [
+        (&[(92.0, 90.0), (92.0, 95.0)][..], true),
+        (&[(93.0, 90.0), (92.0, 90.0), (91.0, 95.0), (92.5, 95.0)], true),
+        (&[(90.003, 90.0), (89.997, 90.0)], false),
+        (&[(91.0, 90.0), (97.0, 90.0), (97.0, 95.0), (93.0, 95.0)], false),
+    ] {
+        let mut stage = Stage::new("default.cpu = { raise = 'HIGH', hold = '0s' }");
+        let last = std::iter::repeat_n(steps.last().unwrap(), 600);
+        for (second, &(cpu, high)) in (1..).zip(steps.iter().chain(last)) {
+            let mut analysis = sample("web", second, second * SECOND_MS, cpu);
+            let level = if cpu >= high { Level::High } else { Level::Medium };
+            analysis.resources = vec![ResourceLevel::new("cpu".into(), cpu, level)];
+            stage.observe(&analysis, second * SECOND_MS);
+        }
+        let end = stage.alerts.last().unwrap();
+        assert_eq!(title(end) == WITHIN, is_edit, "{steps:?}");
+        assert_eq!(end.end_reason() == Some(EndReason::Recovered), !is_edit, "{steps:?}");
+    }
+}
+
+#[test]
 fn a_dip_at_the_moment_of_an_edit_ends_no_alert() {
     let mut stage = Stage::new(&cpu_rule(""));
     stage.use_cpu(99.0, 90);
