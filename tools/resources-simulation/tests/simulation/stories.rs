@@ -827,6 +827,15 @@ fn a_problem_that_became_known_during_a_silence_notifies_once_afterwards() {
 }
 
 #[test]
+fn a_gap_during_quiet_hours_moves_a_start_by_no_more_than_its_length() {
+    assert_holds(
+        "day 1 02:53:44 for 2400 s: the disk of nas is at 92 %
+         day 1 02:54:00 for 2340 s: nas has quiet hours
+         day 1 03:02:10 for 1579 s: nas is reinstalled without its containers",
+    );
+}
+
+#[test]
 fn an_end_that_a_channel_refuses_is_sent_once_the_channel_works() {
     assert_holds(
         "day 1 10:00:00 for 900 s: check 0 fails

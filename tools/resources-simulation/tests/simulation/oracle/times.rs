@@ -209,6 +209,10 @@ fn excuses(
     let lasting = |is_cause: &dyn Fn(&State) -> bool| {
         length_within(&world.spans(is_cause), between) + hold + 2 * tolerance
     };
+    // A gap moves the time by its whole length, even if the moved time lies within that gap.
+    let is_in_gap = |state: &State| is_unsent(state) || !subject.is_visible(state);
+    let gaps =
+        length_within(&world.spans(is_in_gap), &(between.start..between.end.max(noticing.end)));
     let unseen = lasting(&|state| !subject.is_visible(state));
     let restarts_tracker = |kind: EventKind| {
         subject.host().is_some_and(|host| {
@@ -224,7 +228,7 @@ fn excuses(
         (
             oracle.is_ever(&noticing, is_unsent),
             "the samples or pings of that time do not arrive",
-            lasting(&|state| is_unsent(state) || !subject.is_visible(state)),
+            gaps + hold + 2 * tolerance,
         ),
         (
             is_about_hub && oracle.is_ever(&noticing, is_observer_down),
