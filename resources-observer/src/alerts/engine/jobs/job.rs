@@ -250,7 +250,7 @@ impl Job {
                 let since_ms = if was_unconfirmed {
                     self.state.since_ms
                 } else {
-                    run_ms.max(self.state.since_ms)
+                    run_ms.max(self.state.since_ms).max(self.edited_ms.min(at_ms))
                 };
                 self.state.set(Verdict::Unknown, Some(NOT_RECEIVED), since_ms);
                 // Overwrite `since_ms`, as `set` keeps the earlier time if the job was already

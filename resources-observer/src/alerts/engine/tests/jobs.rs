@@ -629,6 +629,15 @@ fn a_shorter_period_applies_at_once_and_a_new_schedule_to_future_times() {
 }
 
 #[test]
+fn a_shorter_period_does_not_make_the_time_around_an_earlier_restart_unknown() {
+    let mut hub = job_at(20, false);
+    hub.web_is_down(50, 60);
+    hub.until(90);
+    hub.edit("every = '30s'\ngrace = '20s'");
+    assert_eq!(hub.status().since_ms, ms(90));
+}
+
+#[test]
 fn the_end_of_a_job_that_is_paused_or_removed_says_so() {
     assert_eq!(job_at(200, false).edit(&format!("{EVERY}\nenabled = false")), ["a is paused"]);
     let mut hub = job_at(200, false);
