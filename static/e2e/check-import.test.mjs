@@ -14,6 +14,10 @@ import { useHub } from './settings.mjs';
 const ONLY_CHECKS = ['--collectors-include', 'check', '--collectors-exclude', ''];
 const HOSTILE = '<img src=x onerror=alert(1)>';
 
+/** The tables of Uptime Kuma that put the first monitor on each status page. */
+const PAGE_ENTRIES = `CREATE TABLE "group" AS SELECT id, id status_page_id, 'Sites' name FROM status_page;
+  CREATE TABLE monitor_group AS SELECT id group_id, 1 monitor_id FROM status_page;`;
+
 describe('the import of checks and jobs', () => {
   const stage = useStage();
   const hub = useHub(stage, () => {
@@ -47,6 +51,13 @@ describe('the import of checks and jobs', () => {
   const stored = async (part) => (await hub.api('admin', 'GET', `settings/${part}`)).body.page;
   const isUp = async (name) =>
     (await hub.api('admin', 'GET', `checks/${name}`)).body.verdict === 'up';
+
+  function kumaFile(name, script) {
+    const file = join(hub.dir, name);
+    const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
+    execFileSync('python3', ['-c', program, file, script]);
+    return file;
+  }
 
   journey('previews a pasted file of Gatus, and saves what the checker accepts', async () => {
     stage.expect(/status of 400/);
@@ -84,16 +95,13 @@ describe('the import of checks and jobs', () => {
   });
 
   it('imports a large database of Uptime Kuma with its push token, on a phone', async () => {
-    const file = join(hub.dir, 'kuma.db');
     const script = `CREATE TABLE heartbeat (msg); INSERT INTO heartbeat VALUES (zeroblob(5000000));
       CREATE TABLE monitor (id, name, type, interval, url, push_token);
       INSERT INTO monitor VALUES (1, 'Büro', 'http', 60, 'http://${target}/office', NULL),
         (2, 'Backup', 'push', 3600, NULL, 'hunter6789');
       CREATE TABLE status_page AS SELECT 1 id, 'acme' slug, 'Acme' title UNION SELECT 2, 'other', 'Other';
-      CREATE TABLE "group" AS SELECT id, id status_page_id, 'Sites' name FROM status_page;
-      CREATE TABLE monitor_group AS SELECT id group_id, 1 monitor_id FROM status_page;`;
-    const program = 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).executescript(sys.argv[2])';
-    execFileSync('python3', ['-c', program, file, script]);
+      ${PAGE_ENTRIES}`;
+    const file = kumaFile('kuma.db', script);
     // Once a check exists, the import button moves into a menu.
     await hub.change('admin', 'checks', ['check', 'first'], { url: `tcp://${target}` });
     await until(() => isUp('first'));
@@ -119,5 +127,25 @@ describe('the import of checks and jobs', () => {
     const isGone = async () =>
       !(await stored('checks')).check.buro && !(await stored('rules')).job?.backup;
     await until(isGone);
+  });
+
+  it('names a status page that is rejected, and imports the others', async () => {
+    stage.expect(/status of 400/);
+    const file = kumaFile(
+      'pages.db',
+      `CREATE TABLE monitor AS SELECT 1 id, 'Laden' name, 'http' type, 60 interval, 'http://${target}/' url;
+      CREATE TABLE status_page AS SELECT 1 id, 'bad' slug, 'Bad' title UNION SELECT 2, 'good', 'Good';
+      CREATE TABLE status_page_cname AS SELECT 1 status_page_id, 'no domain!' domain;
+      ${PAGE_ENTRIES}`,
+    );
+    await hub.open('admin', '#/checks');
+    await button('More actions').click();
+    await button('Import…').click();
+    await stage.page.locator('input[type=file]').setInputFiles(file);
+    for (const title of ['Bad', 'Good']) await stage.page.getByLabel(`Publish ${title}`).check();
+    await button('Import 3').click();
+    await stage.page.getByText('except these status pages: bad').waitFor();
+    await stage.page.getByText('this is not a domain').waitFor();
+    assert.deepEqual(Object.keys((await stored('status')).page), ['good']);
   });
 });

@@ -30,7 +30,7 @@ use std::path::{Path, PathBuf};
 use resources_service::{Failure, read_text};
 
 pub use self::entry::{Entry, Kind};
-pub use self::page::Page;
+pub use self::page::{Page, pages_toml};
 use self::report::Report;
 pub use self::report::{Converted, Parser};
 pub use self::upload::Upload;

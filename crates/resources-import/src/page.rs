@@ -60,7 +60,10 @@ impl Page {
 }
 
 /// Renders the settings file of `pages`.
-pub(crate) fn toml(pages: &[Page]) -> Result<String, String> {
+///
+/// # Errors
+/// If a value has no form in TOML.
+pub fn pages_toml(pages: &[Page]) -> Result<String, String> {
     let mut file = pages.iter().find(|it| it.name == MAIN).map_or(json!({}), |it| it.table.clone());
     for page in pages.iter().filter(|it| it.name != MAIN) {
         file["page"][&page.name] = page.table.clone();

@@ -10,7 +10,7 @@ use resources_service::settings_file::SettingsFileError;
 use crate::domains::Domains;
 use crate::draft::Draft;
 use crate::entry::{Entry, Kind};
-use crate::page::{self, Page};
+use crate::page::Page;
 use crate::value::Purpose;
 
 /// The start of the error for a converted file that the parser rejects as a whole, although it
@@ -44,8 +44,6 @@ pub struct Converted {
     pub entries: Vec<Entry>,
     /// The status pages, which refer to `entries` by name.
     pub pages: Vec<Page>,
-    /// The same pages as a settings file.
-    pub pages_toml: String,
     /// The notes on entries that were left out, and those that apply to several entries, each as
     /// `SUBJECT: TEXT`.
     pub general_notes: Vec<String>,
@@ -197,14 +195,13 @@ impl Report {
             .collect();
         pages.iter_mut().for_each(|page| page.resolve(&names));
         notes.extend(pages.iter().flat_map(Page::named_notes));
-        let (left_out, pages_toml) = (left_out.len(), page::toml(&pages)?);
+        let left_out = left_out.len();
         Ok(Converted {
             tool,
             toml,
             jobs_toml,
             entries,
             pages,
-            pages_toml,
             general_notes,
             notes,
             variables,

@@ -66,3 +66,21 @@ async fn jobs_get_a_file_of_their_own_that_the_observer_accepts() {
     assert_eq!(fs::metadata(file).unwrap().permissions().mode() & 0o777, 0o600);
     resources_observer::read_rules(&jobs).unwrap();
 }
+
+#[tokio::test]
+async fn a_status_page_that_is_rejected_is_named_and_the_others_are_written() {
+    let dir = tempfile::tempdir().unwrap();
+    let [source, pages] = ["kuma.db", "status.toml"].map(|name| dir.path().join(name));
+    let script = r#"CREATE TABLE monitor AS SELECT 1 id, 'Shop' name, 'http' type, 60 interval, 'http://127.0.0.1:1/' url;
+        CREATE TABLE status_page AS SELECT 1 id, 'bad' slug, 'Bad' title UNION SELECT 2, 'good', 'Good';
+        CREATE TABLE status_page_cname AS SELECT 1 status_page_id, 'no domain!' domain;
+        CREATE TABLE "group" AS SELECT id, id status_page_id, 'Sites' name FROM status_page;
+        CREATE TABLE monitor_group AS SELECT id group_id, 1 monitor_id FROM status_page;"#;
+    rusqlite::Connection::open(&source).unwrap().execute_batch(script).unwrap();
+    let [source, file] = [&source, &pages].map(|path| path.to_str().unwrap());
+    let imported = run(&["check", "import", source, "--status-pages", file]).await;
+    assert!(errors(&imported).contains("status page bad: left out"), "{}", errors(&imported));
+    let written =
+        resources_web::StatusPages::parse(file, &fs::read_to_string(file).unwrap()).unwrap();
+    assert_eq!(Vec::from_iter(written.all().iter().map(|page| page.name())), ["good"]);
+}

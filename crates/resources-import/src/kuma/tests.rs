@@ -398,7 +398,8 @@ INSERT INTO monitor_group VALUES (6, 1, 2), (1, 1, 1), (3, 2, 1), (7, 2, 2), (8,
 CREATE TABLE incident (title, content, created_date, pin, status_page_id);
 INSERT INTO incident VALUES ('Slow', 'Sorry', '2026-01-31 18:00:00', 1, 1), ('Old', '', '', 0, 1);"#,
     ]);
-    let Converted { pages, pages_toml, .. } = of(&dir);
+    let Converted { pages, .. } = of(&dir);
+    let pages_toml = crate::pages_toml(&pages).unwrap();
     let expected = serde_json::json!({
         "title": "Acme", "description": "Our shop (https://a)", "domains": ["a.example"],
         "note": [{"at": "2026-01-31T18:00:00Z", "pinned": true, "text": "Slow\nSorry"}],

@@ -9,7 +9,7 @@ use clap::Args;
 use resources_checker::ChecksFile;
 use resources_core::service::Failure;
 use resources_core::service::settings_file::SettingsFileError;
-use resources_import::{Converted, Kind, Targets};
+use resources_import::{Converted, Kind, Page, Targets, pages_toml};
 use resources_observer::alerts::Rules;
 use resources_web::StatusPages;
 
@@ -61,12 +61,15 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
         file: args.targets.clone(),
         named: args.target.clone(),
     };
-    let Converted { tool, toml, jobs_toml, entries, pages, pages_toml, notes, left_out, .. } =
+    let Converted { tool, toml, jobs_toml, entries, pages, mut notes, left_out, .. } =
         resources_import::convert(&args.file, &targets, &parse)?;
     let jobs = entries.iter().filter(|entry| entry.kind == Kind::Job).count();
     let checks = entries.len() - jobs;
     let jobs_file = args.jobs.as_ref().filter(|_| jobs > 0);
     let pages_file = args.status_pages.as_ref().filter(|_| !pages.is_empty());
+    let page_count = pages.len();
+    let pages_toml =
+        pages_file.map(|_| valid_pages(pages, &mut notes)).transpose()?.unwrap_or_default();
     let mut written = Vec::new();
     let mut write = || {
         for (path, text) in [(jobs_file, &jobs_toml), (pages_file, &pages_toml)] {
@@ -93,17 +96,10 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
             "Jobs not written: {jobs}. They belong in the rules file; add --jobs jobs.toml to get them.\n"
         );
     }
-    match pages_file.map(|path| StatusPages::parse(&path.to_string_lossy(), &pages_toml)) {
-        Some(Err(error)) => {
-            lines += &format!("Correct this first: {}\n", printable(&error.to_string()));
-        }
-        None if !pages.is_empty() => {
-            lines += &format!(
-                "Status pages not written: {}. Add --status-pages status.toml to get them.\n",
-                pages.len()
-            );
-        }
-        _ => {}
+    if page_count > 0 && pages_file.is_none() {
+        lines += &format!(
+            "Status pages not written: {page_count}. Add --status-pages status.toml to get them.\n"
+        );
     }
     // A failure here loses nothing, as the files contain the same notes.
     io::stderr().write_all(lines.as_bytes()).ok();
@@ -114,6 +110,23 @@ pub(super) fn run(args: &ImportArgs) -> Result<(), Failure> {
         ));
     }
     Ok(())
+}
+
+/// The settings file of `pages`. One that the web server would reject is only in its comments, and is
+/// named in `notes`.
+fn valid_pages(pages: Vec<Page>, notes: &mut Vec<String>) -> Result<String, Failure> {
+    let text_of = |pages: &[Page]| pages_toml(pages).map_err(Failure::failed);
+    let (mut valid, mut comments) = (Vec::new(), String::new());
+    for page in pages {
+        valid.push(page);
+        let Err(error) = StatusPages::parse("", &text_of(&valid)?) else { continue };
+        let rejected = valid.split_off(valid.len() - 1);
+        let note = format!("status page {}: left out: {}", rejected[0].name, error.reason());
+        let lines = format!("{}\n{}", printable(&note), text_of(&rejected)?);
+        comments.extend(lines.lines().map(|line| format!("# {line}\n")));
+        notes.push(note);
+    }
+    Ok(comments + &text_of(&valid)?)
 }
 
 fn parse(kind: Kind, path: &str, text: &str) -> Result<(), SettingsFileError> {

@@ -34,13 +34,17 @@
     <li>
       <div>
         <label class="form-choice"
-          ><input type="checkbox" bind:checked={page.isChosen} /><b
-            >{MESSAGES.publish(textIn(page.table, 'title') || page.name)}</b
-          ></label
+          ><input
+            type="checkbox"
+            disabled={page.isSaved || page.problem !== ''}
+            bind:checked={page.isChosen}
+          /><b>{MESSAGES.publish(textIn(page.table, 'title') || page.name)}</b></label
         >
         <p class="soft small">
           {[`/${pathOf(page.freeName)}`, textIn(page.table, 'domains')].filter(Boolean).join(', ')}
         </p>
+        {#if page.isSaved}<p>{MESSAGES.saved}</p>{/if}
+        {#if page.problem}<p class="form-problem">{page.problem}</p>{/if}
         {#each publicTexts(page) as text, index (index)}<p dir="auto">{text}</p>{/each}
         {#each remarks(page) as text, index (index)}<p class="callout small">{text}</p>{/each}
       </div>

@@ -122,7 +122,7 @@ export const checkNames = (rows: readonly ImportRow[]): CheckNames =>
 
 /**
  * Saves the chosen rows and pages. If the server rejects a row, the other rows are saved, but no
- * page, as the pages would differ from their preview.
+ * page, as the pages would differ from their preview. If it rejects a page, the others are saved.
  */
 export async function save(rows: readonly ImportRow[], pages: readonly PageRow[]): Promise<void> {
   const tried = rows.filter((row) => row.isChosen);
@@ -152,8 +152,16 @@ export async function save(rows: readonly ImportRow[], pages: readonly PageRow[]
     }
   }
   if (tried.some((row) => !row.isSaved)) throw validationError([], IMPORT.someRejected);
-  const edits = pages
-    .filter((page) => page.isChosen)
-    .flatMap((page) => editsOf(page, checkNames(rows)));
-  if (edits.length > 0) await change(PARTS.status, edits);
+  const chosenPages = pages.filter((page) => page.isChosen);
+  for (const page of chosenPages) {
+    try {
+      await change(PARTS.status, editsOf(page, checkNames(rows)));
+      Object.assign(page, { isChosen: false, isSaved: true });
+    } catch (error) {
+      if (!(error instanceof RequestError) || error.status !== 400) throw error;
+      Object.assign(page, { isChosen: false, problem: failure(error) });
+    }
+  }
+  const rejected = chosenPages.filter((page) => !page.isSaved).map(({ name }) => name);
+  if (rejected.length > 0) throw validationError([], IMPORT.pagesRejected(rejected));
 }

@@ -36,5 +36,7 @@ export const IMPORT = {
     'It needs an environment variable or a file. Enter the value above, or use “resources check import”.',
   nothing: 'Select at least one check or job.',
   someRejected: 'The entries with an error were not imported.',
+  pagesRejected: (names: readonly string[]) =>
+    `Everything was imported except these status pages: ${names.join(', ')}.`,
   submit: (count: number) => `Import ${count}`,
 } as const;

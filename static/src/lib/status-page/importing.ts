@@ -12,6 +12,9 @@ export interface PageRow extends ImportedPage {
   readonly freeName: string;
   /** Choosing a page is the consent to publish it, so none is preselected. */
   isChosen: boolean;
+  isSaved: boolean;
+  /** Why the server has rejected it; otherwise empty. */
+  problem: string;
 }
 
 /** The name on the hub of each check of the import, if the hub will have the check. */
@@ -29,6 +32,8 @@ export function pageRows(pages: readonly ImportedPage[]): PageRow[] {
     ...page,
     freeName: used.includes(page.name) ? freeName(page.name, taken) : page.name,
     isChosen: false,
+    isSaved: false,
+    problem: '',
   }));
 }
 
