@@ -7,7 +7,7 @@
 use futures_util::future::BoxFuture;
 use toml::{Table, Value};
 
-use super::messages::{EditError, EditResponse, Part};
+use super::messages::{Edit, EditError, EditResponse, Part};
 use crate::Failure;
 use crate::reload::Format;
 use crate::settings_file::SettingsFileError;
@@ -79,6 +79,33 @@ pub trait Editable: Format + Sync {
     /// One line for each setting that is valid but can never take effect, with the remedy.
     fn warnings(_settings: &Self::Settings) -> Vec<String> {
         Vec::new()
+    }
+
+    /// Like [`warnings`](Self::warnings), for harm that only shows in the two files apart. These are
+    /// logged too. `text` is the operator's file, and `operator` its table.
+    fn risks(
+        _text: &str,
+        _operator: &serde_json::Value,
+        _dashboard: &serde_json::Value,
+    ) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The further edits that a change of the dashboard's table from `before` to `after` needs.
+    ///
+    /// # Errors
+    /// If the change must not be made.
+    fn complete(
+        _operator: &serde_json::Value,
+        _before: &serde_json::Value,
+        _after: &serde_json::Value,
+    ) -> Result<Vec<Edit>, EditError> {
+        Ok(Vec::new())
+    }
+
+    /// Whether the other settings of a file may be used without the invalid one at `path`.
+    fn may_leave_out(_path: &[&str]) -> bool {
+        true
     }
 
     /// Writes the values of the service's flags into the operator's table, where they replace the

@@ -17,7 +17,7 @@ use tokio::sync::{Semaphore, watch};
 use super::editable::Editable;
 use super::exchange::{RequestDirectory, ResponseWriter};
 use super::files::{self, write_shared};
-use super::joined::{OperatorFile, OperatorFormat, without};
+use super::joined::{OperatorFile, OperatorFormat, may_leave_out, without};
 use super::log::Log;
 use super::messages::{
     Change, Edit, EditError, EditErrorKind, EditResponse, Request, SettingsOperation, State,
@@ -223,7 +223,11 @@ impl<F: Editable> Editor<F> {
                 );
             }
         }
-        self.warnings = find_warnings::<F>(settings, &dashboard);
+        let risks = F::risks(&self.operator.text, &self.operator.table(&*self.format), &dashboard);
+        for risk in risks.iter().filter(|risk| !self.warnings.contains(risk)) {
+            tracing::warn!("{risk}");
+        }
+        self.warnings = [risks, find_warnings::<F>(settings, &dashboard)].concat();
         self.active = dashboard;
     }
 
@@ -231,7 +235,10 @@ impl<F: Editable> Editor<F> {
     fn valid_part(&self, mut dashboard: Value) -> Option<Value> {
         while let Err(error) = self.join(&dashboard) {
             let path = error.field;
-            if let Some(index) = self.wrong_entry(&dashboard, &path) {
+            let index = self.wrong_entry(&dashboard, &path);
+            let left_out = if index.is_some() { &path } else { &path[..path.len().min(2)] };
+            may_leave_out::<F>(left_out).then_some(())?;
+            if let Some(index) = index {
                 dashboard[&path[0]].as_array_mut()?.remove(index);
                 continue;
             }
@@ -321,8 +328,12 @@ impl<F: Editable> Editor<F> {
         let _alone = self.lock()?;
         let before = self.stored()?;
         let mut log = self.log(&before)?;
-        let edits = edits(&log, &before)?;
-        let after = draft::edited::<F>(&before, &edits)?;
+        let mut edits = edits(&log, &before)?;
+        let mut after = draft::edited::<F>(&before, &edits)?;
+        for edit in F::complete(&self.operator.table(&*self.format), &before, &after)? {
+            edit.apply(&mut after)?;
+            edits.push(edit);
+        }
         if let Some(id) = undoes {
             secrets::check_restored::<F>(&after, &edits, &log.table_before(id))?;
         }

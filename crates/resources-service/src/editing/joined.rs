@@ -131,9 +131,14 @@ pub fn text_within_limits<F: Editable>(format: &F, path: &str, text: &str) -> Op
         };
         let EditError { field, reason, .. } = locate_error(&error, &text);
         has_excess |= limit::is_exceeded(&reason);
-        has_excess.then(|| remove_setting(&mut table, &field))??;
+        (has_excess && may_leave_out::<F>(&field))
+            .then(|| remove_setting(&mut table, &field))??;
         tracing::warn!("{path}: {:.200} is left out: {reason}", field.join("."));
     }
+}
+
+pub(super) fn may_leave_out<F: Editable>(path: &[String]) -> bool {
+    F::may_leave_out(&path.iter().map(String::as_str).collect::<Vec<_>>())
 }
 
 /// Removes the key at `path`. The entry of a list is removed whole, as a group or a route would
