@@ -40,6 +40,10 @@ pub enum ApiErrorCode {
     UsersFileUnusable,
 }
 
+/// The message of an error, as an extension of its response.
+#[derive(Debug, Clone)]
+pub(crate) struct ErrorMessage(pub(crate) String);
+
 /// The body of every error.
 #[derive(Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Error"))]
@@ -188,6 +192,7 @@ impl IntoResponse for ApiError {
         if let Some(seconds) = self.retry_after_s {
             response.headers_mut().insert(RETRY_AFTER, seconds.into());
         }
+        response.extensions_mut().insert(ErrorMessage(self.message));
         response
     }
 }

@@ -14,6 +14,7 @@ mod welcome;
 
 pub use tls::check_certificate;
 
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -52,6 +53,7 @@ use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::state::{AppState, Moves};
+use crate::uptime::VerdictStarts;
 use crate::{api, feed, security, status_page_feed, summary_digest};
 
 /// The number of connections that may wait to be accepted.
@@ -183,6 +185,7 @@ impl Server {
             relay: Relay::new(&args.relay),
             pings: Pings::default(),
             status_page,
+            verdict_starts: VerdictStarts::default(),
             moves: Moves::default(),
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),
             sockets: TaskTracker::new(),
@@ -216,7 +219,7 @@ impl Server {
 
     /// Whether the main status page is public now.
     pub fn has_status_page(&self) -> bool {
-        self.status_file.borrow().find(None, None).is_some()
+        self.status_file.borrow().find(None, None, &BTreeSet::new()).is_some()
     }
 
     /// The path under which the dashboard is served.

@@ -18,6 +18,7 @@ use crate::config::Settings;
 use crate::live::Live;
 use crate::pings::Pings;
 use crate::relay::Relay;
+use crate::uptime::VerdictStarts;
 
 /// The shared state of a running server.
 #[derive(Debug)]
@@ -36,6 +37,7 @@ pub(crate) struct AppState {
     pub(crate) relay: Relay,
     pub(crate) pings: Pings,
     pub(crate) status_page: Cache,
+    pub(crate) verdict_starts: VerdictStarts,
     pub(crate) moves: Moves,
     /// Has one permit for each WebSocket that `--max-connections` allows.
     pub(crate) socket_permits: Arc<Semaphore>,

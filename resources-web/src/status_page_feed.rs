@@ -3,29 +3,31 @@
 //! An *event* here is any change of the live state, or of the pages' settings. After each event,
 //! this task reads the `current` states, which is cheap, and compares them with those that each page
 //! shows. Only for the pages that differ, or after enough time for all, does it read the `past` and
-//! build a new model.
+//! build a new model of the `page`. Before that, it adds any edit to the `record`.
 
 mod current;
+mod page;
 mod past;
+mod record;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::future::join;
 use resources_core::service::now_ms;
+use resources_history::HistoryState;
 use resources_model::uptime::KEPT_MS;
-use resources_service::atomic_file;
-use resources_status::defaults::MAIN_PAGE;
-use resources_status::{
-    EntrySource, Observed, Pages, Published, Rendered, ResultFlow, StatusFile,
-    StatusSettingsReceiver,
-};
-use tokio::task::{JoinError, spawn_blocking};
+use resources_status::{Pages, ResultFlow, StatusFile, StatusSettingsReceiver};
+use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
 
-use self::current::{CurrentStates, LiveView, subjects};
+pub(crate) use self::current::shows_notice;
+use self::current::{Background, LiveView, subjects};
+use self::page::PageState;
+use self::past::Past;
+use self::record::Record;
 use crate::defaults::{MAX_RENDER_INTERVAL, MIN_RENDER_INTERVAL, STATUS_PLANNED_MS};
 use crate::error::{ApiError, ApiResult};
 use crate::state::AppState;
@@ -42,6 +44,12 @@ const PAUSE_FACTOR: u32 = 60;
 /// Comparing an entry takes some microseconds, so thousands of them are compared less often.
 const PAUSE_PER_ENTRY: Duration = Duration::from_millis(1);
 
+/// Beyond this many edits that wait to be recorded, only the newest of further ones is.
+const MAX_WAITING_EDITS: usize = 16;
+
+/// The settings of all pages, and since when they apply.
+type Edit = (Arc<Pages>, u64);
+
 struct Feed {
     state: Arc<AppState>,
     failures: ThrottledLog,
@@ -49,61 +57,73 @@ struct Feed {
     missing: BTreeSet<Subject>,
     /// The maintenance that was last read, which is used while history cannot be read.
     planned: MaintenanceWindows,
+    /// See [`Background::without_result`].
+    without_result: BTreeSet<Subject>,
+    record: Record,
     pages: BTreeMap<String, PageState>,
 }
 
-/// What the task keeps between two models of a page.
-#[derive(Default)]
-struct PageState {
-    shown: Option<CurrentStates>,
-    /// Whether the last two models had the same states.
-    is_settled: bool,
-    /// The outages and whole months that were last read, by the entry's checks or host. They are
-    /// used while history cannot be read, so that no incident leaves the page and returns as new.
-    last_read: BTreeMap<(Vec<EntrySource>, usize), Observed>,
-    /// The incidents and feed entries that the page has shown. They are kept across restarts, so
-    /// that their ids stay the same.
-    published: Published,
-    /// The file in which `published` is stored; `None` without a history file.
-    published_file: Option<PathBuf>,
-    /// The revision of `published` in that file.
-    stored: Option<u64>,
-}
-
-/// Updates the pages until `stop`.
-pub(crate) async fn run(
+/// Reads the record of earlier settings, and returns the task that updates the pages until `stop`.
+pub(crate) fn run(
     state: Arc<AppState>,
     settings: StatusSettingsReceiver,
     stop: CancellationToken,
-) {
-    let (failures, missing, planned, pages) = Default::default();
-    let feed = Feed { state, failures, missing, planned, pages };
-    stop.run_until_cancelled(feed.keep_current(settings)).await;
+) -> impl Future<Output = ()> {
+    let (failures, missing, planned, without_result, pages) = Default::default();
+    let record = Record::load(&state);
+    let feed = Feed { state, failures, missing, planned, without_result, record, pages };
+    let (sender, edits) = mpsc::channel(MAX_WAITING_EDITS);
+    let both = join(queue_edits(settings, sender), feed.keep_current(edits));
+    async move {
+        stop.run_until_cancelled(both).await;
+    }
+}
+
+/// Queues the present settings and each later version, so that the record misses none that was
+/// replaced while history was read.
+async fn queue_edits(mut settings: StatusSettingsReceiver, queue: mpsc::Sender<Edit>) {
+    loop {
+        let edit = (Arc::clone(&settings.borrow_and_update()), now_ms());
+        if queue.send(edit).await.is_err() || settings.changed().await.is_err() {
+            return;
+        }
+    }
 }
 
 impl Feed {
-    async fn keep_current(mut self, mut settings: StatusSettingsReceiver) {
+    async fn keep_current(mut self, mut edits: mpsc::Receiver<Edit>) {
         let mut events = self.state.live.changes();
         let started = Instant::now();
-        let (mut due, first) = (started, Arc::clone(&settings.borrow()));
+        let mut edit = edits.recv().await;
+        let first = edit.as_ref().map(|(pages, _)| Arc::clone(pages)).unwrap_or_default();
+        let (mut due, mut pages) = (started, Arc::clone(&first));
         // History is written a moment after an event, so what is read from it right away may be
         // outdated. Each event is therefore followed by a second comparison, and each change by a
         // second model.
         let mut had_event = false;
         loop {
-            let pages = Arc::clone(&settings.borrow_and_update());
-            self.pages.retain(|name, _| pages.all().iter().any(|page| page.name() == name));
-            self.state.status_page.update(Vec::new(), &pages);
+            events.mark_unchanged();
+            let (began, view) = (Instant::now(), LiveView::new(&self.state));
+            while let Some((edited, at_ms)) = edit.take().or_else(|| edits.try_recv().ok()) {
+                pages = edited;
+                self.record.add(&pages, true, &view, at_ms);
+                self.pages.retain(|name, _| pages.all().iter().any(|page| page.name() == name));
+                self.state.status_page.update(Vec::new(), &pages);
+            }
+            self.record.add(&pages, false, &view, now_ms());
+            if let Err(error) = self.record.store(&self.state).await {
+                self.failures
+                    .warn("cannot store the status pages' earlier settings", &error.to_string());
+            }
             if pages.all().is_empty() {
-                if settings.changed().await.is_err() {
+                edit = edits.recv().await;
+                if edit.is_none() {
                     return std::future::pending().await;
                 }
                 continue;
             }
-            events.mark_unchanged();
-            let began = Instant::now();
             self.read_maintenance(&pages).await;
-            let view = LiveView::new(&self.state);
+            self.without_result.retain(|subject| !view.has_result(subject));
             // Checks and hosts need a moment to report after startup.
             if view.flow == ResultFlow::Arriving
                 && (!Arc::ptr_eq(&pages, &first) || began >= started + MAX_RENDER_INTERVAL)
@@ -113,8 +133,9 @@ impl Feed {
             let mut changed = pages.all().to_vec();
             changed.retain(|file| {
                 let known = self.pages.get(file.name()).filter(|page| page.is_settled);
-                known
-                    .is_none_or(|page| page.shown != Some(view.states(file, &pages, &self.planned)))
+                known.is_none_or(|page| {
+                    page.shown != Some(view.states(file, self.background(&pages)))
+                })
             });
             let outdated = if began >= due { pages.all() } else { &changed };
             if outdated.len() == pages.all().len() {
@@ -140,10 +161,18 @@ impl Feed {
             };
             // New settings end the pause, because requests wait for them.
             had_event = tokio::select! {
-                Ok(()) = settings.changed() => true,
+                Some(next) = edits.recv() => {
+                    edit = Some(next);
+                    true
+                }
                 is_event = next_event => is_event,
             };
         }
+    }
+
+    const fn background<'a>(&'a self, pages: &'a Pages) -> Background<'a> {
+        let Self { planned, without_result, record, .. } = self;
+        Background { pages, settings: &record.settings, planned, without_result }
     }
 
     async fn read_maintenance(&mut self, pages: &Pages) {
@@ -164,7 +193,10 @@ impl Feed {
     /// Builds new models of `files`. Returns how long it took to read their history.
     async fn update(&mut self, files: &[Arc<StatusFile>], all: &Pages) -> Duration {
         for name in files.iter().map(|file| file.name()) {
-            self.pages.entry(name.to_owned()).or_insert_with(|| PageState::load(&self.state, name));
+            let replaced_ms = self.record.settings.page(name).map_or(0, |page| page.replaced_ms);
+            if self.pages.get(name).is_none_or(|page| page.published.replaced_ms < replaced_ms) {
+                self.pages.insert(name.to_owned(), PageState::load(&self.state, name, replaced_ms));
+            }
         }
         let mut pasts = Vec::new();
         let read = timeout(READ_TIMEOUT, self.read_history(files, &mut pasts)).await;
@@ -172,17 +204,31 @@ impl Feed {
         if let Err(error) = &read {
             self.failures.warn("the status page lacks uptime and new incidents", error.message());
         }
+        for (subject, has_result) in pasts.iter().flat_map(|past| &past.have_results) {
+            if *has_result {
+                self.without_result.remove(subject);
+            } else {
+                self.without_result.insert(subject.clone());
+            }
+        }
         // Reading history can take seconds. States from before could contradict the incidents, for
         // example by showing a check as up during its outage.
         let mut view = LiveView::new(&self.state);
         let shown: Vec<_> =
-            files.iter().map(|file| view.states(file, all, &self.planned)).collect();
+            files.iter().map(|file| view.states(file, self.background(all))).collect();
         view.hold_back_new_checks(files).await;
         let mut pasts = pasts.into_iter();
         for (file, shown) in files.iter().zip(shown) {
+            let states = view.states(file, self.background(all));
             let Some(page) = self.pages.get_mut(file.name()) else { continue };
+            let Some(record) = self.record.settings.page(file.name()) else { continue };
+            let (entries, months) = match pasts.next() {
+                Some(Past { entries, months, .. }) => (Some(entries), months),
+                // With history off there is nothing to read.
+                None => (read.is_ok().then(Vec::new), record.months(now_ms())),
+            };
             page.is_settled = page.shown.replace(shown) == page.shown;
-            match page.build(view.states(file, all, &self.planned), pasts.next()).await {
+            match page.build(states, entries, months).await {
                 Ok(rendered) => {
                     if let Err(error) = page.store().await {
                         self.failures.warn(
@@ -203,25 +249,28 @@ impl Feed {
     /// Adds the past of each of `files` to `pasts`. Returns how long that took, without the wait for
     /// history's commit.
     async fn read_history(
-        &mut self,
+        &self,
         files: &[Arc<StatusFile>],
-        pasts: &mut Vec<Vec<Observed>>,
+        pasts: &mut Vec<Past>,
     ) -> ApiResult<Duration> {
-        if self.state.history.reader().is_none() {
+        if *self.state.history.state().borrow() == HistoryState::Off {
             return Ok(Duration::ZERO);
+        }
+        if let Some(problem) = &self.record.problem {
+            return Err(ApiError::unavailable(problem));
         }
         let now_ms = now_ms();
         let from_ms = now_ms.saturating_sub(KEPT_MS);
-        let mut timelines =
-            TimelinePages::new(&self.state, subjects(files), from_ms, now_ms).await?;
+        let settings = &self.record.settings;
+        let subjects = past::subjects(files.iter().filter_map(|file| settings.page(file.name())));
+        let mut timelines = TimelinePages::new(&self.state, subjects, from_ms, now_ms).await?;
         let (began, view) = (Instant::now(), LiveView::new(&self.state));
-        let holds = view.locations.holds_ms();
-        for file in files {
-            let page = self.pages.get_mut(file.name()).ok_or_else(ApiError::internal)?;
-            pasts.push(
-                past::read(&mut timelines, file, &view, &holds, &mut page.published, now_ms)
-                    .await?,
-            );
+        for name in files.iter().map(|file| file.name()) {
+            let (record, page) =
+                settings.page(name).zip(self.pages.get(name)).ok_or_else(ApiError::internal)?;
+            let past =
+                past::read(&mut timelines, (settings, record), &page.published, &view, now_ms);
+            pasts.push(past.await?);
         }
         Ok(began.elapsed())
     }
@@ -238,57 +287,5 @@ impl Feed {
             );
         }
         self.missing = missing;
-    }
-}
-
-impl PageState {
-    fn load(state: &AppState, name: &str) -> Self {
-        let extension =
-            if name == MAIN_PAGE { "status.json" } else { &format!("status.{name}.json") };
-        let history_file = state.settings.args.history.file().ok().flatten();
-        let published_file = history_file.map(|file| file.with_extension(extension));
-        let json = published_file.as_ref().and_then(|file| std::fs::read(file).ok());
-        let published: Published =
-            json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
-        Self { stored: published.revision(), published, published_file, ..Self::default() }
-    }
-
-    /// Builds a model from the current states, and from each entry's `past` if that could be read.
-    async fn build(
-        &mut self,
-        current: CurrentStates,
-        past: Option<Vec<Observed>>,
-    ) -> Result<Rendered, JoinError> {
-        let CurrentStates { file, flow, mut observed } = current;
-        let (known, mut past) = (std::mem::take(&mut self.last_read), past.into_iter().flatten());
-        for ((sources, needed), entry) in file.shown().zip(&mut observed) {
-            let key = (sources.to_vec(), needed);
-            let past =
-                past.next().or_else(|| known.get(&key).cloned()).unwrap_or(Observed::UNKNOWN);
-            let months = past.months.iter().filter(|it| !it.is_running).cloned().collect();
-            self.last_read.insert(
-                key,
-                Observed { months, outages: past.outages.clone(), ..Observed::UNKNOWN },
-            );
-            (entry.periods, entry.since_first) = (past.periods, past.since_first);
-            (entry.months, entry.outages) = (past.months, past.outages);
-        }
-        let mut published = self.published.clone();
-        let build =
-            move || (Rendered::new(&mut published, &file, &observed, flow, now_ms()), published);
-        let (rendered, published) = spawn_blocking(build).await?;
-        self.published = published;
-        Ok(rendered)
-    }
-
-    /// Stores `published` if it has changed. A failure is retried with the next model.
-    async fn store(&mut self) -> std::io::Result<()> {
-        let revision = self.published.revision();
-        if let Some(file) = self.published_file.clone().filter(|_| revision != self.stored) {
-            let json = serde_json::to_vec(&self.published)?;
-            spawn_blocking(move || atomic_file::write(&file, &json, Some(0o600))).await??;
-            self.stored = revision;
-        }
-        Ok(())
     }
 }

@@ -3,12 +3,13 @@
 //! History stores *spans*: the periods in which a host sent samples, or in which a check had the
 //! same result at one location. It stores no verdicts. `sources` reads the spans together with
 //! alerts, maintenance and the newest results. `check` and `host` decide when a *subject* (a check,
-//! a job or a host) was up and down, and `timeline` adds those times up. The reads run on the
-//! threads of history's readers.
+//! a job or a host) was up and down, by the rules of each time, and `timeline` adds those times up.
+//! The reads run on the threads of history's readers.
 
 mod check;
 mod host;
 pub(crate) mod service;
+mod since;
 mod sources;
 mod subject;
 mod timeline;
@@ -18,11 +19,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use resources_history::Reader;
-use resources_history::alerts::{absences, job_spans};
+use resources_history::alerts::{absences, check_rules, former_quorums, job_spans};
 use resources_history::spans::{check_names, established_ms, host_names};
-use resources_model::checks::{Verdict, Vote, with_uptime};
+use resources_model::checks::{Quorums, Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
 use resources_model::jobs::PREFIX;
+use resources_model::month::Month;
 use resources_model::uptime::KEPT_MS;
 use resources_model::zone::Zone;
 
@@ -32,6 +34,7 @@ use crate::fleet::LastSample;
 use crate::live::Live;
 use crate::protocol::{Check, Period, Uptime};
 use crate::state::AppState;
+pub(crate) use since::{VerdictStarts, date_verdicts};
 use sources::{Sources, SubjectInput};
 pub(crate) use subject::{MaintenanceWindows, Subject};
 pub(crate) use timeline::Timeline;
@@ -119,7 +122,7 @@ pub(crate) async fn report(
         Uptime {
             first_ms: timeline.first_ms.map(|ms| ms.max(Period::Year.start_ms(now_ms))),
             periods: Period::ALL.map(|period| timeline.uptime(period)).into(),
-            months: timeline.months(&zone),
+            months: timeline.months(Month::kept(now_ms, &zone).map(|it| (it, it.time(&zone)))),
             time_zone: zone.name.clone(),
             outages,
             omitted_outages: omitted.try_into().unwrap_or(u32::MAX),
@@ -178,6 +181,11 @@ impl<'a> TimelinePages<'a> {
         let wanted = subjects.clone();
         let sources = state.alerts.read(move |connection| {
             let planned = MaintenanceWindows::read(connection, from_ms..now_ms, &wanted)?;
+            // Newer rules than the stored ones would apply to the past, as the quorums that they end
+            // are not stored either.
+            if let Some(rules) = check_rules(connection)? {
+                locations.quorums = Arc::new(Quorums::new(&rules));
+            }
             Ok(Sources::new(from_ms..now_ms, planned, &locations, |name| checks.contains(name)))
         });
         let sources = Arc::new(sources.await?);
@@ -204,7 +212,7 @@ impl<'a> TimelinePages<'a> {
                     last_sample(&state.live, host, now_ms),
                 ),
             };
-            SubjectInput { subject, is_shown, live, absences: Vec::new(), job: Vec::new() }
+            SubjectInput { is_shown, live, ..SubjectInput::new(subject) }
         };
         let mut input: Vec<SubjectInput> = self.subjects.by_ref().take(PAGE).map(ask).collect();
         if input.is_empty() {
@@ -213,11 +221,14 @@ impl<'a> TimelinePages<'a> {
         // Read the alerts separately from the spans, because with `--history memory` they are in a
         // different database.
         let input = state.alerts.read(move |connection| {
+            let connection = &connection.unchecked_transaction()?;
             for one in &mut input {
                 if let Subject::Host(host) = &one.subject {
                     one.absences = absences(connection, host.as_str(), from_ms)?;
                 } else if let Some(job) = one.subject.name().strip_prefix(PREFIX) {
                     one.job = job_spans(connection, job)?;
+                } else {
+                    one.former_quorums = former_quorums(connection, one.subject.name())?;
                 }
             }
             Ok(input)

@@ -30,7 +30,7 @@ pub use self::query::{Filter, Page, read_cleared, read_entry};
 pub use self::rules::{HostRules, SharedThresholds, host_settings, read_rules, shared_thresholds};
 pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
-pub use self::uptime::{Absence, absences};
+pub use self::uptime::{Absence, absences, check_rules, former_quorums};
 use super::database::{FORMAT, read_clock, read_position, write_position};
 use super::recorder::current_name;
 use super::{History, Reader};
@@ -124,8 +124,8 @@ impl AlertStore {
             rules::write(&transaction, report, settings)?;
         }
         pending.jobs.iter().try_for_each(|message| jobs::write(&transaction, message))?;
-        if let Some(rules) = &pending.check_rules {
-            uptime::write_check_rules(&transaction, rules)?;
+        for rules in &pending.check_rules {
+            uptime::write_check_rules(&transaction, rules, &pending.listed_checks)?;
         }
         if let Some(position) = position {
             write_position(&transaction, "alert_position", position)?;
@@ -180,7 +180,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<RestoredAle
         active,
         ended,
         silences: silences::read_recent(connection, now_ms)?,
-        check_rules: uptime::read_check_rules(connection)?,
+        check_rules: check_rules(connection)?,
         jobs: jobs::read_all(connection)?,
         host_settings: rules::read_settings(connection)?,
         thresholds: rules::read_thresholds(connection)?,

@@ -35,7 +35,7 @@ use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
 use hosts::Hosts;
 pub use left_out::Counts;
 pub(super) use left_out::LeftOutHosts;
-pub(crate) use removal::current_name;
+pub use removal::current_name;
 use removal::removed_ms;
 use series::SampleBuffer;
 

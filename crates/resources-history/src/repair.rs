@@ -66,7 +66,8 @@ fn finish(
     }
     let count =
         |table| saved.iter().filter(|one| one.table == table).map(|one| one.rows).sum::<u64>();
-    let hosts: u64 = new.query_row("SELECT count(*) FROM host", [], |row| row.get(0))?;
+    let hosts: u64 =
+        new.query_row("SELECT count(*) FROM host WHERE name < '~'", [], |row| row.get(0))?;
     let values = read.count + legacy::TABLES.map(|(_, table)| count(table)).iter().sum::<u64>();
     let mut report =
         vec![format!("saved {values} values of {hosts} hosts, and {} alerts", count("alert"))];
@@ -129,7 +130,9 @@ fn content(table: &str) -> Option<&'static str> {
             Some("records of which samples arrived; those that arrive again count twice")
         }
         "host_span" | "absence" => Some("records of the uptime of hosts"),
-        "check_span" | "established_check" => Some("records of the uptime of checks"),
+        "check_span" | "established_check" | "former_quorum" => {
+            Some("records of the uptime of checks")
+        }
         "job" | "job_run" | "job_span" => Some("runs and uptime of jobs; restart the observer"),
         "removed" => Some("records of removed hosts"),
         _ => None,

@@ -10,6 +10,7 @@ pub mod calendar;
 pub mod checks;
 pub mod clock;
 pub mod contract;
+pub mod dated;
 pub mod decoded_report;
 pub mod filter_syntax;
 mod fingerprint;

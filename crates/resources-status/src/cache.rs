@@ -3,7 +3,7 @@
 //! A page has hundreds of documents, of which few are ever requested. So each is rendered at its
 //! first request, and at most once for each model.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read as _, Write as _};
 use std::sync::{Arc, LazyLock, Mutex};
 
@@ -29,6 +29,7 @@ use tokio::time::Instant;
 use super::file::StatusFile;
 use super::model::{Observed, ResultFlow, StatusPage};
 use super::pages::Pages;
+use super::past_settings::ReportMonth;
 use super::published::Published;
 use super::render::{badge, feed, html, report};
 use super::settings_format::StatusSettingsReceiver;
@@ -152,6 +153,26 @@ impl Rendered {
         Self { is_provisional: true, ..rendered }
     }
 
+    /// Reports these `months`, in place of those by today's settings.
+    #[must_use]
+    pub fn with_months(mut self, months: Vec<ReportMonth>) -> Self {
+        self.page.months = months;
+        self
+    }
+
+    /// Whether `document` is a report whose figures could not be read from history.
+    pub fn lacks_history(&self, document: &Document) -> bool {
+        let (page, is_outdated) = (&self.page, Instant::now() >= self.outdated_at);
+        let mut unread = page.entries.iter().filter(|entry| entry.is_unread);
+        match document {
+            Document::Months(slug) => is_outdated || unread.any(|entry| entry.slug == *slug),
+            Document::Report(month) => report::chosen(page, *month).is_some_and(|month| {
+                is_outdated || unread.any(|entry| entry.uptime_of(month).is_none())
+            }),
+            _ => false,
+        }
+    }
+
     fn has(&self, document: &Document) -> bool {
         match document {
             Document::Months(slug)
@@ -159,9 +180,7 @@ impl Rendered {
             | Document::UptimeBadge(slug, _) => {
                 self.page.entries.iter().any(|entry| entry.slug == *slug)
             }
-            Document::Report(Some(month)) => {
-                Month::kept(self.page.made_ms, &self.page.zone).any(|kept| kept == *month)
-            }
+            Document::Report(month) => report::chosen(&self.page, *month).is_some(),
             _ => true,
         }
     }
@@ -171,7 +190,7 @@ impl Rendered {
         let entry = |slug: &str| page.entries.iter().find(|entry| entry.slug == slug);
         Some(match document {
             Document::Page(period) => html::page(page, *period),
-            Document::Report(month) => report::of_month(page, *month),
+            Document::Report(month) => report::of_month(page, report::chosen(page, *month)?),
             Document::Months(slug) => report::of_entry(page, entry(slug)?),
             Document::Json => {
                 serde_json::to_string(page).expect("the model has only texts as keys")
@@ -245,18 +264,30 @@ fn accepts_gzip(request: &HeaderMap) -> bool {
 pub struct Cache {
     settings: StatusSettingsReceiver,
     pages: watch::Sender<BTreeMap<String, Arc<Rendered>>>,
+    former_domains: Mutex<BTreeSet<String>>,
 }
 
 impl Cache {
     /// Starts with a provisional model of each page.
     pub fn new(settings: StatusSettingsReceiver, now_ms: u64) -> Self {
         let pages = Arc::clone(&settings.borrow());
-        let cache = Self { settings, pages: watch::Sender::default() };
+        let cache =
+            Self { settings, pages: watch::Sender::default(), former_domains: Mutex::default() };
         cache.update(
             pages.all().iter().map(|page| Rendered::provisional(page, now_ms)).collect(),
             &pages,
         );
         cache
+    }
+
+    /// The active settings.
+    pub fn settings(&self) -> Arc<Pages> {
+        Arc::clone(&self.settings.borrow())
+    }
+
+    /// Sets the domains that must not lead to any page but their own.
+    pub fn set_former_domains(&self, domains: BTreeSet<String>) {
+        *lock(&self.former_domains) = domains;
     }
 
     /// Replaces some models, and drops those of pages that `settings` lacks.
@@ -281,7 +312,7 @@ impl Cache {
             matches!(document, Document::Feed | Document::Report(_) | Document::Months(_));
         let mut pages = self.pages.subscribe();
         loop {
-            let file = Arc::clone(self.settings.borrow().find(host, key)?);
+            let file = Arc::clone(self.settings().find(host, key, &lock(&self.former_domains))?);
             let rendered = pages.borrow_and_update().get(&file.name).cloned();
             if let Some(rendered) = rendered
                 && (Arc::ptr_eq(&rendered.file, &file) || rendered.file == file)

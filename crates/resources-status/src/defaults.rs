@@ -8,6 +8,15 @@ pub const MAIN_PAGE: &str = "default";
 /// The maximum number of pages beside the main page.
 pub(crate) const MAX_PAGES: usize = 100;
 
+/// The maximum number of removed pages whose past is kept for an undo.
+pub(crate) const MAX_REMOVED_PAGES: usize = 200;
+
+/// The maximum number of domains of a page.
+pub(crate) const MAX_DOMAINS: usize = 1_000;
+
+/// The maximum number of remembered domains that no page has any more.
+pub(crate) const MAX_FORMER_DOMAINS: usize = 10_000;
+
 /// The maximum number of checks in one entry.
 pub(crate) const MAX_ENTRY_CHECKS: usize = 50;
 

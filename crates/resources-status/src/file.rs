@@ -11,11 +11,11 @@ use resources_model::contract::HostName;
 use resources_model::zone::Zone;
 use resources_service::settings_file::SpannedError;
 use ring::digest::{SHA256, digest};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use toml::{Spanned, Value};
 
 use crate::defaults::{
-    MAX_ENTRY_CHECKS, MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES,
+    MAX_DOMAINS, MAX_ENTRY_CHECKS, MAX_REMEMBERED_INCIDENTS, MAX_STATUS_ENTRIES, MAX_STATUS_NOTES,
 };
 use crate::language::Language;
 pub use logo::logo_files;
@@ -57,7 +57,7 @@ pub struct StatusFile {
 /// The hash of a public page's name or a private page's secret. With hashes, neither the time that
 /// a comparison takes nor a log can reveal a secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Key([u8; 32]);
+pub(super) struct Key(pub(super) [u8; 32]);
 
 impl Key {
     pub(super) fn of(text: &str) -> Self {
@@ -66,10 +66,17 @@ impl Key {
 }
 
 /// A check or host behind an entry. Its internal name is never shown to visitors.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum EntrySource {
     Check(Box<str>),
     Host(HostName),
+}
+
+impl EntrySource {
+    pub fn check(&self) -> Option<&str> {
+        if let Self::Check(name) = self { Some(name) } else { None }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -90,6 +97,8 @@ pub(super) struct Note {
     pub(super) text: String,
     /// The names of the entries that the note is about; empty if it is about all.
     pub(super) about: Vec<String>,
+    /// The id of the incident that it belongs to. Without one, its time and entries decide.
+    pub(super) incident: Option<String>,
 }
 
 type Text = Spanned<String>;
@@ -148,6 +157,7 @@ struct RawNote {
     pinned: bool,
     text: Text,
     about: Option<Spanned<Value>>,
+    incident: Option<Text>,
 }
 
 impl StatusFile {
@@ -155,8 +165,9 @@ impl StatusFile {
         &self.name
     }
 
-    pub const fn zone(&self) -> &Zone {
-        &self.zone
+    /// The public name of each entry.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.entries.iter().map(|entry| &*entry.name)
     }
 
     /// The checks or the host of each entry, and how many of them must be up.
@@ -194,7 +205,7 @@ impl RawFile {
         let title = self.title.map(|title| values::line("title", &title)).transpose()?;
         let description = self.description.map(|text| values::lines("description", &text));
         let zone = self.time_zone.as_ref().map(values::zone).transpose()?.unwrap_or_default();
-        let sites = values::texts("frame_sites", self.frame_sites.as_ref())?;
+        let frame_sites = values::sites(self.frame_sites.as_ref())?;
         let mut entries = Vec::new();
         for raw in &self.show {
             entries.push(entry(raw, &entries)?);
@@ -203,7 +214,7 @@ impl RawFile {
         let logo = self.logo.map(|raw| {
             logo::data_url(raw.get_ref(), directory).map_err(|it| SpannedError::of(&raw, it))
         });
-        let own_domains = values::texts("domains", self.domains.as_ref())?;
+        let own_domains = values::texts("domains", self.domains.as_ref(), MAX_DOMAINS)?;
         for raw in &own_domains {
             let owner = domains.entry(values::domain(raw)?).or_insert_with(|| name.to_owned());
             if owner != name {
@@ -234,7 +245,7 @@ impl RawFile {
             description: description.transpose()?,
             logo: logo.transpose()?,
             url: self.url.as_ref().map(values::address).transpose()?,
-            frame_sites: sites.iter().map(values::site).collect::<Result<_, _>>()?,
+            frame_sites,
             notes: notes.collect::<Result<_, _>>()?,
             withdrawn: withdrawn.collect::<Result<_, _>>()?,
             zone,
@@ -252,9 +263,9 @@ fn sources(table: &Spanned<RawEntry>) -> Result<Vec<EntrySource>, SpannedError> 
             .map(|host| vec![EntrySource::Host(host)])
             .map_err(|error| SpannedError::of(host, error)),
         (None, Some(raw), None) => {
-            let texts = values::texts("checks", Some(raw))?;
+            let texts = values::texts("checks", Some(raw), MAX_ENTRY_CHECKS)?;
             let names: BTreeSet<_> = texts.iter().map(values::check).collect::<Result<_, _>>()?;
-            if names.len() < texts.len() || !(1..=MAX_ENTRY_CHECKS).contains(&names.len()) {
+            if names.len() < texts.len() || names.is_empty() {
                 return Err(SpannedError::of(
                     raw,
                     format!("name 1 to {MAX_ENTRY_CHECKS} checks, each only once"),
@@ -306,7 +317,7 @@ fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedEr
         _ => Err(SpannedError::of(until, "`until` is not after `at`; write a later time")),
     });
     let mut about = Vec::new();
-    for name in values::texts("about", raw.about.as_ref())? {
+    for name in values::texts("about", raw.about.as_ref(), MAX_STATUS_ENTRIES)? {
         let wanted = slug(name.get_ref());
         let Some(entry) = entries.iter().find(|entry| entry.slug == wanted) else {
             let reason = format!(
@@ -320,7 +331,15 @@ fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedEr
         }
     }
     let text = values::lines("text", &raw.text)?;
-    Ok(Note { at_ms, until_ms: until_ms.transpose()?, is_pinned: raw.pinned, text, about })
+    let incident = raw.incident.as_ref().map(values::incident).transpose()?;
+    Ok(Note {
+        at_ms,
+        until_ms: until_ms.transpose()?,
+        is_pinned: raw.pinned,
+        text,
+        about,
+        incident,
+    })
 }
 
 #[cfg(test)]

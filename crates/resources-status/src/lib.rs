@@ -4,7 +4,8 @@
 //! hub's state into a page that holds only public texts and numbers. `render` sees only that model,
 //! so no internal name can reach a visitor. `cache` holds the rendered responses, and is all that a
 //! request touches. `published` remembers what visitors have already seen, to keep incident ids and
-//! feed dates stable. The web server decides when to render, and stores that record between runs.
+//! feed dates stable, and `past_settings` what applied before each edit. The web server decides when
+//! to render, and stores both records between runs.
 //!
 //! Internal to Resources: this interface may change in any release.
 
@@ -18,6 +19,8 @@ mod incident;
 mod language;
 mod model;
 mod pages;
+mod past_settings;
+mod privacy;
 mod published;
 mod render;
 mod settings_format;
@@ -27,8 +30,9 @@ pub use file::{EntrySource, StatusFile, logo_files, slug};
 pub use model::StatusPage;
 pub use model::{MaintenanceWindow, Observed, ResultFlow};
 pub use pages::Pages;
+pub use past_settings::{CheckSettings, Members, PastPage, PastSettings, ReportMonth};
 pub use published::Published;
-pub use render::DEFAULT_PERIOD;
+pub use render::{DEFAULT_PERIOD, error_page};
 pub use settings_format::{StatusSettingsReceiver, watch_settings};
 
 /// Parses the settings of status pages and renders them, for fuzzing and tests. Returns whether

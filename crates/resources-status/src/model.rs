@@ -14,6 +14,7 @@ use serde::Serialize;
 use super::file::{Entry, EntrySource, StatusFile, slug};
 pub(super) use super::incident::{StatusIncident, StatusNote};
 use super::language::Language;
+use super::past_settings::{PastPage, ReportMonth};
 use super::published::Published;
 use crate::defaults::MAIN_PAGE;
 pub(super) use events::StatusMaintenance;
@@ -47,6 +48,8 @@ pub struct Observed {
     /// The start and the end of each outage that is long enough for an incident. An ongoing outage
     /// has no end.
     pub outages: Vec<(u64, Option<u64>)>,
+    /// Whether history could not be read, so that there are at most some months from an earlier read.
+    pub is_unread: bool,
 }
 
 impl Observed {
@@ -60,9 +63,11 @@ impl Observed {
         combined: None,
         months: Vec::new(),
         outages: Vec::new(),
+        is_unread: false,
     };
 
-    /// The current state of an entry of several `checks`, of which `needed` must be up.
+    /// The current state of an entry of several `checks`, of which `needed` must be up, or all if
+    /// there are fewer.
     pub fn combine(checks: Vec<Self>, needed: usize, now_ms: u64) -> Self {
         let states = checks.iter().map(|check| check.availability(now_ms));
         let are_all_up = states.clone().all(|it| it == Availability::Up);
@@ -73,7 +78,7 @@ impl Observed {
                 .map(|it| it.verdict)
                 .find(|it| *it != Verdict::Unknown)
                 .unwrap_or(Verdict::Unknown),
-            combined: Some((Availability::at_least(needed, states), are_all_up)),
+            combined: Some((Availability::at_least(needed.min(checks.len()), states), are_all_up)),
             is_paused: checks.iter().all(|check| check.is_paused),
             maintenance: checks.into_iter().flat_map(|check| check.maintenance).collect(),
             ..Self::UNKNOWN
@@ -127,9 +132,12 @@ pub struct StatusPage {
     pub(super) language: Language,
     #[serde(skip)]
     pub(super) feed_id: String,
-    /// The percentage of uptime that each entry should reach in a month.
+    /// The percentage of uptime that each entry should reach in the running month.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) target: Option<f64>,
+    /// The months that have a report, newest first.
+    #[serde(skip)]
+    pub(super) months: Vec<ReportMonth>,
     /// When the page was generated.
     pub(super) made_ms: u64,
     /// Whether the hub has current results. Without them, every state is `unknown`.
@@ -198,6 +206,8 @@ pub(super) struct StatusEntry {
     /// Whether the entry is a host, which the page calls offline instead of down.
     #[serde(skip)]
     pub(super) is_host: bool,
+    #[serde(skip)]
+    pub(super) is_unread: bool,
 }
 
 /// The uptime of an entry in one period.
@@ -262,6 +272,7 @@ impl StatusPage {
                 uptime: observed.periods.iter().map(StatusUptime::new).collect(),
                 since_first: observed.since_first.as_ref().map(StatusUptime::new),
                 is_host: matches!(*entry.shown, [EntrySource::Host(_)]),
+                is_unread: observed.is_unread,
             }
         };
         let entries: Vec<StatusEntry> = both().map(entry).collect();
@@ -282,6 +293,7 @@ impl StatusPage {
             feed_id: file.url.clone().unwrap_or(urn),
             language: file.language.clone(),
             target: file.target,
+            months: PastPage::of(file).months(now_ms),
             older_incidents,
             zone: file.zone.clone(),
             made_ms: now_ms,
@@ -323,6 +335,10 @@ impl StatusPage {
 }
 
 impl StatusEntry {
+    pub(super) fn uptime_of(&self, month: &ReportMonth) -> Option<&MonthUptime> {
+        self.months.iter().find(|it| it.from_ms == month.time.start)
+    }
+
     pub(super) fn uptime_in(&self, period: Period) -> Option<&StatusUptime> {
         self.uptime.iter().find(|uptime| uptime.period == period)
     }

@@ -1,6 +1,6 @@
 //! Holds the settings of all status pages, and decides which page an address leads to.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -13,6 +13,8 @@ use crate::file::{EntrySource, Key, RawFile, StatusFile};
 #[derive(Debug, Default)]
 pub struct Pages {
     all: Vec<Arc<StatusFile>>,
+    /// The names of the further pages, also of those without an entry.
+    names: BTreeSet<String>,
     by_key: HashMap<Key, Arc<StatusFile>>,
     /// The name of each domain's page. A page without entries keeps its domains, so that they do
     /// not show the main page.
@@ -43,6 +45,7 @@ impl Pages {
                         "another page has the same link; give each page its own `secret`",
                     ));
                 }
+                pages.names.insert(name.into_inner());
                 pages.add(page);
             }
             Ok(pages)
@@ -68,20 +71,48 @@ impl Pages {
         &self.all
     }
 
-    /// The page for a maintenance notice about `source` that names no page: the only page that shows
-    /// `source`, or else the main page.
-    pub fn notice_page(&self, source: &EntrySource) -> &str {
-        self.notice_pages.get(source).map_or(MAIN_PAGE, String::as_str)
+    /// Whether the settings have the page `name`, even without entries.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        name == MAIN_PAGE || self.names.contains(name)
+    }
+
+    /// The name of each domain's page.
+    pub(crate) const fn domains(&self) -> &BTreeMap<String, String> {
+        &self.domains
+    }
+
+    /// The page that shows the notice of a maintenance of `source`. That is the `named` page. Without
+    /// one it is the only page that shows `source`, or else the main page, which also gets a notice
+    /// whose maintenance has no `resource` and so covers all checks.
+    pub fn notice_page<'a>(
+        &'a self,
+        source: &EntrySource,
+        resource: Option<&str>,
+        named: Option<&'a str>,
+    ) -> &'a str {
+        let only = self
+            .notice_pages
+            .get(source)
+            .filter(|_| source.check().is_none() || resource.is_some());
+        named.or(only.map(String::as_str)).unwrap_or(MAIN_PAGE)
     }
 
     /// The page for a request. `host` is the requested host name, if that chooses the page. `key`
-    /// is the part of the path that has a public page's name, or a private page's secret.
-    pub fn find(&self, host: Option<&str>, key: Option<&str>) -> Option<&Arc<StatusFile>> {
-        let owner = host.and_then(|it| self.domains.get(&it.trim_end_matches('.').to_lowercase()));
+    /// is the part of the path that has a public page's name, or a private page's secret. One of the
+    /// `former_domains` leads nowhere unless a page has it now.
+    pub fn find(
+        &self,
+        host: Option<&str>,
+        key: Option<&str>,
+        former_domains: &BTreeSet<String>,
+    ) -> Option<&Arc<StatusFile>> {
+        let domain = host.map(|it| it.trim_end_matches('.').to_lowercase());
+        let owner = domain.as_ref().and_then(|it| self.domains.get(it));
         let page =
             self.by_key.get(&Key::of(key.or(owner.map(String::as_str)).unwrap_or(MAIN_PAGE)))?;
         let is_served = match owner {
             Some(owner) => page.name == *owner,
+            None if domain.is_some_and(|it| former_domains.contains(&it)) => false,
             None => host.is_none() || key.is_some() || !page.has_domains,
         };
         is_served.then_some(page)
@@ -114,6 +145,7 @@ mod tests {
              page.c = {{ {show}, private = true }}\npage.off.domains = 'off.example'"
         );
         let pages = Pages::parse("s.toml", &text).unwrap();
+        let former = &BTreeSet::from(["a.example", "gone.example"].map(str::to_owned));
         let keys = [None, Some("default"), Some("a"), Some("b"), Some(secret), Some("c")];
         for (host, expected) in [
             (None, "default default a - b -"),
@@ -122,12 +154,14 @@ mod tests {
             (Some("xn--bcker-gra.example"), "a - a - - -"),
             (Some("b.example"), "- - - - b -"),
             (Some("off.example"), "- - - - - -"),
+            (Some("Gone.example"), "- - - - - -"),
         ] {
-            let found = keys.map(|key| pages.find(host, key).map_or("-", |page| page.name()));
+            let found =
+                keys.map(|key| pages.find(host, key, former).map_or("-", |page| page.name()));
             assert_eq!(found.join(" "), expected, "{host:?}");
         }
         let pages = Pages::parse("s.toml", &format!("domains = 'main.example'\n{text}")).unwrap();
         let hosts = [None, Some("main.example"), Some("other.example")];
-        assert_eq!(hosts.map(|host| pages.find(host, None).is_some()), [true, true, false]);
+        assert_eq!(hosts.map(|host| pages.find(host, None, former).is_some()), [true, true, false]);
     }
 }

@@ -28,8 +28,10 @@ pub struct Published {
     entries: BTreeMap<String, Dates>,
     /// The dates of the feed as a whole; `None` until it is first rendered.
     feed: Option<Dates>,
-    /// The last known hold time of each check, by the fingerprint of its name.
+    /// The hold time of each check as an earlier version last knew it, by the fingerprint of its name.
     holds_ms: BTreeMap<u64, u64>,
+    /// The [`PastPage::replaced_ms`](crate::PastPage::replaced_ms) of the page that this is about.
+    pub replaced_ms: u64,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -81,28 +83,17 @@ impl PublishedIncident {
 impl Published {
     /// A value that changes whenever this record needs to be stored again.
     pub fn revision(&self) -> Option<u64> {
-        let holds = self.holds_ms.iter().flat_map(|(key, ms)| [key, ms].map(|it| it.to_le_bytes()));
-        Some(self.feed?.text ^ fingerprint(&holds.flatten().collect::<Vec<u8>>()))
+        Some(self.feed?.text ^ self.replaced_ms)
     }
 
-    /// Records and returns the hold time of each check. An outage that is shorter than the hold
-    /// time is not an incident.
-    ///
-    /// `checks` has each check's name, with its hold time if a location currently reports the
-    /// check. Otherwise the check keeps its last known hold time, so that its short outages do not
-    /// turn into incidents whenever its checker stops.
-    pub fn update_holds<'a>(
-        &mut self,
-        checks: impl Iterator<Item = (&'a str, Option<u64>)>,
-    ) -> BTreeMap<Box<str>, u64> {
-        let known = std::mem::take(&mut self.holds_ms);
-        let remember_hold = |(name, hold_ms): (&str, Option<u64>)| {
-            let key = fingerprint(name.as_bytes());
-            let hold_ms = hold_ms.or(known.get(&key).copied())?;
-            self.holds_ms.insert(key, hold_ms);
-            Some((name.into(), hold_ms))
-        };
-        checks.filter_map(remember_hold).collect()
+    /// An empty record, for the page that has replaced another one at `replaced_ms`.
+    pub fn after(replaced_ms: u64) -> Self {
+        Self { replaced_ms, ..Self::default() }
+    }
+
+    /// The hold time of `check` before the upgrade. It applies until a location reports the check.
+    pub fn former_hold_ms(&self, check: &str) -> Option<u64> {
+        self.holds_ms.get(&fingerprint(check.as_bytes())).copied()
     }
 
     /// Records which incidents are withdrawn now.

@@ -39,3 +39,23 @@ impl fmt::Display for Escaped<'_> {
 
 #[cfg(test)]
 mod tests;
+
+/// A page with only the `message` of an error. It is the same for every status page and for none, so
+/// it has no title, style or language of theirs.
+pub fn error_page(message: &str) -> String {
+    let (first, rest) = message.split_at_checked(1).unwrap_or(("", message));
+    let sentence = first.to_uppercase() + rest;
+    format!(
+        r#"<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>Not available</title>
+<h1>Not available</h1>
+<p>{}.</p>
+</html>
+"#,
+        Escaped(&sentence)
+    )
+}

@@ -7,21 +7,27 @@ use std::sync::Arc;
 
 use resources_service::Failure;
 use resources_service::editing::{
-    self, EditError, Editable, ParseError, Part, SettingsDir, overlay,
+    self, Edit, EditError, Editable, ParseError, Part, SettingsDir, overlay,
 };
 use resources_service::reload::{Format, Source};
+use serde_json::Value as JsonValue;
 use tokio::sync::watch;
 use toml::{Table, Value};
 
 use crate::defaults::MAIN_PAGE;
 use crate::file::{domain_name, logo_files, slug};
 use crate::pages::Pages;
+use crate::privacy;
 
 /// Receives the active settings.
 pub type StatusSettingsReceiver = watch::Receiver<Arc<Pages>>;
 
 /// Tells `resources-service` how to parse, reload and edit the status page's settings.
-pub(super) struct StatusFormat;
+#[derive(Default)]
+pub(super) struct StatusFormat {
+    /// Whether there is no settings directory, whose editor would log the risks of a file.
+    logs_risks: bool,
+}
 
 impl Format for StatusFormat {
     type Settings = Arc<Pages>;
@@ -31,7 +37,17 @@ impl Format for StatusFormat {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
-        self.parse_located(path, text).map_err(Failure::settings)
+        let pages = self.parse_located(path, text).map_err(Failure::settings)?;
+        if self.logs_risks {
+            privacy::misplaced_entries(text)
+                .iter()
+                .for_each(|risk| tracing::warn!("{path}: {risk}"));
+        }
+        Ok(pages)
+    }
+
+    fn parse_within_limits(&self, path: &str, text: &str) -> Option<Self::Settings> {
+        self.parse(path, &editing::text_within_limits(self, path, text)?).ok()
     }
 
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
@@ -63,6 +79,23 @@ impl Editable for StatusFormat {
                 )
             })
             .collect()
+    }
+
+    fn risks(text: &str, operator: &JsonValue, dashboard: &JsonValue) -> Vec<String> {
+        let misplaced = privacy::misplaced_entries(text).into_iter();
+        misplaced.chain(privacy::warnings(operator, dashboard)).collect()
+    }
+
+    fn complete(
+        operator: &JsonValue,
+        before: &JsonValue,
+        after: &JsonValue,
+    ) -> Result<Vec<Edit>, EditError> {
+        privacy::complete(operator, before, after)
+    }
+
+    fn may_leave_out(path: &[&str]) -> bool {
+        privacy::may_leave_out(path)
     }
 
     fn join(&self, mut operator: Table, mut dashboard: Table) -> Result<Table, EditError> {
@@ -147,7 +180,8 @@ pub fn watch_settings(
     path: Option<&Path>,
     dir: &SettingsDir,
 ) -> Result<StatusSettingsReceiver, Failure> {
-    editing::watch_settings(StatusFormat, path.map(source), dir)
+    let format = StatusFormat { logs_risks: dir.settings_dir.is_none() };
+    editing::watch_settings(format, path.map(source), dir)
 }
 
 fn source(path: &Path) -> Source {
@@ -170,8 +204,8 @@ mod tests {
                        note = [{ at = 2026-01-31 18:05:00, text = 'of the file' }]";
 
     fn joined(dashboard: Table) -> Arc<crate::StatusFile> {
-        let both = StatusFormat.join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
-        Arc::clone(&StatusFormat.parse("s.toml", &both.to_string()).unwrap().all()[0])
+        let both = StatusFormat::default().join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
+        Arc::clone(&StatusFormat::default().parse("s.toml", &both.to_string()).unwrap().all()[0])
     }
 
     #[test]

@@ -94,7 +94,7 @@ impl Board {
             self.newest_ms = self.newest_ms.max(entry.timestamp_ms);
             self.put(entry);
         }
-        self.reported.restore(&stored.check_rules, stored.jobs);
+        self.reported.restore(stored.check_rules.as_deref(), stored.jobs);
         self.thresholds = stored.thresholds;
         for (host, settings) in stored.host_settings {
             self.set_host_settings(host, settings);
@@ -145,11 +145,11 @@ impl Board {
                 }
             }
             Event::Heartbeat(report, heartbeat) => {
-                self.report(report, None);
                 if self.reported.set_check_rules(&heartbeat.check_rules) {
-                    self.pending.check_rules = Some(heartbeat.check_rules);
+                    self.pending.check_rules.push((report.timestamp_ms, heartbeat.check_rules));
                     self.has_update = true;
                 }
+                self.report(report, None);
                 self.pending.deliveries.extend(heartbeat.deliveries);
             }
         }

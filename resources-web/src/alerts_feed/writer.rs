@@ -78,8 +78,12 @@ impl Writer {
     /// # Errors
     /// When the write panicked. A write that merely fails is retried.
     pub(super) async fn write(&mut self) -> Result<(), Failure> {
-        let (pending, position) =
+        let (mut pending, position) =
             self.live.alerts(|board| (board.pending().clone(), board.position()));
+        if !pending.check_rules.is_empty() {
+            let listed = self.live.locations(now_ms()).checks().into_iter();
+            pending.listed_checks = listed.map(|check| check.name).collect();
+        }
         match self.with_store(move |store| store.write(&pending, position)).await? {
             Ok(()) => {
                 // This drops all pending changes, not only those that were just written. None can

@@ -18,7 +18,9 @@ use crate::error::ApiResult;
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{Check, Checks, Period};
 use crate::state::AppState;
-use crate::uptime::{MaintenanceWindows, Subject, Timeline, TimelinePages, never_passed};
+use crate::uptime::{
+    MaintenanceWindows, Subject, Timeline, TimelinePages, date_verdicts, never_passed,
+};
 
 const LIST_PARAMETERS: &[&str] = &["period", "results", "format", "only"];
 /// The route for a single check takes the same parameters, except `only`.
@@ -107,7 +109,7 @@ pub(super) async fn check(cx: Context, NamePath(name): NamePath) -> ApiResult {
 }
 
 /// Adds the data that comes from the database: whether each check is in maintenance or has never
-/// passed, and its uptime in `period`.
+/// passed, since when it has its verdict, and its uptime in `period`.
 async fn add_details(
     state: &AppState,
     checks: &mut [Check],
@@ -130,6 +132,7 @@ async fn add_details(
             uptimes.extend(page);
         }
     }
+    date_verdicts(state, checks, now_ms).await;
     let new = never_passed(state, checks).await;
     for (check, subject) in checks.iter_mut().zip(&subjects) {
         check.has_never_passed = new.contains(&check.name);

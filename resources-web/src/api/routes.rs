@@ -7,6 +7,7 @@ use axum::Router;
 use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::handler::Handler;
 use axum::http::Method;
+use axum::middleware::from_fn;
 use axum::response::Response;
 use axum::routing::{MethodFilter, MethodRouter, any, get, on};
 use futures_util::future::BoxFuture;
@@ -220,7 +221,9 @@ pub(crate) fn router() -> Router<Arc<AppState>> {
     let routes =
         all().into_iter().filter(|it| !is_ping(it.path) && !it.path.starts_with(status_page::PATH));
     routes.fold(
-        status_routes(status_page::PATH).fallback(dashboard),
+        status_routes(status_page::PATH)
+            .layer(from_fn(status_page::errors_for_browsers))
+            .fallback(dashboard),
         |router, Route { path, handler, .. }| {
             router.route(path, handler.layer(DefaultBodyLimit::max(body_limit(path))))
         },
@@ -273,6 +276,7 @@ pub(crate) fn status_router(base_path: &BasePath) -> Router<Arc<AppState>> {
         .fold(Router::new(), Router::merge)
         .layer(axum::Extension(status_page::ByDomain))
         .fallback(status_page::nothing)
+        .layer(from_fn(status_page::errors_for_browsers))
 }
 
 /// Returns the requirement of each route, for the access middleware.

@@ -29,6 +29,7 @@ use crate::error::{ApiError, ApiResult};
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
 use crate::state::AppState;
+use crate::status_page_feed::shows_notice;
 
 const END_PARAMETERS: &[&str] = &["by"];
 
@@ -51,7 +52,7 @@ pub(super) async fn begin(
     let silence = new_silence(&cx, body.parse()?)?;
     check_match(&cx.state, &silence, slice::from_ref(&silence.host))?;
     check_capacity(&cx.state, 1)?;
-    Ok((StatusCode::CREATED, publish(&cx.state, silence).await?))
+    Ok((StatusCode::CREATED, publish_new(&cx.state, silence).await?))
 }
 
 /// Creates a silence for each host that has the label now. They all have the same times, which lets
@@ -103,7 +104,7 @@ pub(super) async fn begin_for_label(
         (one.silence.id, one.silence.host) = (new_id(), host);
         one
     });
-    let publishing = stream::iter(silences).map(|silence| publish(&cx.state, silence));
+    let publishing = stream::iter(silences).map(|silence| publish_new(&cx.state, silence));
     let silences = publishing.buffered(MAX_IN_FLIGHT).map_ok(|Json(one)| one).try_collect().await?;
     Ok((StatusCode::CREATED, Json(Silences { silences, planned: Vec::new() })))
 }
@@ -193,6 +194,20 @@ async fn end_now(
     message.end_at(now_ms);
     (message.silence.by, message.silence.timestamp_ms) = (by, now_ms);
     publish(state, message).await
+}
+
+/// Like [`publish`], with a warning if the silence's notice would show nowhere.
+async fn publish_new(
+    state: &AppState,
+    silence: SilenceMessage,
+) -> ApiResult<Json<protocol::Silence>> {
+    const UNSHOWN: &str = "no status page shows this notice; plan the maintenance in the settings of a \
+                           page that has its check or host";
+    let is_unshown =
+        silence.notice.is_some() && !shows_notice(&state.status_page.settings(), &silence);
+    let mut published = publish(state, silence).await?;
+    published.warning = is_unshown.then(|| UNSHOWN.into());
+    Ok(published)
 }
 
 /// Publishes `silence`, and returns it in the form of the API.

@@ -5,16 +5,17 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::RequestExt as _;
 use axum::extract::{FromRequest, Path, RawQuery, Request};
-use axum::http::header::REFRESH;
+use axum::http::header::{ACCEPT, REFRESH};
 use axum::http::{HeaderMap, HeaderValue};
-use axum::response::Redirect;
+use axum::middleware::Next;
+use axum::response::{Html, IntoResponse as _, Redirect, Response};
+use axum::{Extension, RequestExt as _};
 use percent_encoding::percent_decode_str;
-use resources_status::{DEFAULT_PERIOD, Document, Rendered};
+use resources_status::{DEFAULT_PERIOD, Document, Rendered, error_page};
 use tokio::time::timeout;
 
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiResult, ErrorMessage, HtmlError};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::Period;
@@ -76,7 +77,13 @@ impl Visit {
     }
 
     async fn respond(&self, document: Document) -> ApiResult {
-        self.rendered(&document).await?.respond(&document, &self.headers).await.ok_or_else(|| {
+        let rendered = self.rendered(&document).await?;
+        if rendered.lacks_history(&document) {
+            return Err(ApiError::unavailable(
+                "the figures of this report cannot be read now; try again later",
+            ));
+        }
+        rendered.respond(&document, &self.headers).await.ok_or_else(|| {
             ApiError::not_found(
                 "the status page has no such entry or month; status.json lists them",
             )
@@ -94,6 +101,19 @@ impl Visit {
 /// The one response for a page that is off, unknown or private, or belongs to another domain.
 fn no_page() -> ApiError {
     ApiError::not_found("there is no status page at this address")
+}
+
+/// Gives a browser a plain page in place of an error's JSON.
+pub(super) async fn errors_for_browsers(request: Request, next: Next) -> Response {
+    let accepted = request.headers().get(ACCEPT).and_then(|it| it.to_str().ok());
+    let is_browser = accepted.is_some_and(|it| it.contains("text/html"));
+    let response = next.run(request).await;
+    match response.extensions().get::<ErrorMessage>().filter(|_| is_browser) {
+        Some(ErrorMessage(message)) => {
+            (response.status(), Extension(HtmlError), Html(error_page(message))).into_response()
+        }
+        None => response,
+    }
 }
 
 /// Adds the slash that a page's relative links need.
@@ -224,6 +244,7 @@ pub(super) fn describe_report() -> Operation {
     text("The status page's report for a calendar month.", "text/html")
         .query(&["month", "entry"], [month, entry])
         .status(404, "The status page is off, or has no such entry or month.")
+        .status(503, "History cannot be read.")
 }
 
 #[cfg(test)]

@@ -308,6 +308,9 @@ pub struct Silence {
     /// When that occurrence ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_until_ms: Option<u64>,
+    /// Only in the response that creates the silence: says if no status page shows its notice.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warning: Option<Box<str>>,
 }
 
 impl Silence {
@@ -333,6 +336,7 @@ impl Silence {
             maintenance,
             notice,
             status_page,
+            warning: None,
             next_from_ms,
             next_until_ms,
         }

@@ -6,8 +6,11 @@ use std::sync::Arc;
 use resources_core::service::now_ms;
 use resources_history::alerts::Maintenance;
 use resources_model::checks::Verdict;
-use resources_status::defaults::MAIN_PAGE;
-use resources_status::{EntrySource, MaintenanceWindow, Observed, Pages, ResultFlow, StatusFile};
+use resources_model::contract::SilenceMessage;
+use resources_status::{
+    CheckSettings, EntrySource, MaintenanceWindow, Observed, Pages, PastSettings, ResultFlow,
+    StatusFile,
+};
 
 use crate::checks::Locations;
 use crate::protocol::Check;
@@ -20,6 +23,16 @@ pub(super) struct CurrentStates {
     pub(super) flow: ResultFlow,
     /// One for each entry, without uptime and outages.
     pub(super) observed: Vec<Observed>,
+}
+
+/// What decides a page's current states, beside the live view.
+#[derive(Clone, Copy)]
+pub(super) struct Background<'a> {
+    pub(super) pages: &'a Pages,
+    pub(super) settings: &'a PastSettings,
+    pub(super) planned: &'a MaintenanceWindows,
+    /// The checks that had never had a result when history was last read.
+    pub(super) without_result: &'a BTreeSet<Subject>,
 }
 
 /// The live state of all checks, computed once for all pages.
@@ -71,18 +84,39 @@ impl LiveView {
         }
     }
 
+    pub(super) fn settings_of(&self, check: &str, hold_ms: Option<u64>) -> CheckSettings {
+        CheckSettings { hold_ms, is_paused: self.checks.get(check).map(|it| it.is_paused) }
+    }
+
+    /// Whether `subject` is a check with a result that counts. Failures before its first success do
+    /// not, unless it is a job.
+    pub(super) fn has_result(&self, subject: &Subject) -> bool {
+        self.checks.get(subject.name()).is_some_and(|it| {
+            it.verdict == Verdict::Up || (it.verdict == Verdict::Down && it.job.is_some())
+        })
+    }
+
     pub(super) fn states(
         &self,
         file: &Arc<StatusFile>,
-        all: &Pages,
-        planned: &MaintenanceWindows,
+        background: Background<'_>,
     ) -> CurrentStates {
+        let Background { pages, settings, planned, without_result } = background;
         let now_ms = self.locations.now_ms;
+        let replaced_ms = settings.page(file.name()).map_or(0, |page| page.replaced_ms);
+        // Every page needs the times of a maintenance, which affect uptime, but its notice is meant
+        // for one page.
+        let window = |maintenance: &Maintenance, source| {
+            let Maintenance { from_ms, until_ms, repeats, planned_ms, .. } = *maintenance;
+            let Maintenance { notice, resource, status_page, .. } = maintenance;
+            let page = pages.notice_page(source, resource.as_deref(), status_page.as_deref());
+            let notice =
+                notice.as_deref().filter(|_| page == file.name() && planned_ms > replaced_ms);
+            MaintenanceWindow { from_ms, until_ms, notice: notice.map(str::to_owned), repeats }
+        };
         let observe = |source| {
             let (subject, mut observed) = (subject(source), Observed::UNKNOWN);
-            observed
-                .maintenance
-                .extend(planned.covering(&subject).map(|it| window(it, source, file.name(), all)));
+            observed.maintenance.extend(planned.covering(&subject).map(|it| window(it, source)));
             if let Subject::Host(host) = &subject {
                 observed.verdict = uptime::host_verdict(&self.state.live, host, now_ms);
             } else if let Some(check) = self.checks.get(subject.name()) {
@@ -93,7 +127,14 @@ impl LiveView {
         };
         let observed = file.shown().map(|(sources, needed)| match sources {
             [only] => observe(only),
-            several => Observed::combine(several.iter().map(observe).collect(), needed, now_ms),
+            several => {
+                let is_idle = |it: &&EntrySource| {
+                    settings.is_paused(it) || without_result.contains(&subject(it))
+                };
+                let are_all_idle = several.iter().all(|it| is_idle(&it));
+                let counted = several.iter().filter(|it| are_all_idle || !is_idle(it));
+                Observed::combine(counted.map(observe).collect(), needed, now_ms)
+            }
         });
         CurrentStates { file: Arc::clone(file), flow: self.flow, observed: observed.collect() }
     }
@@ -112,19 +153,13 @@ pub(super) fn subjects(files: &[Arc<StatusFile>]) -> Vec<Subject> {
     sources.collect::<BTreeSet<_>>().into_iter().map(subject).collect()
 }
 
-/// The maintenance of `source` as `page` shows it. Every page needs its times, which affect
-/// uptime, but its notice is meant for one page.
-fn window(
-    maintenance: &Maintenance,
-    source: &EntrySource,
-    page: &str,
-    all: &Pages,
-) -> MaintenanceWindow {
-    let Maintenance { from_ms, until_ms, ref notice, repeats, .. } = *maintenance;
-    let covers_all_checks =
-        matches!(source, EntrySource::Check(_)) && maintenance.resource.is_none();
-    let meant = maintenance.status_page.as_deref().or(covers_all_checks.then_some(MAIN_PAGE));
-    let notice =
-        notice.as_deref().filter(|_| meant.unwrap_or_else(|| all.notice_page(source)) == page);
-    MaintenanceWindow { from_ms, until_ms, notice: notice.map(str::to_owned), repeats }
+/// Whether one of `pages` shows the notice of `silence`.
+pub(crate) fn shows_notice(pages: &Pages, silence: &SilenceMessage) -> bool {
+    let (resource, named) = (silence.resource.as_deref(), silence.status_page.as_deref());
+    pages.all().iter().any(|page| {
+        page.shown().flat_map(|(sources, _)| sources).any(|source| {
+            subject(source).is_covered_by(silence.host.as_str(), resource)
+                && pages.notice_page(source, resource, named) == page.name()
+        })
+    })
 }

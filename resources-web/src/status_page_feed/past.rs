@@ -1,13 +1,16 @@
-//! Reads the uptime and the incidents of a status page's entries from history.
+//! Reads the uptime and the incidents of a status page's entries from history, by the settings of each
+//! time.
 
-use std::collections::{BTreeMap, HashMap};
-use std::sync::Arc;
+use std::collections::{BTreeSet, HashMap};
 
+use resources_model::dated::Dated;
 use resources_model::jobs;
-use resources_status::{Observed, Published, StatusFile};
+use resources_status::{
+    EntrySource, Members, Observed, PastPage, PastSettings, Published, ReportMonth,
+};
 use tokio::task::spawn_blocking;
 
-use super::current::{LiveView, subject, subjects};
+use super::current::{LiveView, subject};
 use crate::error::{ApiError, ApiResult};
 use crate::protocol::Period;
 use crate::uptime::service::{WithIncidents, combine};
@@ -17,50 +20,79 @@ use crate::uptime::{Subject, Timeline, TimelinePages};
 /// lasted at least this long.
 const HOST_HOLD_MS: u64 = 5 * 60_000;
 
-/// Returns the uptime and outages of each entry of `file`, without its current state.
+type Timelines = HashMap<Subject, WithIncidents>;
+
+/// What history says about a page.
+pub(super) struct Past {
+    /// The uptime and outages of each entry, without its current state.
+    pub(super) entries: Vec<Observed>,
+    pub(super) months: Vec<ReportMonth>,
+    /// Whether each check and host has ever had a result.
+    pub(super) have_results: Vec<(Subject, bool)>,
+}
+
+/// Each check and host that `pages` show or have shown, once.
+pub(super) fn subjects<'a>(pages: impl Iterator<Item = &'a PastPage>) -> Vec<Subject> {
+    sources(pages.flat_map(PastPage::members)).into_iter().map(subject).collect()
+}
+
+fn sources<'a>(entries: impl Iterator<Item = &'a Dated<Members>>) -> BTreeSet<&'a EntrySource> {
+    entries.flat_map(Dated::all).flat_map(|(_, members)| &members.sources).collect()
+}
+
 pub(super) async fn read(
     timelines: &mut TimelinePages<'_>,
-    file: &Arc<StatusFile>,
+    (settings, page): (&PastSettings, &PastPage),
+    published: &Published,
     view: &LiveView,
-    listed_holds: &BTreeMap<&str, u64>,
-    published: &mut Published,
     now_ms: u64,
-) -> ApiResult<Vec<Observed>> {
-    let subjects = subjects(std::slice::from_ref(file));
-    let checks = subjects.iter().filter(|it| matches!(it, Subject::Check(_))).map(Subject::name);
-    let holds = published.update_holds(checks.map(|name| (name, listed_holds.get(name).copied())));
-    timelines.restart(subjects);
-    let mut all = HashMap::new();
+) -> ApiResult<Past> {
+    let holds_of = |subject: &Subject| match subject {
+        Subject::Host(_) => Dated::always(HOST_HOLD_MS),
+        Subject::Check(name) if name.starts_with(jobs::PREFIX) => Dated::always(0),
+        Subject::Check(name) => settings.holds_ms(name).cloned().unwrap_or_else(|| {
+            let by_rules = || view.locations.quorums.hold_ms(name);
+            Dated::always(published.former_hold_ms(name).unwrap_or_else(by_rules))
+        }),
+    };
+    let (subjects, mut all) = (subjects([page].into_iter()), Timelines::new());
+    timelines.restart(subjects.clone());
     while let Some(some) = timelines.next(Timeline::clone).await? {
         for (subject, timeline) in some {
-            let hold_ms = match &subject {
-                Subject::Host(_) => HOST_HOLD_MS,
-                Subject::Check(name) if name.starts_with(jobs::PREFIX) => 0,
-                Subject::Check(name) => {
-                    holds.get(name).copied().unwrap_or(view.locations.quorums.hold_ms(name))
-                }
-            };
-            let incidents = timeline.incidents(hold_ms, view.is_alerting(&subject));
+            let incidents = timeline.incidents(&holds_of(&subject), view.is_alerting(&subject));
             all.insert(subject, (timeline, incidents));
         }
     }
-    let file = Arc::clone(file);
-    spawn_blocking(move || entries(&file, &all, now_ms)).await.map_err(|_| ApiError::internal())
+    let has_result = |it: &Subject| all.get(it).and_then(|it| it.0.begun_ms()).is_some();
+    let have_results = subjects.iter().map(|it| (it.clone(), has_result(it))).collect();
+    let (members, months): (Vec<_>, _) = (page.members().cloned().collect(), page.months(now_ms));
+    let sum_up = move || {
+        let entries = members.iter().map(|it| entry(it, &all, &months, now_ms)).collect();
+        Past { entries, months, have_results }
+    };
+    spawn_blocking(sum_up).await.map_err(|_| ApiError::internal())
 }
 
-fn entries(file: &StatusFile, all: &HashMap<Subject, WithIncidents>, now_ms: u64) -> Vec<Observed> {
+fn entry(
+    members: &Dated<Members>,
+    all: &Timelines,
+    months: &[ReportMonth],
+    now_ms: u64,
+) -> Observed {
     let sum = |(timeline, incidents): &WithIncidents| Observed {
         periods: Period::ALL.map(|period| timeline.uptime(period)).into(),
         since_first: timeline.uptime_since_first(),
-        months: timeline.months(file.zone()),
+        months: timeline.months(months.iter().map(|it| (it.month, it.time.clone()))),
         outages: incidents.clone(),
         ..Observed::UNKNOWN
     };
-    let entries = file.shown().map(|(sources, needed)| {
-        match &*sources.iter().map(|source| all.get(&subject(source))).collect::<Vec<_>>() {
-            [only] => only.map_or(Observed::UNKNOWN, sum),
-            several => sum(&combine(several, needed, now_ms)),
-        }
+    let sources = Vec::from_iter(sources([members].into_iter()));
+    let timelines: Vec<_> = sources.iter().map(|source| all.get(&subject(source))).collect();
+    if let ([only], [_]) = (&*timelines, members.all()) {
+        return only.map_or(Observed::UNKNOWN, sum);
+    }
+    let quorum = members.map(|Members { sources: selected, needed }| {
+        (selected.iter().filter_map(|it| sources.binary_search(&it).ok()).collect(), *needed)
     });
-    entries.collect()
+    sum(&combine(&timelines, &quorum, now_ms))
 }

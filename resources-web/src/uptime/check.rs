@@ -11,9 +11,11 @@ use std::ops::Range;
 use resources_history::spans::CheckSpan;
 use resources_model::checks::{Verdict, Vote, agree};
 use resources_model::contract::HostName;
+use resources_model::dated::Dated;
 
 use super::timeline::{Downtime, Segment, overlay};
 use crate::checks::{NO_CAUSE, is_failure};
+use crate::defaults::OUTAGE_BRIDGE_MS;
 
 /// The longest time from the end of maintenance to a check's next result, if it runs at least once
 /// a minute.
@@ -149,10 +151,10 @@ fn add_failure<'a>(
     votes.push(VoteInterval { time: done_ms..time.end, ..*failure });
 }
 
-/// The verdict of `locations`, which are sorted by name, at each time.
+/// The verdict of `locations`, which are sorted by name, at each time. A removed host has no name.
 pub(super) fn segments(
-    locations: &[(&HostName, Vec<VoteInterval<'_>>)],
-    needed: Option<NonZeroU16>,
+    locations: &[(Option<HostName>, Vec<VoteInterval<'_>>)],
+    quorum: &Dated<Option<NonZeroU16>>,
 ) -> Vec<Segment> {
     let tracks = locations.iter().map(|(_, votes)| votes.iter().map(|it| (it.time.clone(), it)));
     let mut segments: Vec<Segment> = Vec::new();
@@ -163,16 +165,18 @@ pub(super) fn segments(
         if is_unconfirmed {
             return;
         }
-        let failure = match agree(now.iter().flatten().map(|interval| interval.vote), needed) {
-            Verdict::Up => None,
-            Verdict::Down => Some(failure(locations.iter().map(|(host, _)| *host).zip(now))),
-            _ => return,
-        };
-        match segments.last_mut() {
-            Some(last) if last.time.end == time.start && last.failure == failure => {
-                last.time.end = time.end;
+        for (time, needed) in quorum.during(time) {
+            let failure = match agree(now.iter().flatten().map(|it| it.vote), *needed) {
+                Verdict::Up => None,
+                Verdict::Down => Some(failure(locations.iter().map(|it| it.0.as_ref()).zip(now))),
+                _ => continue,
+            };
+            match segments.last_mut() {
+                Some(last) if last.time.end == time.start && last.failure == failure => {
+                    last.time.end = time.end;
+                }
+                _ => segments.push(Segment { time, failure }),
             }
-            _ => segments.push(Segment { time, failure }),
         }
     });
     segments
@@ -180,14 +184,29 @@ pub(super) fn segments(
 
 /// The locations among `votes` that fail, and the cause reported by the location that failed first.
 fn failure<'a>(
-    votes: impl Iterator<Item = (&'a HostName, &'a Option<&'a VoteInterval<'a>>)>,
+    votes: impl Iterator<Item = (Option<&'a HostName>, &'a Option<&'a VoteInterval<'a>>)>,
 ) -> Downtime {
     let interval = votes.filter_map(|(host, interval)| Some((host, (*interval)?)));
     let failing: Vec<_> = interval.filter(|(_, interval)| is_failure(interval.vote)).collect();
     let first = failing.iter().min_by_key(|(_, it)| (it.vote == Vote::CutOff, it.span.since_ms));
     let cause = first.and_then(|(_, interval)| interval.span.cause.as_deref());
-    let locations = failing.iter().map(|(host, _)| (*host).clone()).collect();
+    let locations = failing.iter().filter_map(|(host, _)| host.cloned()).collect();
     Downtime { cause: cause.unwrap_or(NO_CAUSE).into(), locations }
+}
+
+/// The verdict at `now_ms`, and since when it has held. A short unknown time, such as a restart of the
+/// checker, does not interrupt it, just as it does not split an outage.
+pub(super) fn verdict_since(segments: &[Segment], now_ms: u64) -> Option<(Verdict, u64)> {
+    let mut newest_first = segments.iter().rev();
+    let last = newest_first.next().filter(|it| it.time.end >= now_ms)?;
+    let (is_down, mut since_ms) = (last.failure.is_some(), last.time.start);
+    for Segment { time, failure } in newest_first {
+        if failure.is_some() != is_down || since_ms - time.end > OUTAGE_BRIDGE_MS {
+            break;
+        }
+        since_ms = time.start;
+    }
+    Some((if is_down { Verdict::Down } else { Verdict::Up }, since_ms))
 }
 
 /// Extends each `maintenance` window over a failure that began in it and ended with the check's

@@ -1,6 +1,9 @@
-//! Combines the timelines of several checks into that of a service, of which a number of checks
-//! must be up. It does no I/O.
+//! Combines the timelines of checks or hosts, its *members*, into that of a service, of which a number
+//! of members must be up. Both may change over time. It does no I/O.
 
+use std::ops::Range;
+
+use resources_model::dated::Dated;
 use resources_model::uptime::Availability;
 
 use super::timeline::{Downtime, Segment, Timeline, overlay};
@@ -8,44 +11,64 @@ use super::timeline::{Downtime, Segment, Timeline, overlay};
 /// A timeline, and the start and end of each of its incidents, newest first.
 pub(crate) type WithIncidents = (Timeline, Vec<(u64, Option<u64>)>);
 
-/// Combines `checks`, in which `None` is a check without any result.
+/// The indexes of a service's members, and how many of them must be up.
+pub(crate) type Quorum = (Vec<usize>, usize);
+
+/// Combines the `members` that `quorum` selects at each time. `None` is one without any result.
 pub(crate) fn combine(
-    checks: &[Option<&WithIncidents>],
-    needed: usize,
+    members: &[Option<&WithIncidents>],
+    quorum: &Dated<Quorum>,
     now_ms: u64,
 ) -> WithIncidents {
-    // A check joins the service with its first result, so that adding a server does not rewrite the
-    // past. A check that has no result at all, or has lost its earliest ones, is unknown instead.
-    let joined_ms = checks.iter().map(|check| {
-        check.filter(|it| !it.0.is_truncated).and_then(|it| it.0.first_ms).unwrap_or(0)
-    });
-    let state_of = |at_ms: u64, states: &[Option<Availability>]| {
-        let members =
-            states.iter().zip(joined_ms.clone()).filter(|(_, joined_ms)| *joined_ms <= at_ms);
-        let members = members.map(|(state, _)| state.unwrap_or(Availability::Unknown));
-        Availability::at_least(needed.min(members.clone().count()).max(1), members)
-    };
     let (mut segments, mut maintenance) = (Vec::new(), Vec::new());
-    let tracks = checks.iter().map(|check| check.iter().flat_map(|it| it.0.states()));
-    overlay(tracks, |time, states| match state_of(time.start, states) {
-        Availability::Up => segments.push(Segment { time, failure: None }),
-        Availability::Down => segments.push(Segment { time, failure: Some(Downtime::default()) }),
-        Availability::Maintenance => maintenance.push(time),
-        Availability::Unknown => {}
-    });
+    for (time, state) in combined_states(members, quorum, |member| member.0.states()) {
+        match state {
+            Availability::Up => segments.push(Segment { time, failure: None }),
+            Availability::Down => {
+                segments.push(Segment { time, failure: Some(Downtime::default()) });
+            }
+            Availability::Maintenance => maintenance.push(time),
+            Availability::Unknown => {}
+        }
+    }
     let mut timeline = Timeline::new(segments, maintenance, now_ms);
-    // Each check has its own hold time. So an outage is an incident if the checks' incidents alone
+    // Each member has its own hold time. So an outage is an incident if the members' incidents alone
     // would have caused it.
-    let tracks = checks.iter().map(|check| {
-        let incidents = check.iter().flat_map(|it| it.1.iter().rev());
-        incidents
-            .map(|&(from_ms, until_ms)| (from_ms..until_ms.unwrap_or(now_ms), Availability::Down))
+    let by_incidents = combined_states(members, quorum, |(_, incidents)| {
+        let times = incidents.iter().rev().map(|(from_ms, end)| *from_ms..end.unwrap_or(now_ms));
+        times.map(|time| (time, Availability::Down)).collect()
     });
-    overlay(tracks, |time, states| {
-        timeline
-            .alerted
-            .extend((state_of(time.start, states) == Availability::Down).then_some(time));
-    });
-    let incidents = timeline.incidents(u64::MAX, false);
+    let alerted = by_incidents.into_iter().filter(|(_, state)| *state == Availability::Down);
+    timeline.alerted = alerted.map(|(time, _)| time).collect();
+    let incidents = timeline.incidents(&Dated::default(), false);
     (timeline, incidents)
+}
+
+/// The states of the service in order, from those that `states_of` gives for each member.
+fn combined_states(
+    members: &[Option<&WithIncidents>],
+    quorum: &Dated<Quorum>,
+    states_of: impl Fn(&WithIncidents) -> Vec<(Range<u64>, Availability)>,
+) -> Vec<(Range<u64>, Availability)> {
+    // One of several members counts from its first result on. A second track for each says when.
+    let mut tracks: Vec<_> =
+        members.iter().map(|it| it.map(&states_of).unwrap_or_default()).collect();
+    let begun_ms = members.iter().map(|member| member.and_then(|it| it.0.begun_ms()));
+    tracks.extend(begun_ms.map(|ms| Vec::from_iter(ms.map(|ms| (ms..u64::MAX, Availability::Up)))));
+    let mut found: Vec<(Range<u64>, Availability)> = Vec::new();
+    overlay(tracks.into_iter(), |time, values| {
+        let (states, has_begun) = values.split_at(members.len());
+        for (time, (selected, needed)) in quorum.during(time) {
+            let counted =
+                selected.iter().filter(|at| selected.len() == 1 || has_begun[**at].is_some());
+            let counted = counted.map(|at| states[*at].unwrap_or(Availability::Unknown));
+            let state =
+                Availability::at_least(counted.clone().count().min(*needed).max(1), counted);
+            match found.last_mut() {
+                Some((last, same)) if *same == state => last.end = time.end,
+                _ => found.push((time, state)),
+            }
+        }
+    });
+    found
 }

@@ -6,6 +6,7 @@
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap};
+use std::num::NonZeroU16;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -15,6 +16,7 @@ use resources_history::read::host_id;
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
 use resources_model::checks::{Quorums, Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
+use resources_model::dated::Dated;
 use rusqlite::Connection;
 
 use super::subject::{MaintenanceWindows, Subject};
@@ -35,7 +37,19 @@ pub(super) struct SubjectInput {
     pub(super) absences: Vec<Absence>,
     /// Empty unless the subject is a job.
     pub(super) job: Vec<JobSpan>,
+    /// For a check: until when each former number of locations had to agree on a failure.
+    pub(super) former_quorums: Vec<(u64, Option<NonZeroU16>)>,
 }
+
+impl SubjectInput {
+    pub(super) fn new(subject: Subject) -> Self {
+        let (absences, job, former_quorums) = (Vec::new(), Vec::new(), Vec::new());
+        Self { subject, is_shown: false, live: None, absences, job, former_quorums }
+    }
+}
+
+/// When each location was cut off, by its name in history.
+type Cuts = HashMap<Box<str>, Vec<check::CutOffInterval>>;
 
 /// The data that all timelines of one request share.
 #[derive(Debug)]
@@ -109,30 +123,36 @@ impl Sources {
         input: Vec<SubjectInput>,
         mut each: impl FnMut(Subject, &Timeline),
     ) -> rusqlite::Result<()> {
-        let mut cuts = HashMap::new();
-        for SubjectInput { subject, is_shown, live, absences, job } in input {
-            let alerted = absences.iter().map(|it| it.from_ms..it.until_ms.unwrap_or(u64::MAX));
-            let alerted = alerted.collect();
-            let mut is_truncated = job.len() >= MAX_SPANS;
-            let segments = match &subject {
-                Subject::Check(_) if !job.is_empty() => Some(job_segments(&job)),
+        let mut cuts = Cuts::new();
+        for SubjectInput { subject, is_shown, live, absences, job, former_quorums } in input {
+            let (planned, now_ms) = (self.planned.of(&subject), self.time.end);
+            let timeline = match &subject {
+                Subject::Check(_) if !job.is_empty() => {
+                    let mut timeline = Timeline::new(job_segments(&job), planned, now_ms);
+                    timeline.is_truncated = job.len() >= MAX_SPANS;
+                    Some(timeline)
+                }
                 Subject::Check(name) => {
-                    self.of_check(connection, name, &mut cuts, &mut is_truncated)?
+                    let starts_ms = [0].into_iter().chain(former_quorums.iter().map(|it| it.0));
+                    let needed = former_quorums.iter().map(|it| it.1);
+                    let quorum = starts_ms.zip(needed.chain([self.quorums.needed(name)])).collect();
+                    self.of_check(connection, name, &quorum, planned, &mut cuts)?
                 }
                 Subject::Host(host) => {
                     let id = host_id(connection, host.as_str())?;
                     let spans = id.map(|id| spans::host_spans(connection, id, self.time.start));
-                    let spans = spans.transpose()?.or_else(|| is_shown.then(Vec::new));
-                    spans.map(|spans| host::segments(spans, absences, live, self.time.end))
+                    spans.transpose()?.or_else(|| is_shown.then(Vec::new)).map(|spans| {
+                        let alerted =
+                            absences.iter().map(|it| it.from_ms..it.until_ms.unwrap_or(u64::MAX));
+                        let alerted = alerted.collect();
+                        let segments = host::segments(spans, absences, live, now_ms);
+                        let mut timeline = Timeline::new(segments, planned, now_ms);
+                        timeline.alerted = alerted;
+                        timeline
+                    })
                 }
             };
-            if let Some(segments) = segments {
-                let mut planned = self.planned.of(&subject);
-                if matches!(subject, Subject::Check(_)) && job.is_empty() {
-                    check::extend_to_next_result(&mut planned, &segments);
-                }
-                let mut timeline = Timeline::new(segments, planned, self.time.end);
-                (timeline.alerted, timeline.is_truncated) = (alerted, is_truncated);
+            if let Some(timeline) = timeline {
                 each(subject, &timeline);
             }
         }
@@ -143,28 +163,29 @@ impl Sources {
         &self,
         connection: &Connection,
         name: &str,
-        cuts: &mut HashMap<HostName, Vec<check::CutOffInterval>>,
-        is_truncated: &mut bool,
-    ) -> rusqlite::Result<Option<Vec<Segment>>> {
+        quorum: &Dated<Option<NonZeroU16>>,
+        mut planned: Vec<Range<u64>>,
+        cuts: &mut Cuts,
+    ) -> rusqlite::Result<Option<Timeline>> {
         let listing = self.live.get(name).into_iter().flat_map(BTreeMap::keys);
-        let mut ids: BTreeMap<HostName, _> = listing.map(|host| (host.clone(), None)).collect();
+        let mut ids: BTreeMap<Box<str>, _> = listing.map(|it| (it.as_str().into(), None)).collect();
         for (id, host) in spans::locations_of(connection, name)? {
-            ids.extend(HostName::new(&host).ok().map(|host| (host, Some(id))));
+            ids.insert(host, Some(id));
         }
         let mut locations = Vec::with_capacity(ids.len());
         for (host, id) in ids {
             if let Entry::Vacant(unread) = cuts.entry(host.clone()) {
-                let id = host_id(connection, host.as_str())?;
+                let id = host_id(connection, &host)?;
                 unread.insert(check::cuts(self.spans(connection, (&host, id), WHOLE_LOCATION)?));
             }
             locations.push((self.spans(connection, (&host, id), name)?, host));
         }
-        *is_truncated = locations.iter().any(|(spans, _)| spans.len() >= MAX_SPANS);
         let votes: Vec<_> = locations
             .iter()
-            .map(|(spans, host)| (host, check::votes(spans, &cuts[host])))
+            .map(|(spans, host)| (HostName::new(host).ok(), check::votes(spans, &cuts[host])))
             .collect();
-        let mut segments = check::segments(&votes, self.quorums.needed(name));
+        let mut segments = check::segments(&votes, quorum);
+        let verdict_since = check::verdict_since(&segments, self.time.end);
         // Failures before the first success are usually a typo in a new check, and no outage.
         let passes = locations.iter().flat_map(|it| &it.0).filter(|span| span.vote == Vote::Up);
         let passed_ms =
@@ -180,14 +201,18 @@ impl Sources {
             {
             }
         }
-        Ok((!votes.is_empty()).then_some(segments))
+        check::extend_to_next_result(&mut planned, &segments);
+        let mut timeline = Timeline::new(segments, planned, self.time.end);
+        timeline.is_truncated = locations.iter().any(|(spans, _)| spans.len() >= MAX_SPANS);
+        timeline.verdict_since = verdict_since;
+        Ok((!locations.is_empty()).then_some(timeline))
     }
 
     /// The stored spans of a check at a location, plus the live one.
     fn spans(
         &self,
         connection: &Connection,
-        (host, id): (&HostName, Option<i64>),
+        (host, id): (&str, Option<i64>),
         name: &str,
     ) -> rusqlite::Result<Vec<CheckSpan>> {
         let stored = id.map(|id| spans::check_spans(connection, id, name, self.time.start));

@@ -37,24 +37,23 @@ impl Subject {
         })
     }
 
+    /// Whether maintenance of this `host` and `resource` applies to the subject.
+    pub(crate) fn is_covered_by(&self, host: &str, resource: Option<&str>) -> bool {
+        match self {
+            Self::Host(name) => host == name.as_str() && resource.is_none(),
+            Self::Check(name) => {
+                AlertOwner::of(host) == AlertOwner::Checks
+                    && resource.is_none_or(|it| {
+                        AlertSubject::of_silence(host, it) == AlertSubject::Check(name)
+                    })
+            }
+        }
+    }
+
     /// The host name under which the subject's silences are stored. All checks share one reserved
     /// name.
     fn silenced_host(&self) -> &str {
         if let Self::Host(host) = self { host.as_str() } else { Alert::CHECKS }
-    }
-}
-
-/// Whether `maintenance` applies to `subject`.
-fn covers(maintenance: &Maintenance, subject: &Subject) -> bool {
-    let (host, resource) = (maintenance.host.as_str(), maintenance.resource.as_deref());
-    match subject {
-        Subject::Host(name) => host == name.as_str() && resource.is_none(),
-        Subject::Check(name) => {
-            AlertOwner::of(host) == AlertOwner::Checks
-                && resource.is_none_or(|it| {
-                    AlertSubject::of_silence(host, it) == AlertSubject::Check(name)
-                })
-        }
     }
 }
 
@@ -85,7 +84,9 @@ impl MaintenanceWindows {
         subject: &'a Subject,
     ) -> impl Iterator<Item = &'a Maintenance> {
         let groups = self.0.get(subject.silenced_host()).into_iter().flat_map(BTreeMap::values);
-        groups.filter(|all| all.first().is_some_and(|one| covers(one, subject))).flatten()
+        let covers =
+            |one: &Maintenance| subject.is_covered_by(one.host.as_str(), one.resource.as_deref());
+        groups.filter(move |all| all.first().is_some_and(covers)).flatten()
     }
 
     pub(crate) fn of(&self, subject: &Subject) -> Vec<Range<u64>> {

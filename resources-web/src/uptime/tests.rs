@@ -10,6 +10,7 @@ use std::ops::Range;
 use resources_history::alerts::Absence;
 use resources_history::{Limits, Location, Recorder};
 use resources_model::contract::HostName;
+use resources_model::dated::Dated;
 use rusqlite::Connection;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -135,18 +136,17 @@ impl Stored {
     }
 
     fn check(&self, name: &str) -> Summary {
-        summary(self.read(input(Subject::Check(name.into())), Period::Year).unwrap())
+        summary(self.read(SubjectInput::new(Subject::Check(name.into())), Period::Year).unwrap())
     }
 
     fn host(&self, host: &str, absences: &[Absence], live: Option<LastSample>) -> Summary {
-        let input =
-            SubjectInput { absences: absences.into(), live, ..input(Subject::Host(name(host))) };
+        let input = SubjectInput {
+            absences: absences.into(),
+            live,
+            ..SubjectInput::new(Subject::Host(name(host)))
+        };
         summary(self.read(input, Period::Year).unwrap())
     }
-}
-
-const fn input(subject: Subject) -> SubjectInput {
-    SubjectInput { subject, is_shown: false, live: None, absences: Vec::new(), job: Vec::new() }
 }
 
 /// The seconds up and down, and the outages from the oldest on.
@@ -228,15 +228,32 @@ fn an_incident_needs_an_alert_or_its_whole_hold() {
     // Nothing is known after the last failure.
     let mut timeline = Timeline::new(segments.take(7).collect(), Vec::new(), at(500));
     timeline.alerted.push(at(22)..at(26));
-    assert_eq!(timeline.incidents(30_000, false), [(at(40), Some(at(70))), (at(20), Some(at(25)))]);
-    assert_eq!(timeline.incidents(0, false)[0], (at(90), None));
+    assert_eq!(
+        timeline.incidents(&Dated::always(30_000), false),
+        [(at(40), Some(at(70))), (at(20), Some(at(25)))]
+    );
+    assert_eq!(timeline.incidents(&Dated::always(0), false)[0], (at(90), None));
+    // The hold changes from 20 s to an hour, or the other way, during the outage from 40 s to 70 s.
+    for (holds_ms, edited_s, is_incident) in [
+        ([20_000, 3_600_000], 59, false),
+        ([20_000, 3_600_000], 60, true),
+        ([3_600_000, 20_000], 69, true),
+        ([3_600_000, 20_000], 70, false),
+    ] {
+        let holds_ms = [0, at(edited_s)].into_iter().zip(holds_ms).collect();
+        assert_eq!(
+            timeline.incidents(&holds_ms, false)[0].0 == at(40),
+            is_incident,
+            "{holds_ms:?}"
+        );
+    }
 }
 
 #[test]
 fn adding_a_check_to_a_service_leaves_its_past_alone() {
     let check = |segments| {
         let timeline = Timeline::new(segments, Vec::new(), at(100));
-        let incidents = timeline.incidents(0, false);
+        let incidents = timeline.incidents(&Dated::always(0), false);
         (timeline, incidents)
     };
     let old = check(vec![segment(0..10, None), segment(10..20, Some("")), segment(20..100, None)]);
@@ -247,11 +264,14 @@ fn adding_a_check_to_a_service_leaves_its_past_alone() {
     for (other, expected) in [
         (Some(&new), [(90, 10, 1), (90, 10, 1)]),
         (Some(&truncated), [(90, 0, 0), (10, 10, 1)]),
-        (None, [(90, 0, 0), (0, 10, 1)]),
+        (None, [(90, 10, 1), (90, 10, 1)]),
     ] {
         let found = [1, 2].map(|needed| {
-            let (timeline, incidents) =
-                super::service::combine(&[Some(&old), other], needed, at(100));
+            let (timeline, incidents) = super::service::combine(
+                &[Some(&old), other],
+                &Dated::always((vec![0, 1], needed)),
+                at(100),
+            );
             let times = timeline.times(at(0)..at(100));
             (times.up_ms / 1_000, times.down_ms / 1_000, incidents.len())
         });

@@ -4,10 +4,11 @@
 
 use std::ops::Range;
 
+use resources_model::checks::Verdict;
 use resources_model::contract::HostName;
+use resources_model::dated::Dated;
 use resources_model::month::Month;
 use resources_model::uptime::{Availability, MonthUptime};
-use resources_model::zone::Zone;
 
 use crate::defaults::{MAX_REPORTED_OUTAGES, OUTAGE_BRIDGE_MS};
 use crate::protocol::{Outage, Period, PeriodUptime, Times};
@@ -62,6 +63,8 @@ pub(crate) struct Timeline {
     pub(crate) first_ms: Option<u64>,
     /// Whether a check has changed so often that results before `first_ms` were deleted.
     pub(super) is_truncated: bool,
+    /// For a check that is up or down now: that verdict, and since when it has held.
+    pub(super) verdict_since: Option<(Verdict, u64)>,
     /// For a host: the periods in which it had an alert because it was offline or stopped. An
     /// outage that overlaps one of them is an incident, however short it was. Empty for a check.
     pub(super) alerted: Vec<Range<u64>>,
@@ -97,6 +100,7 @@ impl Timeline {
             maintenance,
             first_ms,
             is_truncated: false,
+            verdict_since: None,
             alerted: Vec::new(),
             now_ms,
         }
@@ -120,10 +124,17 @@ impl Timeline {
         PeriodUptime { period, from_ms, step_ms, total: self.times(from_ms..self.now_ms), bars }
     }
 
-    /// The uptime in each kept month since the first result, newest first.
-    pub(crate) fn months(&self, zone: &Zone) -> Vec<MonthUptime> {
-        let uptime = |month: Month| {
-            let Range { start: from_ms, end } = month.time(zone);
+    /// When the subject began to have results; `None` if it has never had one.
+    pub(crate) fn begun_ms(&self) -> Option<u64> {
+        if self.is_truncated { Some(0) } else { self.first_ms }
+    }
+
+    /// The uptime in each of `months` since the first result. Both are sorted newest first.
+    pub(crate) fn months(
+        &self,
+        months: impl Iterator<Item = (Month, Range<u64>)>,
+    ) -> Vec<MonthUptime> {
+        let uptime = |(month, Range { start: from_ms, end }): (Month, Range<u64>)| {
             let until_ms = end.min(self.now_ms).max(from_ms);
             let total = self.times(from_ms..until_ms);
             (self.first_ms? < end).then(|| MonthUptime {
@@ -136,7 +147,7 @@ impl Timeline {
                 is_incomplete: total.is_incomplete(),
             })
         };
-        Month::kept(self.now_ms, zone).map_while(uptime).collect()
+        months.map_while(uptime).collect()
     }
 
     /// The times whose state is known, in order.
@@ -177,10 +188,14 @@ impl Timeline {
         last.is_some_and(|segment| self.times(segment.time.end..self.now_ms).maintenance_ms == 0)
     }
 
-    /// The start and end of each incident, the newest first. An outage is an incident if it lasted
-    /// at least `hold_ms`, or had an alert. `is_alerting` means that the ongoing outage has an
-    /// alert.
-    pub(crate) fn incidents(&self, hold_ms: u64, is_alerting: bool) -> Vec<(u64, Option<u64>)> {
+    /// The start and end of each incident, the newest first. An outage is an incident if it has
+    /// reached the hold time that applied then, or had an alert. `is_alerting` means that the ongoing
+    /// outage has an alert.
+    pub(crate) fn incidents(
+        &self,
+        holds_ms: &Dated<u64>,
+        is_alerting: bool,
+    ) -> Vec<(u64, Option<u64>)> {
         let incident = |(at, Outage { from_ms, until_ms, .. })| {
             let time = from_ms..until_ms.unwrap_or(self.now_ms);
             let had_alert = (is_alerting && until_ms.is_none())
@@ -188,7 +203,9 @@ impl Timeline {
             // If the newest outage ended only because the state became unknown, leave it open.
             // Visitors of the status page would read an end as a recovery.
             let until_ms = until_ms.filter(|_| at > 0 || !self.was_last_down());
-            (had_alert || self.times(time).down_ms >= hold_ms).then_some((from_ms, until_ms))
+            let mut holds = holds_ms.during(time);
+            (had_alert || holds.any(|(part, ms)| self.times(from_ms..part.end).down_ms >= *ms))
+                .then_some((from_ms, until_ms))
         };
         let outages = self.outages(0..self.now_ms).into_iter().enumerate();
         outages.filter_map(incident).take(MAX_REPORTED_OUTAGES).collect()

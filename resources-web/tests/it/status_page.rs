@@ -1,7 +1,9 @@
 //! Tests what the public status page shows, and when.
 
+mod edits;
 mod months;
 mod privacy;
+mod private_pages;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;

@@ -29,8 +29,10 @@ pub struct PendingWrites {
     /// covers.
     pub reports: Vec<(Report, HostSettings)>,
     pub jobs: Vec<JobsMessage>,
-    /// The rules of checks, if they changed.
-    pub check_rules: Option<Vec<CheckRule>>,
+    /// The rules of checks after each change, with its time.
+    pub check_rules: Vec<(u64, Vec<CheckRule>)>,
+    /// With `check_rules`: the checks that run now, whose spans may not be in this database.
+    pub listed_checks: Vec<Box<str>>,
 }
 
 impl PendingWrites {
@@ -44,6 +46,7 @@ impl PendingWrites {
             + self.episodes.len()
             + self.deliveries.len()
             + self.jobs.len()
+            + self.check_rules.len()
             + hosts
     }
 
@@ -64,7 +67,7 @@ pub struct RestoredAlerts {
     /// The ids of the last cleared alerts, oldest first.
     pub ended: Vec<Box<str>>,
     pub silences: Vec<SilenceMessage>,
-    pub check_rules: Vec<CheckRule>,
+    pub check_rules: Option<Vec<CheckRule>>,
     pub jobs: Vec<JobStatus>,
     /// The settings of each host that has any.
     pub host_settings: Vec<(HostName, HostSettings)>,

@@ -41,6 +41,8 @@ pub struct Maintenance {
     pub status_page: Option<Box<str>>,
     /// Whether it is an occurrence of a repeating silence.
     pub repeats: bool,
+    /// When the silence was planned.
+    pub planned_ms: u64,
 }
 
 /// The past and planned maintenance that overlaps `range`, sorted by start and not clipped to the
@@ -71,6 +73,7 @@ pub fn maintenance(
             notice: message.notice.clone(),
             status_page: message.status_page.clone(),
             repeats: message.repeat.is_some(),
+            planned_ms: message.timestamp_ms,
         }));
     }
     // Merge overlapping occurrences. A rename copies a host's silences to its new name, so the

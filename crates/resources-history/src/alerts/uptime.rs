@@ -1,12 +1,17 @@
 //! Stores what uptime needs from the stream of alerts: when each host was offline (its *absences*),
-//! and the observer's rules for checks.
+//! the observer's rules for checks, and each check's former *quorums*: how many locations had to
+//! agree on a failure before an edit.
 
+use std::num::NonZeroU16;
+
+use resources_model::checks::Quorums;
 use resources_model::contract::{AlertKind, CheckRule};
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _};
 
 use crate::alerts::AlertEpisode;
 use crate::defaults::{MAX_SPANS, UPTIME_KEPT_MS};
+use crate::spans::check_names;
 
 /// The absences of the host `?1` that ended after the time `?2`.
 const CLEARED: &str =
@@ -23,8 +28,12 @@ const DELETE_OLDEST: &str = "DELETE FROM absence WHERE host = ?1 AND until_ms <=
 
 const DELETE_OLD: &str = "DELETE FROM absence WHERE until_ms < ?1";
 
+/// The newest `?2` former quorums of the check `?1`, the newest first.
+const QUORUMS: &str =
+    "SELECT until_ms, needed FROM former_quorum WHERE name = ?1 ORDER BY until_ms DESC LIMIT ?2";
+
 #[cfg(test)]
-pub(crate) const STATEMENTS: [&str; 4] = [CLEARED, ACTIVE, DELETE_OLDEST, DELETE_OLD];
+pub(crate) const STATEMENTS: [&str; 5] = [CLEARED, ACTIVE, DELETE_OLDEST, DELETE_OLD, QUORUMS];
 
 /// A span of time in which a host had an alert because it was offline, or because its tracker was
 /// stopped.
@@ -53,7 +62,9 @@ pub(super) fn write_absence(
 }
 
 pub(super) fn delete_old(connection: &Connection, now_ms: u64) -> rusqlite::Result<()> {
-    connection.execute(DELETE_OLD, [now_ms.saturating_sub(UPTIME_KEPT_MS)]).map(drop)
+    let oldest_ms = now_ms.saturating_sub(UPTIME_KEPT_MS);
+    connection.execute("DELETE FROM former_quorum WHERE until_ms < ?1", [oldest_ms])?;
+    connection.execute(DELETE_OLD, [oldest_ms]).map(drop)
 }
 
 /// The absences of `host` that are ongoing, or ended after `from_ms`.
@@ -76,18 +87,45 @@ pub fn absences(
     Ok(all)
 }
 
+/// Stores the `rules` that apply from `at_ms` on, and the quorums that they end, of each check that
+/// has spans or is `listed`. The very first rules apply to all earlier time.
 pub(super) fn write_check_rules(
     connection: &Connection,
-    rules: &[CheckRule],
+    (at_ms, rules): &(u64, Vec<CheckRule>),
+    listed: &[Box<str>],
 ) -> rusqlite::Result<()> {
+    if let Some(before) = check_rules(connection)? {
+        let [before, after] = [&before, rules].map(|rules| {
+            Quorums::new(&rules.iter().filter(|it| !it.only_hold).cloned().collect::<Vec<_>>())
+        });
+        let mut insert =
+            connection.prepare_cached("INSERT OR IGNORE INTO former_quorum VALUES (?1, ?2, ?3)")?;
+        for name in check_names(connection)?.iter().chain(listed) {
+            if before.needed(name) != after.needed(name) {
+                insert.execute((name, at_ms, before.needed(name)))?;
+            }
+        }
+    }
     connection.execute("REPLACE INTO check_rules VALUES (1, ?1)", [Json(rules)]).map(drop)
 }
 
-/// Reads the stored rules of checks. Rules that cannot be decoded are ignored, because the
-/// observer's next heartbeat brings them again.
-pub(super) fn read_check_rules(connection: &Connection) -> rusqlite::Result<Vec<CheckRule>> {
+/// Reads the stored rules of checks; `None` if no observer has reported any. Rules that cannot be
+/// decoded are ignored, because the observer's next heartbeat brings them again.
+pub fn check_rules(connection: &Connection) -> rusqlite::Result<Option<Vec<CheckRule>>> {
     let stored = connection.query_row("SELECT rules FROM check_rules", [], |row| {
-        Ok(row.get(0).map(|Json(rules)| rules).unwrap_or_default())
+        Ok(row.get(0).ok().map(|Json(rules)| rules))
     });
-    Ok(stored.optional()?.unwrap_or_default())
+    Ok(stored.optional()?.flatten())
+}
+
+/// The former quorums of `check`, oldest first, each after the time until which it applied.
+pub fn former_quorums(
+    connection: &Connection,
+    check: &str,
+) -> rusqlite::Result<Vec<(u64, Option<NonZeroU16>)>> {
+    let mut newest = connection.prepare_cached(QUORUMS)?;
+    let rows = newest.query_map((check, MAX_SPANS), |row| row.try_into())?;
+    let mut all = rows.collect::<Result<Vec<_>, _>>()?;
+    all.reverse();
+    Ok(all)
 }

@@ -27,7 +27,7 @@ impl Overview {
     pub fn read(connection: &Connection) -> rusqlite::Result<Self> {
         let growth_bytes_per_day = growth_bytes_per_day(connection)?;
         connection.query_row(
-            "SELECT (SELECT max(stream_offset) FROM position), (SELECT count(*) FROM host),
+            "SELECT (SELECT max(stream_offset) FROM position), (SELECT count(*) FROM host WHERE name < '~'),
                     page_count * page_size
              FROM pragma_page_count, pragma_page_size",
             [],

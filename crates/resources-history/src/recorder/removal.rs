@@ -1,6 +1,9 @@
 //! Applies the removal of a host: deletes its history and cleared alerts, or after a rename keeps
 //! both under the new name. A rename arrives as a removal with a `successor`, which is the new
 //! name.
+//!
+//! A removed host's results of checks stay, as they are those checks' uptime. Its row in `host` then
+//! gets the name `~ID`, which no host can have, and which sorts after all that one can.
 
 use resources_core::bus::Position;
 use resources_model::contract::{HostName, Removal};
@@ -43,7 +46,7 @@ pub(super) fn removed_ms(connection: &Connection, host: &str) -> rusqlite::Resul
 }
 
 /// The current name of the host that was called `host` at `at_ms`; `None` if it was removed.
-pub(crate) fn current_name(
+pub fn current_name(
     connection: &Connection,
     host: &str,
     at_ms: u64,
@@ -220,15 +223,16 @@ fn remove_cleared(
     .map(drop)
 }
 
-/// Deletes all rows of a host other than its blocks.
+/// Deletes all rows of a host other than its blocks and its results of checks.
 fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
-    for table in HOST_TABLES {
+    for table in HOST_TABLES.into_iter().filter(|table| *table != "check_span") {
         transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
     }
     for sql in [
         "DELETE FROM taken WHERE run_id IN (SELECT id FROM run WHERE host_id = ?1)",
         "DELETE FROM run WHERE host_id = ?1",
-        "DELETE FROM host WHERE id = ?1",
+        "DELETE FROM host WHERE id = ?1 AND NOT EXISTS (SELECT 1 FROM check_span WHERE host_id = ?1)",
+        "UPDATE host SET name = '~' || id WHERE id = ?1",
     ] {
         transaction.prepare_cached(sql)?.execute([id])?;
     }

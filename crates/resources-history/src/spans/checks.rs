@@ -276,7 +276,8 @@ pub fn check_spans(
     Ok(spans)
 }
 
-/// The id and name of each location that has spans of a check.
+/// The id and name of each location that has spans of a check. That of a removed host is no valid
+/// name.
 pub fn locations_of(
     connection: &Connection,
     check: &str,

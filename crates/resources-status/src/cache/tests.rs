@@ -78,3 +78,21 @@ async fn requests_share_the_compressed_bytes() {
     GzDecoder::new(&*gzip).read_to_end(&mut unpacked).unwrap();
     assert_eq!(unpacked, plain);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_report_needs_history_and_a_recent_rendering() {
+    let unread = [observed(Verdict::Up), Observed { is_unread: true, ..observed(Verdict::Up) }];
+    let unread =
+        Rendered::new(&mut Published::default(), &file(""), &unread, ResultFlow::Arriving, NOW);
+    let documents = [
+        Document::Report(None),
+        Document::Months("mail".into()),
+        Document::Months("shop".into()),
+        Document::Json,
+    ];
+    let lacking = |rendered: &Rendered| documents.each_ref().map(|it| rendered.lacks_history(it));
+    let read = all_up();
+    assert_eq!([lacking(&read), lacking(&unread)], [[false; 4], [true, true, false, false]]);
+    tokio::time::advance(STATUS_OUTDATED_AFTER).await;
+    assert_eq!(lacking(&read), [true, true, true, false]);
+}

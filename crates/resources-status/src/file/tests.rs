@@ -44,7 +44,7 @@ fn line_endings_quotes_and_spaces_do_not_change_the_settings() {
         plain.replace("\"shop\"", "\"shop \""),
     ] {
         std::fs::write(&path, &saved).unwrap();
-        let file = Source::new(&path).read(&StatusFormat).unwrap();
+        let file = Source::new(&path).read(&StatusFormat::default()).unwrap();
         assert_eq!(file.all()[0], read(&plain), "{saved:?}");
     }
 }
@@ -173,4 +173,31 @@ fn the_time_zone_may_be_an_offset_as_in_the_rules() {
         "time_zone = '+02:00'\n{SHOP}[[note]]\ntext = 'a'\nat = 1970-01-01 03:00:00"
     ));
     assert_eq!(file.notes[0].at_ms, 3_600_000);
+}
+
+#[test]
+fn a_value_over_its_limit_is_refused_and_stops_no_start() {
+    use resources_service::reload::Format as _;
+
+    let many = |count, form: &str| {
+        format!(
+            "{:?}",
+            Vec::from_iter((0..count).map(|at: u32| form.replace('#', &at.to_string())))
+        )
+    };
+    let note = "at = 2026-01-31 18:00, text = 'a'";
+    for (setting, is_left_out) in [
+        (format!("url = 'https://a.example/{}'", "a".repeat(100_000)), true),
+        (format!("frame_sites = {}", many(15_000, "https://s#.example")), true),
+        (format!("note = [{{ {note}, about = {} }}]", many(20_000, "Shop")), true),
+        (format!("withdrawn = [{{ incident = 'incident{}' }}]", "-1".repeat(5_000)), true),
+        (format!("domains = {}", many(100_000, "s#.example")), false),
+        (format!("url = 'https://a.example/{}'\nsecret = 'short'", "a".repeat(2_000)), false),
+    ] {
+        let text = format!("{setting}\n{SHOP}");
+        let reason = Pages::parse("s.toml", &text).unwrap_err().reason();
+        assert!(reason.contains("over the limit") || reason.contains("`secret`"), "{reason}");
+        let rest = StatusFormat::default().parse_within_limits("s.toml", &text);
+        assert_eq!(rest.is_some_and(|pages| pages.all().len() == 1), is_left_out, "{setting:.30}");
+    }
 }

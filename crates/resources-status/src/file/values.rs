@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use jiff::civil::DateTime;
+use resources_model::limit;
 use resources_model::text::{plain_line, without_direction_marks};
 use resources_model::zone::Zone;
 use resources_service::origin::OriginRule;
@@ -17,6 +18,16 @@ use crate::language::Language;
 
 /// The maximum number of characters in a phrase, which a page may repeat for every bar.
 const MAX_PHRASE: usize = 200;
+
+/// The maximum length of `url`, which each entry of the feed has twice.
+const MAX_URL_BYTES: usize = 1_000;
+
+/// The maximum length of all `frame_sites` together. They are one header, and nginx by default takes
+/// no more than 4 KiB of headers from a server behind it.
+const MAX_SITES_BYTES: usize = 3_000;
+
+/// The maximum length of a name in DNS.
+const MAX_DOMAIN_BYTES: usize = 253;
 
 /// Returns the slug of `name`: its letters and digits in lower case, with hyphens between the
 /// words.
@@ -46,11 +57,28 @@ fn bounded(key: &str, raw: &Text, text: &str, max: usize) -> Result<String, Span
     Err(SpannedError::of(raw, reason))
 }
 
-/// Parses one string, or a list of strings.
-pub(super) fn texts(key: &str, raw: Option<&Spanned<Value>>) -> Result<Vec<Text>, SpannedError> {
+/// Fails if the value of `key` has `count` of `unit`, and that is more than `max`.
+fn at_most<T>(
+    key: &str,
+    raw: &Spanned<T>,
+    (count, unit): (usize, &str),
+    max: usize,
+) -> Result<(), SpannedError> {
+    let excess =
+        || SpannedError::of(raw, limit::exceeded(&format!("`{key}`"), max, unit, "shorten it"));
+    if count <= max { Ok(()) } else { Err(excess()) }
+}
+
+/// Parses one string, or a list of up to `max` strings.
+pub(super) fn texts(
+    key: &str,
+    raw: Option<&Spanned<Value>>,
+    max: usize,
+) -> Result<Vec<Text>, SpannedError> {
     let Some(raw) = raw else { return Ok(Vec::new()) };
     let value = raw.get_ref();
     let all = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+    at_most(key, raw, (all.len(), "values"), max)?;
     let text = |one: &Value| Some(Spanned::new(raw.span(), one.as_str()?.to_owned()));
     all.iter().map(text).collect::<Option<_>>().ok_or_else(|| {
         SpannedError::of(raw, format!("`{key}` must be text in quotes, or a list of such strings"))
@@ -71,6 +99,7 @@ pub(super) fn check(raw: &Text) -> Result<Box<str>, SpannedError> {
 
 pub(super) fn incident(raw: &Text) -> Result<String, SpannedError> {
     let id = raw.get_ref().trim();
+    at_most("incident", raw, (id.len(), "bytes"), MAX_NAME)?;
     let is_number = |part: &str| part.parse::<u64>().is_ok();
     if id.strip_prefix("incident-").is_some_and(|rest| rest.split('-').all(is_number)) {
         return Ok(id.to_owned());
@@ -98,11 +127,20 @@ pub(super) fn address(raw: &Text) -> Result<String, SpannedError> {
                       credentials, `?` or `#`, such as https://status.example.com/";
         SpannedError::of(raw, reason)
     })?;
+    at_most("url", raw, (url.as_str().len(), "bytes"), MAX_URL_BYTES)?;
     Ok(format!("{}/", url.as_str().trim_end_matches('/')))
 }
 
-/// Parses the origin of a site that may embed the page in a frame.
-pub(super) fn site(raw: &Text) -> Result<String, SpannedError> {
+/// Parses the origins of the sites that may embed the page in a frame.
+pub(super) fn sites(raw: Option<&Spanned<Value>>) -> Result<Vec<String>, SpannedError> {
+    let Some(raw) = raw else { return Ok(Vec::new()) };
+    let texts = texts("frame_sites", Some(raw), usize::MAX)?;
+    let sites = texts.iter().map(site).collect::<Result<Vec<_>, _>>()?;
+    at_most("frame_sites", raw, (sites.join(" ").len(), "bytes"), MAX_SITES_BYTES)?;
+    Ok(sites)
+}
+
+fn site(raw: &Text) -> Result<String, SpannedError> {
     let invalid = |remedy: &str| {
         SpannedError::of(
             raw,
@@ -151,7 +189,8 @@ pub(super) fn needed(raw: &Spanned<i64>, checks: usize) -> Result<usize, Spanned
 /// The form in which a browser sends this domain.
 pub(crate) fn domain_name(text: &str) -> Option<String> {
     let name = Host::parse(text.trim().trim_end_matches('.')).ok()?.to_string();
-    name.chars().all(|it| it.is_ascii_alphanumeric() || "-._".contains(it)).then_some(name)
+    let is_allowed = |it: char| it.is_ascii_alphanumeric() || "-._".contains(it);
+    (name.len() <= MAX_DOMAIN_BYTES && name.chars().all(is_allowed)).then_some(name)
 }
 
 pub(super) fn domain(raw: &Text) -> Result<String, SpannedError> {

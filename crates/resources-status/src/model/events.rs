@@ -46,9 +46,11 @@ pub(super) fn incidents<'a>(
     let mut incidents = join_outages(entries, published, now_ms);
     published.assign_ids(&mut incidents);
     let mut announcements = Vec::new();
-    for note in newest_first(&file.notes) {
-        match incidents.iter_mut().find(|incident| incident.covers_note(&note)) {
-            Some(incident) => incident.notes.push(note),
+    for (note, id) in newest_first(&file.notes) {
+        let named =
+            incidents.iter().position(|incident| Some(&incident.id) == id && !note.is_pinned);
+        match named.or_else(|| incidents.iter().position(|it| it.covers_note(&note))) {
+            Some(at) => incidents[at].notes.push(note),
             None => announcements.push(note),
         }
     }
@@ -120,9 +122,10 @@ fn join_outages<'a>(
     incidents
 }
 
-fn newest_first(notes: &[Note]) -> Vec<StatusNote> {
+/// The public form of each note, with the id of the incident that it names.
+fn newest_first(notes: &[Note]) -> Vec<(StatusNote, Option<&String>)> {
     let mut ids = Ids::default();
-    let public = |note: &Note| StatusNote {
+    let mut public = |note: &Note| StatusNote {
         id: ids.next("note", note.at_ms),
         at_ms: note.at_ms,
         until_ms: note.until_ms,
@@ -130,8 +133,8 @@ fn newest_first(notes: &[Note]) -> Vec<StatusNote> {
         text: note.text.clone(),
         about: note.about.clone(),
     };
-    let mut notes: Vec<StatusNote> = notes.iter().map(public).collect();
-    notes.sort_by_key(|note| note.at_ms);
+    let mut notes: Vec<_> = notes.iter().map(|it| (public(it), it.incident.as_ref())).collect();
+    notes.sort_by_key(|(note, _)| note.at_ms);
     notes.reverse();
     notes
 }

@@ -165,3 +165,14 @@ fn a_pinned_note_stays_on_top_and_joins_no_incident() {
     let note = "[[note]]\nat = 2025-01-01 00:00\npinned = true\ntext = 'a'";
     assert!(page(note, &[down(&[(900_000, None)]), down(&[])]).announcements[0].is_current(NOW));
 }
+
+#[test]
+fn a_note_that_names_its_incident_joins_that_one_among_several_in_its_minute() {
+    let outages = vec![(NOW - 20_000, Some(NOW - 10_000)), (NOW - 90_000, Some(NOW - 50_000))];
+    for (id_ms, counts) in [(NOW - 90_000, [0, 1]), (1, [1, 0])] {
+        let note =
+            format!("[[note]]\nat = 2026-01-31 17:59\nincident = 'incident-{id_ms}'\ntext = 'a'");
+        let page = page(&note, &[Observed { outages: outages.clone(), ..down(&[]) }, down(&[])]);
+        assert_eq!([0, 1].map(|at| page.incidents[at].notes.len()), counts);
+    }
+}

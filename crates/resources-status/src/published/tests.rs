@@ -128,17 +128,6 @@ fn planned_events_are_dated_when_they_are_announced() {
 }
 
 #[test]
-fn a_check_that_is_not_listed_keeps_its_hold() {
-    let mut published = Published::default();
-    for (listed, expected) in
-        [(None, None), (Some(9), Some(9)), (None, Some(9)), (Some(0), Some(0))]
-    {
-        let holds = published.update_holds([("shop", listed)].into_iter());
-        assert_eq!(holds.get("shop").copied(), expected);
-    }
-}
-
-#[test]
 fn an_outage_that_begins_after_a_withdrawal_is_a_new_incident() {
     let (began_ms, mut published) = (NOW - MINUTE, Published::default());
     let withdrawn = file(&format!("[[withdrawn]]\nincident = 'incident-{began_ms}'"));

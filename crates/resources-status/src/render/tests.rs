@@ -24,6 +24,10 @@ fn page_with(settings: &str, shop: Observed) -> StatusPage {
     StatusPage::new(&file, &[shop], ResultFlow::Arriving, NOW)
 }
 
+fn report_of(page: &StatusPage, month: Option<Month>) -> String {
+    report::of_month(page, report::chosen(page, month).unwrap())
+}
+
 /// The running month and December 2025, both with this uptime.
 fn months(percent: f64, is_incomplete: bool) -> Vec<MonthUptime> {
     let total = Times { up_ms: 40_000 * MINUTE, percent: Some(percent), ..Times::default() };
@@ -61,7 +65,7 @@ fn hostile_texts_stay_text() {
     for (key, phrase) in include_str!("../language/en.toml").parse::<toml::Table>().unwrap() {
         page.language.replace(&key, format!("<x{}<x", phrase.as_str().unwrap())).unwrap();
     }
-    let reports = [report::of_month(&page, None), report::of_entry(&page, &page.entries[0])];
+    let reports = [report_of(&page, None), report::of_entry(&page, &page.entries[0])];
     for document in documents(&page).into_iter().chain(reports) {
         assert!(document.contains("&lt;x y=&#39;z&#39;&gt;&quot;&amp;]]&gt;"), "{document}");
         for raw in ["<x", "'z'", "]]>", "'&", "\0", "\u{1b}", "\u{ffff}", "\u{202e}"] {
@@ -221,10 +225,10 @@ fn only_a_whole_month_with_complete_data_meets_or_misses_its_target() {
     {
         let shop = Observed { months: months(percent, is_incomplete), ..down(&[]) };
         let page = page_with("target = '99,9 %'", shop);
-        let report = report::of_month(&page, None);
+        let report = report_of(&page, None);
         assert!(report.contains("Uptime in December 2025") && report.contains(rating), "{report}");
         assert_eq!(report.contains("Incomplete data"), is_incomplete);
-        assert!(report::of_month(&page, "2026-01".parse().ok()).contains(">Not rated<"));
+        assert!(report_of(&page, "2026-01".parse().ok()).contains(">Not rated<"));
     }
 }
 
@@ -233,7 +237,7 @@ fn an_old_report_lists_its_incidents_unless_they_are_withdrawn() {
     let withdrawn = format!("withdrawn = [{{ incident = 'incident-{}' }}]", NOW - 200_000 * MINUTE);
     for (settings, count) in [("", 1), (&*withdrawn, 0)] {
         let page = page_with(settings, down(&[(9, Some(8)), (200_000, Some(199_990))]));
-        let report = report::of_month(&page, "2025-09".parse().ok());
+        let report = report_of(&page, "2025-09".parse().ok());
         assert_eq!(report.matches("Outage of Shop").count(), count);
     }
 }
@@ -243,7 +247,31 @@ fn a_target_is_not_met_if_hours_of_unknown_time_could_hide_a_miss() {
     for (target, minutes, is_met) in [(99.99, 10, true), (99.9, 360, false), (99.0, 360, true)] {
         let mut shop = Observed { months: months(100.0, false), ..down(&[]) };
         shop.months[1].total.unknown_ms = minutes * MINUTE;
-        let report = report::of_month(&page_with(&format!("target = {target}"), shop), None);
+        let report = report_of(&page_with(&format!("target = {target}"), shop), None);
         assert_eq!(report.contains(">Met<"), is_met, "{target}");
+    }
+}
+
+#[test]
+fn a_target_that_unknown_time_cannot_save_is_missed() {
+    for (down, rating) in [(40, ">Not rated<"), (41, ">Missed<")] {
+        let mut months = months(99.0, true);
+        let [up_ms, down_ms, unknown_ms] = [10_000, down, 30_000 - down].map(|it| it * MINUTE);
+        months[1].total = Times { up_ms, down_ms, unknown_ms, ..months[1].total };
+        let page = page_with("target = 99.9", Observed { months, ..Observed::UNKNOWN });
+        assert!(report_of(&page, None).contains(rating), "{down}");
+    }
+}
+
+#[test]
+fn each_month_is_rated_by_its_own_target() {
+    let mut page =
+        page_with("target = 99.9", Observed { months: months(99.5, false), ..down(&[]) });
+    page.months[1].target = Some(99.0);
+    let december = report_of(&page, None);
+    assert!(december.contains(">Target 99%<") && december.contains(">Met<"), "{december}");
+    let all = report::of_entry(&page, &page.entries[0]);
+    for cell in [">Target<", ">Not rated (99.9%)<", ">Met (99%)<"] {
+        assert!(all.contains(cell), "{cell}: {all}");
     }
 }

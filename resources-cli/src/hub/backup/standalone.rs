@@ -26,9 +26,16 @@ pub(crate) fn manifest(history: &Path) -> Result<Manifest, Failure> {
         (beside("observer"), observer.join("alerts.sqlite"), 0o600),
         (beside("observer.reactions"), observer.join("alerts.sqlite.reactions"), 0o600),
         (history.to_owned(), web.join("history.sqlite"), 0o600),
-        (history.with_extension("results.json"), web.join("history.results.json"), 0o600),
-        (history.with_extension("status.json"), web.join("history.status.json"), 0o600),
     ];
+    for extension in
+        ["results.json", "pages.json"].map(str::to_owned).into_iter().chain(page_records(history))
+    {
+        files.push((
+            history.with_extension(&extension),
+            web.join(format!("history.{extension}")),
+            0o600,
+        ));
+    }
     // An empty users file would remove the hub's admin.
     let users = history.with_file_name(USERS_FILE);
     files.extend(has_users(&users).then(|| (users, web.join(USERS_FILE), 0o600)));
@@ -56,6 +63,17 @@ pub(crate) fn manifest(history: &Path) -> Result<Manifest, Failure> {
         authority: None,
         entries,
     })
+}
+
+/// The extensions of the files beside `history` that record what each status page has published.
+fn page_records(history: &Path) -> Vec<String> {
+    let stem = format!("{}.", history.file_stem().unwrap_or_default().to_string_lossy());
+    let beside = history.with_file_name(".").read_dir().into_iter().flatten().flatten();
+    let extensions =
+        beside.filter_map(|it| Some(it.file_name().to_str()?.strip_prefix(&stem)?.to_owned()));
+    extensions
+        .filter(|it| it.starts_with("status.") && it.rsplit('.').next() == Some("json"))
+        .collect()
 }
 
 /// Whether the users file at `path` has users. An unreadable file counts as having some.

@@ -153,6 +153,10 @@ fn the_data_of_up_replaces_only_its_own_files_of_a_hub() {
     for name in ["h.db", "h.db.login-required", "settings/rules/rules.toml"] {
         fs::write(up.path().join(name), "of up").unwrap();
     }
+    let records = ["pages.json", "status.json", "status.acme.json"];
+    for name in records {
+        fs::write(up.path().join(format!("h.{name}")), name).unwrap();
+    }
     drop(resources_accounts::Users::open(&up.path().join("users.sqlite")).unwrap());
     fs::create_dir_all(hub.path(web)).unwrap();
     for name in ["history.sqlite", "history.sqlite-wal", "users.sqlite"] {
@@ -172,6 +176,7 @@ fn the_data_of_up_replaces_only_its_own_files_of_a_hub() {
     assert!(roots.is_empty(), "certificates and credentials stay");
     StagedFiles::new(&manifest, work.path(), &roots, None).unwrap().swap_in().unwrap();
     assert_eq!(hub.text(&format!("{web}/history.sqlite")), "of up");
+    assert_eq!(records.map(|name| hub.text(&format!("{web}/history.{name}"))), records);
     assert_eq!(hub.text(&format!("{web}/users.sqlite")), "of the hub");
     assert!(!hub.path(web).join("history.sqlite-wal").exists());
     assert_eq!(hub.mode(&format!("{rules}/rules.toml")), 0o660);

@@ -20,7 +20,8 @@ pub(super) struct Reported {
     /// The hosts about which the observer raises no alert.
     paused: BTreeSet<HostName>,
     has_unsent_paused: bool,
-    check_rules: Vec<CheckRule>,
+    /// `None` until an observer has reported them.
+    check_rules: Option<Vec<CheckRule>>,
     /// How many locations must agree on each check, derived from `check_rules`.
     pub(super) quorums: Arc<Quorums>,
     pub(super) jobs: Arc<Jobs>,
@@ -28,8 +29,10 @@ pub(super) struct Reported {
 
 impl Reported {
     /// Takes the state from the database.
-    pub(super) fn restore(&mut self, rules: &[CheckRule], jobs: Vec<JobStatus>) {
-        self.set_check_rules(rules);
+    pub(super) fn restore(&mut self, rules: Option<&[CheckRule]>, jobs: Vec<JobStatus>) {
+        if let Some(rules) = rules {
+            self.set_check_rules(rules);
+        }
         self.jobs = Arc::new(jobs.into_iter().map(|job| (job.name.clone(), job.into())).collect());
     }
 
@@ -42,10 +45,10 @@ impl Reported {
     }
 
     pub(super) fn set_check_rules(&mut self, rules: &[CheckRule]) -> bool {
-        let has_changed = rules != self.check_rules;
+        let has_changed = Some(rules) != self.check_rules.as_deref();
         if has_changed {
             self.quorums = Arc::new(Quorums::new(rules));
-            self.check_rules = rules.to_vec();
+            self.check_rules = Some(rules.to_vec());
         }
         has_changed
     }

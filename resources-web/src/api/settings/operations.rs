@@ -91,8 +91,11 @@ async fn change_all_parts(
         Part::Rules => gone_jobs(&change),
         _ => Vec::new(),
     };
+    let mut lost_entries = Vec::new();
     for check in &gone {
         let moved = Moved { kind: "check", from: check, to: None };
+        let pages = published(state, Part::Status).await.unwrap_or_default();
+        lost_entries.extend(moved.lost_entries(&pages.dashboard));
         for other in [Part::Rules, Part::Status] {
             let updated = update_references(state, other, &change.by, &operation, moved).await;
             failures.extend(updated.err().map(|error| (other, error)));
@@ -103,6 +106,13 @@ async fn change_all_parts(
     }
     for (other, error) in failures {
         change.warnings.push(format!("{} did not follow: {}", other.file_name(), error.message()));
+    }
+    if !lost_entries.is_empty() {
+        change.warnings.push(format!(
+            "status pages and their past reports no longer show {}, nor its incidents and notes; \
+             undo this to get them back",
+            lost_entries.join(", ")
+        ));
     }
     Ok(change)
 }

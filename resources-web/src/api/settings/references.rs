@@ -32,6 +32,14 @@ impl Moved<'_> {
         Edit::between(settings, &after)
     }
 
+    /// The names of the entries that leave the status pages in `settings`.
+    pub(super) fn lost_entries(self, settings: &Value) -> Vec<String> {
+        let further = settings["page"].as_object().into_iter().flat_map(Map::values);
+        let entries = [settings].into_iter().chain(further).filter_map(|it| it["show"].as_array());
+        let lost = entries.flatten().filter(|&entry| !self.in_entry(&mut entry.clone()));
+        lost.map(|entry| entry["name"].to_string()).collect()
+    }
+
     /// Moves or removes the table `[host.NAME]` or `[check.NAME]`. If the new name already has a
     /// table, the moved keys overwrite its keys, and its other keys stay.
     fn in_named_table(self, settings: &mut Value) {

@@ -27,7 +27,8 @@ fn failures_are_an_outage_only_after_the_first_success() {
     // So many restarts of the checker that the success is not among the spans of the last day.
     stored.write((1..30).map(|at| listing("p", at * 100 + 5, &[("shop", "failed", at * 100)])));
     stored.write([listing("p", 3 * DAY_S, &[("shop", "failed", DAY_S)])]);
-    let (day, _) = stored.read(input(Subject::Check("shop".into())), Period::Day).unwrap();
+    let (day, _) =
+        stored.read(SubjectInput::new(Subject::Check("shop".into())), Period::Day).unwrap();
     assert_eq!(day.down_ms, DAY_S * 1_000);
 }
 
@@ -103,7 +104,8 @@ fn results_of_a_clock_that_was_ahead_are_replaced_by_later_ones() {
     stored.now_s = 3 * DAY_S;
     stored.write([listing("p", 3 * DAY_S, &[("shop", "ok", 200)])]);
     assert_eq!(stored.check("shop"), (3 * DAY_S - 200, 0, String::new()));
-    let (day, _) = stored.read(input(Subject::Check("shop".into())), Period::Day).unwrap();
+    let (day, _) =
+        stored.read(SubjectInput::new(Subject::Check("shop".into())), Period::Day).unwrap();
     assert_eq!(day.up_ms, DAY_S * 1_000);
 }
 
@@ -119,5 +121,19 @@ fn maintenance_covers_a_failure_until_the_next_result_and_no_longer() {
         let segments = [Segment { time: failed, failure }, next];
         crate::uptime::check::extend_to_next_result(std::slice::from_mut(&mut window), &segments);
         assert_eq!(window.end, end_ms);
+    }
+}
+
+#[test]
+fn a_verdict_holds_through_a_short_unknown_time() {
+    let before = [segment(0..10, Some("")), segment(10..20, None), segment(400..500, None)];
+    for (last, expected) in [
+        (segment(510..900, None), Some(400)),
+        (segment(801..900, None), Some(801)),
+        (segment(510..900, Some("")), Some(510)),
+        (segment(510..899, None), None),
+    ] {
+        let found = crate::uptime::check::verdict_since(&[&before[..], &[last]].concat(), at(900));
+        assert_eq!(found.map(|(_, since_ms)| since_ms), expected.map(at));
     }
 }

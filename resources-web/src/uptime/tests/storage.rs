@@ -10,7 +10,7 @@ fn remove(stored: &mut Stored, host: &str, successor: Option<&str>, second: u64)
 }
 
 #[test]
-fn a_renamed_location_keeps_its_uptime_and_a_removed_one_loses_it() {
+fn a_check_keeps_the_results_of_a_location_that_is_renamed_or_removed() {
     let mut stored = Stored::new(100);
     stored.write([listing("old", 0, &[("shop", "ok", 0)])]);
     for second in (4..=40).step_by(4) {
@@ -21,11 +21,17 @@ fn a_renamed_location_keeps_its_uptime_and_a_removed_one_loses_it() {
     stored.write([sample("new", 52, None)]);
     assert_eq!(stored.host("new", &[], None).0, 52);
     assert_eq!(stored.check("shop"), (0, 48, "0-48 status 503 @new".into()));
-    assert_eq!(stored.read(input(Subject::Host(name("old"))), Period::Day), None);
+    assert_eq!(stored.read(SubjectInput::new(Subject::Host(name("old"))), Period::Day), None);
 
     remove(&mut stored, "new", None, 60);
-    assert_eq!((stored.count("host_span"), stored.count("check_span")), (0, 0));
-    assert_eq!(stored.read(input(Subject::Check("shop".into())), Period::Day), None);
+    assert_eq!(stored.count("host_span"), 0);
+    assert_eq!(stored.count("host WHERE name IN ('old', 'new')"), 0);
+    assert_eq!(stored.check("shop"), (0, 48, "0-48 status 503".into()));
+    // Another host of that name inherits nothing, and may be removed too.
+    stored.write([listing("new", 80, &[("shop", "ok", 70)])]);
+    assert_eq!(stored.host("new", &[], None).0, 0);
+    remove(&mut stored, "new", None, 90);
+    assert_eq!(stored.check("shop"), (10, 48, "0-48 status 503".into()));
 }
 
 #[test]
@@ -36,7 +42,7 @@ fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
         .connect()
         .execute_batch(
             "ALTER TABLE silence DROP status_page;
-        DROP TABLE established_check; PRAGMA user_version = 11",
+        DROP TABLE established_check; DROP TABLE former_quorum; PRAGMA user_version = 11",
         )
         .unwrap();
     let mut stored = stored.restart();

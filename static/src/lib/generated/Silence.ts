@@ -65,4 +65,8 @@ next_from_ms?: number,
 /**
  * When that occurrence ends.
  */
-next_until_ms?: number, };
+next_until_ms?: number, 
+/**
+ * Only in the response that creates the silence: says if no status page shows its notice.
+ */
+warning?: string, };

@@ -1,0 +1,280 @@
+//! Records one page's settings over time: its target, its time zone, and the members of its entries.
+//!
+//! Settings give a page and an entry no identity beyond a name. This module decides whether one that
+//! is renamed or returns is the same, and so keeps its past.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use resources_model::contract::HostName;
+use resources_model::dated::Dated;
+use resources_model::fingerprint;
+use resources_model::millis::DAY_MS;
+use resources_model::month::Month;
+use resources_model::uptime::KEPT_MONTHS;
+use resources_model::zone::Zone;
+use serde::{Deserialize, Serialize};
+
+use crate::defaults::MAX_STATUS_ENTRIES;
+use crate::file::{Entry, EntrySource, StatusFile};
+
+/// The settings of one page over time.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PastPage {
+    terms: Dated<Terms>,
+    /// The entries of the page in its order, followed by those that have left it, latest first. An
+    /// undo may bring those back.
+    entries: Vec<PastEntry>,
+    /// The fingerprint of its title, and of its secret if it has one.
+    identity: u64,
+    /// The fingerprint of each of its last entries.
+    marks: Vec<u64>,
+    pub(super) removed_ms: Option<u64>,
+    /// When another page of this name was removed; 0 if there was none. What was published or planned
+    /// until then belongs to that page.
+    pub replaced_ms: u64,
+}
+
+/// Whether a record is that of an entry.
+type Match<'a> = &'a dyn Fn(&PastEntry, &Entry) -> bool;
+
+/// The settings by which a month is reported.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+struct Terms {
+    target: Option<f64>,
+    time_zone: String,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct PastEntry {
+    slug: String,
+    members: Dated<Members>,
+    is_shown: bool,
+    /// When its former hosts last got new names.
+    moved_ms: u64,
+}
+
+/// The checks or the host that count for an entry, and how many of them must be up.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Members {
+    pub sources: Vec<EntrySource>,
+    pub needed: usize,
+}
+
+/// A month as a page reports it.
+#[derive(Debug, Clone)]
+pub struct ReportMonth {
+    pub month: Month,
+    pub time: Range<u64>,
+    /// This and `zone` are the settings at the month's end.
+    pub(crate) target: Option<f64>,
+    pub(crate) zone: Zone,
+}
+
+impl PastPage {
+    /// A record by which `file` has always applied.
+    pub(crate) fn of(file: &StatusFile) -> Self {
+        Self { terms: Dated::always(Terms::of(file)), ..Self::default() }
+    }
+
+    pub(super) fn record(
+        &mut self,
+        file: &StatusFile,
+        is_paused: impl Fn(&EntrySource) -> bool,
+        now_ms: u64,
+    ) {
+        let (identity, marks) = fingerprints(file);
+        let shown = self.entries.iter().take_while(|it| it.is_shown);
+        let mut shares =
+            shown.map(|it| file.entries.iter().any(|entry| it.shares_member(entry))).peekable();
+        let has_other_members = shares.peek().is_some() && !shares.any(|it| it);
+        match self.removed_ms.take() {
+            Some(removed_ms) if !self.is_same(file) => self.replace(removed_ms),
+            // It was given to somebody else in one edit.
+            None if identity != self.identity && has_other_members => self.replace(now_ms),
+            _ => {}
+        }
+        (self.identity, self.marks) = (identity, marks);
+        self.terms.set(Terms::of(file), now_ms);
+        self.arrange(&file.entries);
+        for (Entry { shown, needed, .. }, past) in file.entries.iter().zip(&mut self.entries) {
+            let running: Vec<_> = shown.iter().filter(|it| !is_paused(it)).cloned().collect();
+            // The members that are paused now have counted until then.
+            if past.members.last().is_none() || running.is_empty() {
+                past.members.set(Members { sources: shown.clone(), needed: *needed }, now_ms);
+            }
+            if !running.is_empty() {
+                past.members.set(Members { sources: running, needed: *needed }, now_ms);
+            }
+        }
+    }
+
+    /// Records that the page has no entries, or was removed at `removed_ms`.
+    pub(super) fn turn_off(&mut self, removed_ms: Option<u64>) {
+        match (self.removed_ms, removed_ms) {
+            // An undo would bring back its entries too.
+            (Some(earlier_ms), None) => self.replace(earlier_ms),
+            (earlier_ms, _) => self.removed_ms = earlier_ms.or(removed_ms),
+        }
+        self.arrange(&[]);
+    }
+
+    /// Whether `file` is this page, which has returned or has another name.
+    pub(super) fn is_same(&self, file: &StatusFile) -> bool {
+        let (identity, marks) = fingerprints(file);
+        identity == self.identity && marks.iter().any(|mark| self.marks.contains(mark))
+    }
+
+    fn replace(&mut self, replaced_ms: u64) {
+        *self = Self { replaced_ms, ..Self::default() };
+    }
+
+    /// Puts the record of each of `entries` at its index, followed by the other records.
+    fn arrange(&mut self, entries: &[Entry]) {
+        let mut others = std::mem::take(&mut self.entries);
+        let mut found: Vec<Option<PastEntry>> = vec![None; entries.len()];
+        let has_new_name =
+            |entry: &Entry| others.iter().all(|it| !it.is_shown || it.slug != entry.slug);
+        let renamed: Vec<&Entry> = entries.iter().filter(|it| has_new_name(it)).collect();
+        let ways: [Match<'_>; 4] = [
+            // It has kept its name and a member, or has returned.
+            &|past, entry| past.slug == entry.slug && past.shares_member(entry),
+            // It was renamed.
+            &|past, entry| past.is_shown && renamed.contains(&entry) && past.has_members_of(entry),
+            // It has kept only its name, or only a member.
+            &|past, entry| past.is_shown && past.slug == entry.slug,
+            &|past, entry| past.is_shown && past.shares_member(entry),
+        ];
+        for is_same in ways {
+            for (entry, past) in entries.iter().zip(&mut found).filter(|(_, past)| past.is_none()) {
+                // An entry that combines several former ones is new.
+                let fitting: Vec<_> =
+                    (0..others.len()).filter(|at| is_same(&others[*at], entry)).collect();
+                if let [at, ..] = *fitting
+                    && (fitting.len() == 1 || others[at].slug == entry.slug)
+                {
+                    *past = Some(others.remove(at));
+                }
+            }
+        }
+        others.truncate(MAX_STATUS_ENTRIES);
+        let shown = entries.iter().zip(found).map(|(entry, past)| PastEntry {
+            slug: entry.slug.clone(),
+            is_shown: true,
+            ..past.unwrap_or_default()
+        });
+        let left = others.into_iter().map(|past| PastEntry { is_shown: false, ..past });
+        self.entries = shown.chain(left).collect();
+    }
+
+    /// Forgets each entry that has left the page and has only ever had one member, unless that
+    /// `was_edited`. Its return would look the same without a record, and the name of a removed host
+    /// must not stay.
+    pub(super) fn forget_unedited(&mut self, was_edited: impl Fn(&EntrySource) -> bool) {
+        self.entries.retain(|entry| match entry.members.all() {
+            [(_, Members { sources, .. })] => {
+                entry.is_shown || sources.len() > 1 || sources.iter().any(&was_edited)
+            }
+            _ => true,
+        });
+    }
+
+    /// The members of each entry of the page.
+    pub fn members(&self) -> impl Iterator<Item = &Dated<Members>> {
+        self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.members)
+    }
+
+    pub(super) fn all_sources(&self) -> impl Iterator<Item = &EntrySource> {
+        self.entries.iter().flat_map(|it| it.members.all()).flat_map(|(_, it)| &it.sources)
+    }
+
+    pub(super) fn former_hosts(&self) -> impl Iterator<Item = (HostName, u64)> {
+        self.entries
+            .iter()
+            .flat_map(|entry| (0..entry.members.all().len()).filter_map(|at| entry.former_host(at)))
+    }
+
+    pub(super) fn move_hosts(
+        &mut self,
+        moved: &BTreeMap<(HostName, u64), Option<HostName>>,
+        now_ms: u64,
+    ) {
+        for entry in &mut self.entries {
+            let (mut all, mut moved_ms) = (entry.members.all().to_vec(), entry.moved_ms);
+            for (at, (_, members)) in all.iter_mut().enumerate() {
+                if let Some(name) = entry.former_host(at).and_then(|host| moved.get(&host)) {
+                    members.sources = name.iter().cloned().map(EntrySource::Host).collect();
+                    moved_ms = now_ms;
+                }
+            }
+            (entry.members, entry.moved_ms) = (all.into_iter().collect(), moved_ms);
+        }
+    }
+
+    /// The running month and the whole months that are kept, newest first.
+    pub fn months(&self, now_ms: u64) -> Vec<ReportMonth> {
+        // In every zone, a month begins within a day of its beginning in UTC.
+        let (utc, mut until_ms) = (Zone::default(), u64::MAX);
+        let newest = Month::at(now_ms + 33 * DAY_MS, &utc);
+        let all =
+            std::iter::successors(Some(newest), |it| Some(it.previous())).map_while(|month| {
+                let near_ms = month.time(&utc).start;
+                let mut terms = self.terms.during(near_ms.saturating_sub(DAY_MS)..near_ms + DAY_MS);
+                let from_ms = terms.find_map(|(time, terms)| {
+                    let from_ms = month.time(&terms.zone()).start;
+                    (from_ms < time.end).then_some(from_ms.max(time.start))
+                })?;
+                let time = from_ms..std::mem::replace(&mut until_ms, from_ms);
+                let (_, terms) = self.terms.during(time.clone()).last()?;
+                Some(ReportMonth { month, time, target: terms.target, zone: terms.zone() })
+            });
+        all.skip_while(|it| it.time.start > now_ms).take(KEPT_MONTHS + 1).collect()
+    }
+}
+
+/// The [`identity`](PastPage::identity) and the [`marks`](PastPage::marks) of `file`.
+fn fingerprints(file: &StatusFile) -> (u64, Vec<u64>) {
+    let secret = file.key.filter(|_| file.is_private).map_or([0; 32], |key| key.0);
+    let mark =
+        |it: &Entry| fingerprint(&serde_json::to_vec(&(&it.slug, &it.shown)).unwrap_or_default());
+    (
+        fingerprint(secret.iter().chain(file.title.as_bytes())),
+        file.entries.iter().map(mark).collect(),
+    )
+}
+
+impl Terms {
+    fn of(file: &StatusFile) -> Self {
+        Self { target: file.target, time_zone: file.zone.name.to_string() }
+    }
+
+    fn zone(&self) -> Zone {
+        self.time_zone.clone().try_into().unwrap_or_default()
+    }
+}
+
+impl Members {
+    fn host(&self) -> Option<&HostName> {
+        if let [EntrySource::Host(host)] = &*self.sources { Some(host) } else { None }
+    }
+}
+
+impl PastEntry {
+    fn has_members_of(&self, entry: &Entry) -> bool {
+        self.members.last().is_some_and(|it| it.sources == entry.shown && it.needed == entry.needed)
+    }
+
+    fn shares_member(&self, entry: &Entry) -> bool {
+        self.members.last().is_some_and(|it| it.sources.iter().any(|it| entry.shown.contains(it)))
+    }
+
+    /// The host of the members at this index, and a time at which it had that name. `None` for the
+    /// present members, as the settings name those.
+    fn former_host(&self, at: usize) -> Option<(HostName, u64)> {
+        let all = self.members.all();
+        let (set_ms, members) = all.get(at).filter(|_| !self.is_shown || at + 1 < all.len())?;
+        Some((members.host()?.clone(), self.moved_ms.max(*set_ms)))
+    }
+}

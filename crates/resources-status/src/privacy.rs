@@ -1,0 +1,159 @@
+//! Keeps the entries of a private page from becoming public when a settings file is lost, broken or
+//! mistyped.
+//!
+//! A page may be defined in both the operator's file and the dashboard's. It is safe if each file that
+//! has entries of it also makes it private.
+
+use std::collections::BTreeMap;
+
+use resources_service::editing::{Edit, EditError};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use serde_json::Value;
+use toml::Spanned;
+
+use crate::defaults::MAIN_PAGE;
+
+/// The file whose entries of a private page would be public without the other file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum AtRisk {
+    Operator,
+    Dashboard,
+}
+
+fn page<'a>(file: &'a Value, name: &str) -> &'a Value {
+    if name == MAIN_PAGE { file } else { &file["page"][name] }
+}
+
+fn path(name: &str, key: &str) -> Vec<String> {
+    let keys: &[&str] = if name == MAIN_PAGE { &[key] } else { &["page", name, key] };
+    keys.iter().map(|&key| key.to_owned()).collect()
+}
+
+/// The pages of `dashboard` that are at risk, by name.
+fn pages_at_risk<'a>(operator: &Value, dashboard: &'a Value) -> BTreeMap<&'a str, AtRisk> {
+    let is_private = |page: &Value| page["private"] == true || !page["secret"].is_null();
+    let has_entries = |page: &Value| page["show"].as_array().is_some_and(|it| !it.is_empty());
+    let risk = |name| {
+        let (operator, dashboard) = (page(operator, name), page(dashboard, name));
+        let is_overridden = dashboard["private"] == false && operator["secret"].is_null();
+        match (is_private(operator), is_private(dashboard)) {
+            (false, true) if has_entries(operator) => Some((name, AtRisk::Operator)),
+            (true, false) if has_entries(dashboard) && !is_overridden => {
+                Some((name, AtRisk::Dashboard))
+            }
+            _ => None,
+        }
+    };
+    let further = dashboard["page"].as_object().into_iter().flat_map(|pages| pages.keys());
+    [MAIN_PAGE].into_iter().chain(further.map(String::as_str)).filter_map(risk).collect()
+}
+
+/// The edits that keep a change of the dashboard's table from putting a page at risk.
+pub(crate) fn complete(
+    operator: &Value,
+    before: &Value,
+    after: &Value,
+) -> Result<Vec<Edit>, EditError> {
+    let (known, mut edits) = (pages_at_risk(operator, before), Vec::new());
+    for (name, risk) in pages_at_risk(operator, after) {
+        let is_new = known.get(name) != Some(&risk);
+        if risk == AtRisk::Operator && is_new {
+            let reason = "the status page's file has entries of this page, and would publish them if \
+                          the dashboard's settings were lost; first add `private = true` to the page \
+                          in that file";
+            return Err(EditError::at(&path(name, "private"), reason));
+        }
+        // Operators may change these keys, and could not undo a change that includes `private`.
+        let is_edited = |(key, value): (&String, &Value)| {
+            !matches!(&**key, "note" | "withdrawn" | "page") && page(before, name)[key] != *value
+        };
+        let is_edited = page(after, name).as_object().into_iter().flatten().any(is_edited);
+        if risk == AtRisk::Dashboard && (is_new || is_edited) {
+            edits.push(Edit { path: path(name, "private"), entry: None, value: true.into() });
+        }
+    }
+    Ok(edits)
+}
+
+/// A warning for each page that is at risk.
+pub(crate) fn warnings(operator: &Value, dashboard: &Value) -> impl Iterator<Item = String> {
+    pages_at_risk(operator, dashboard).into_iter().map(|(name, risk)| match risk {
+        AtRisk::Operator => format!(
+            "the private status page {name:?} becomes public if the dashboard's settings are lost; add \
+             `private = true` to the page in its file"
+        ),
+        AtRisk::Dashboard => format!(
+            "the private status page {name:?} becomes public if its file is lost or broken; to \
+             prevent that, change any of its entries or options in the dashboard"
+        ),
+    })
+}
+
+/// What decides where TOML puts a page's entries.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Outline {
+    private: bool,
+    secret: Option<IgnoredAny>,
+    show: Vec<Spanned<IgnoredAny>>,
+    page: BTreeMap<Spanned<String>, Self>,
+}
+
+/// A warning for each private page in the operator's file `text` that is followed by an entry of a
+/// public page. That entry's heading probably lacks the page's name, or has a slip in it.
+pub(crate) fn misplaced_entries(text: &str) -> Vec<String> {
+    let main: Outline = toml::from_str(text).unwrap_or_default();
+    let line_start = |at: usize| text[..at].rsplit('\n').next().unwrap_or_default().trim();
+    let is_private = |page: &Outline| page.private || page.secret.is_some();
+    let has_heading = |name: &Spanned<String>| {
+        let start = line_start(name.span().start);
+        start.starts_with('[') && !start.starts_with("[[")
+    };
+    let headed = main.page.iter().filter(|(name, _)| has_heading(name));
+    let mut sections: BTreeMap<_, _> = headed.map(|it| (it.0.span().start, it)).collect();
+    let further = main.page.iter().map(|(name, page)| (&**name.get_ref(), page));
+    let mut warnings = Vec::new();
+    for (public, page) in further.chain([(MAIN_PAGE, &main)]).filter(|(_, it)| !is_private(it)) {
+        let starts = page.show.iter().map(|entry| entry.span().start);
+        for start in starts.filter(|start| text[*start..].starts_with("[[")) {
+            let above = sections.range(..start).next_back().filter(|(_, it)| is_private(it.1));
+            let Some((at, name)) = above.map(|(at, it)| (*at, it.0.get_ref())) else { continue };
+            warnings.push(format!(
+                "the entry in line {} stands below the private status page {name:?}, but is public on \
+                 the page {public:?}; write [[page.{name}.show]], or else move the entry",
+                text[..start].matches('\n').count() + 1
+            ));
+            sections.entry(at).and_modify(|it| it.1 = page);
+        }
+    }
+    warnings
+}
+
+/// Whether the rest of the settings may be used without the invalid value at `path`. They may not if
+/// that could be a page's `secret` or `private`, mistyped or in the wrong table, or its `domains`.
+pub(crate) fn may_leave_out(path: &[&str]) -> bool {
+    let keys = match path {
+        ["page", _] => return true,
+        ["page", _, keys @ ..] | keys => keys,
+    };
+    matches!(
+        keys,
+        [
+            "title"
+                | "description"
+                | "logo"
+                | "url"
+                | "time_zone"
+                | "frame_sites"
+                | "language"
+                | "target",
+            ..
+        ] | ["show" | "note" | "withdrawn", _]
+            | ["show", _, "check" | "checks" | "needed" | "host" | "name" | "group"]
+            | ["note" | "withdrawn", _, "at" | "until" | "text" | "about" | "incident"]
+    )
+}
+
+#[cfg(test)]
+mod tests;

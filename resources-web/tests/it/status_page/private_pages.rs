@@ -1,0 +1,102 @@
+//! Tests that a lost, broken or replaced page shows nothing to the wrong visitors.
+
+use super::*;
+
+const SECRET: &str = "0123456789abcdef0123456789abcdef";
+
+async fn start(file: &StatusPageFile) -> Dashboard {
+    let [history, settings] = ["history.sqlite", "settings"].map(|it| file.dir.path().join(it));
+    let [history, settings] = [&history, &settings].map(|path| path.to_str().unwrap());
+    let args = ["--status-page", file.path(), "--history", history, "--settings-dir", settings];
+    Dashboard::start_personal(&[&args[..], &["--status-listen", "127.0.0.1:0"]].concat()).await
+}
+
+async fn post(dashboard: &Dashboard, path: &str, body: Value) -> (u16, Value) {
+    let headers = [("content-type", "application/json")];
+    let response =
+        dashboard.send("POST", &format!("/api/v1/{path}"), &headers, &body.to_string()).await;
+    (response.status, response.json())
+}
+
+async fn set(dashboard: &Dashboard, path: &[&str], value: Value) -> u16 {
+    post(dashboard, "settings/status/changes", json!({"edits": [{"path": path, "value": value}]}))
+        .await
+        .0
+}
+
+fn show() -> Value {
+    json!([{"check": "shop", "name": "Shop"}])
+}
+
+#[tokio::test]
+async fn entries_stay_private_without_either_file() {
+    let file = StatusPageFile::new(&format!("{SHOP}[page.b]\nsecret = '{SECRET}'"));
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["secret"], format!("x{SECRET}").into()).await, 400);
+    assert_eq!(set(&dashboard, &["page", "b", "show"], show()).await, 200);
+    assert_eq!(dashboard.get(&format!("/status/p/{SECRET}/")).await.status, 200);
+    dashboard.stop().await;
+
+    file.write("");
+    let dashboard = start(&file).await;
+    assert_eq!(dashboard.get("/status/p/b/").await.status, 404);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_mistyped_secret_in_the_dashboards_file_publishes_nothing() {
+    for text in [
+        format!("secert = '{SECRET}'\n{SHOP}"),
+        format!("{SHOP}[[show]]\nhost = 'a'\nname = 'A'\nsecret = '{SECRET}'"),
+    ] {
+        let file = StatusPageFile::new("");
+        let dir = file.dir.path().join("settings/status");
+        std::fs::create_dir_all(&dir).unwrap();
+        std::fs::write(dir.join("status.toml"), &text).unwrap();
+        let dashboard = start(&file).await;
+        assert_eq!(dashboard.get("/status/").await.status, 404, "{text}");
+        dashboard.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn a_removed_page_leaves_neither_its_domain_nor_its_notices_to_another() {
+    let file = StatusPageFile::new(SHOP);
+    let dashboard = start(&file).await;
+    let page = json!({"title": "First", "domains": "a.example", "show": show()});
+    assert_eq!(set(&dashboard, &["page", "a"], page).await, 200);
+    for (page, is_shown) in [("a", true), ("b", false)] {
+        let maintenance = json!({
+            "host": "resources.checks", "for_ms": 3_600_000, "by": "me", "maintenance": true,
+            "notice": format!("For {page}"), "status_page": page,
+        });
+        let (status, silence) = post(&dashboard, "silences", maintenance).await;
+        assert_eq!((status, silence["warning"].is_null()), (201, is_shown), "{silence}");
+    }
+    let has_notice = async || dashboard.get("/status/p/a/").await.text().contains("For a");
+    eventually("it has its notice", has_notice).await;
+
+    assert_eq!(set(&dashboard, &["page", "a"], Value::Null).await, 200);
+    assert_eq!(
+        set(&dashboard, &["page", "a"], json!({"title": "Second", "show": show()})).await,
+        200
+    );
+    let page = dashboard.get("/status/p/a/status.json").await.json();
+    assert!(page["maintenance"][0].is_object() && !page.to_string().contains("For a"), "{page}");
+    dashboard.stop().await;
+
+    let dashboard = start(&file).await;
+    let visit = async |host: &str, path: &str, accept: &str| {
+        let headers = [("host", host), ("accept", accept)];
+        let response = send_to(dashboard.status_address.unwrap(), "GET", path, &headers, "").await;
+        (response.status, response.text().to_owned())
+    };
+    assert_eq!(visit("other.example", "/", "text/html").await.0, 200);
+    let (status, text) = visit("a.example", "/", "text/html").await;
+    assert!(status == 404 && text.starts_with("<!doctype html>"), "{text}");
+    for path in [&format!("/p/{SECRET}/report.html"), "/nothing"] {
+        assert_eq!(visit("other.example", path, "text/html,*/*").await, (status, text.clone()));
+    }
+    assert!(visit("a.example", "/status.json", "*/*").await.1.starts_with(r#"{"error":"#));
+    dashboard.stop().await;
+}
