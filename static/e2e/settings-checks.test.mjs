@@ -328,6 +328,17 @@ describe('checks and the status page in the settings', () => {
     await until(async () => (await mentions()).length === 3);
   });
 
+  it('adds a note to the incident beside which it is asked for', async () => {
+    const { id } = (await published()).incidents.at(-1);
+    await hub.open('operator', '#/settings?tab=status');
+    const row = stage.page.locator(`[data-incident="${id}"]`);
+    await row.getByRole('button', { name: /^Add note/ }).click();
+    await stage.page.getByLabel('Note', { exact: true }).fill('It was the disk.');
+    await button('Post').click();
+    const notes = async () => (await published()).incidents.find((one) => one.id === id).notes;
+    await until(async () => (await notes()).some(({ text }) => text === 'It was the disk.'));
+  });
+
   it('moves notes with a renamed entry, and refuses a name twice at its field', async () => {
     const page = await stage.useNewPage({ width: 390 });
     stage.expect(REFUSED);

@@ -121,7 +121,10 @@ describe('status pages for customers', () => {
     await click('button', 'Change order…');
     await click('button', 'Move Laden up');
     await confirm('Save');
-    await until(async () => /Laden ist eingeschränkt.*>Laden<.*>hub</s.test(await read(first)));
+    await until(async () => />Laden<.*>hub</s.test(await read(first)));
+    // The check that has never passed is left out.
+    const state = async () => (await (await fetch(`${first}status.json`)).json()).entries[0];
+    await until(async () => (await state()).state === 'up' && !(await state()).is_degraded);
 
     await click('button', 'Replace link…');
     await confirm('Replace link');
@@ -151,6 +154,25 @@ describe('status pages for customers', () => {
     for (const name of ['acme', 'default'])
       await until(async () => (await visit(port, name, '/')).body.includes(`zz${name} moves`));
     await assertIsolated(port, ['other', ...NAMES.slice(1)]);
+  });
+
+  journey('warns of a notice that no page shows', async () => {
+    await hub.open('operator', '#/checks/spare');
+    await click('button', 'Actions for spare');
+    await click('button', 'Plan maintenance…');
+    await dialog()
+      .getByLabel(/^Public notice/)
+      .fill('A new disk');
+    await dialog().locator('[type=submit]').click();
+    await stage.page.getByText('no status page shows this notice').waitFor();
+  });
+
+  it('prints a private page and its reports without their link', async () => {
+    for (const document of DOCUMENTS.slice(0, 3)) {
+      await stage.page.goto(`http://127.0.0.1:${port}/p/${SECRET}/${document}`);
+      const pdf = await stage.page.pdf({ displayHeaderFooter: true });
+      assert.ok(!pdf.includes(SECRET), document);
+    }
   });
 
   for (const name of ['nginx', 'caddy'].filter(installed)) {

@@ -64,7 +64,7 @@ const changed = (id: string, more: Partial<AlertEntry>) =>
 
 function acceptActions(api: Api) {
   for (const route of ['silences', 'label-silences', 'alerts/*/acknowledgement']) {
-    api.on(`POST ${route}`, () => ({}));
+    api.on(`POST ${route}`, () => (route === 'label-silences' ? { silences: [] } : {}));
   }
 }
 

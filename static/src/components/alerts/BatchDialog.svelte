@@ -8,7 +8,7 @@
   import { MAX_BY_CHARACTERS, MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
   import { BATCH, NO_NAME } from '../../lib/messages/alert-actions';
   import { RequestError } from '../../lib/request';
-  import { confirm } from '../../lib/settings/saved';
+  import { announce, confirm } from '../../lib/settings/saved';
   import { loadChoice, storeChoice } from '../../lib/storage';
   import { visitor } from '../../lib/visitor.svelte';
   import Dialog from '../../ui/Dialog.svelte';
@@ -19,6 +19,8 @@
     about: string;
     note?: string;
     needsName?: boolean;
+    /** Shown at the end in place of `done`. */
+    warning?: string | undefined;
     /** Returns the subjects to act on. Throws a `RequestError` if a field is invalid. */
     subjects: () => readonly Subject[];
     send: (subject: Subject, by: string, note: string | undefined) => Promise<void>;
@@ -31,6 +33,7 @@
     about,
     note = $bindable(''),
     needsName = false,
+    warning,
     subjects,
     send,
     closed,
@@ -66,7 +69,8 @@
       const message = BATCH.failure(outcome.left.length, total, outcome.error);
       throw new RequestError(message, outcome.error.status, message);
     }
-    if (!isClosed) confirm(messages.done);
+    if (warning) announce(undefined, [warning]);
+    else if (!isClosed) confirm(messages.done);
   }
 </script>
 

@@ -18,6 +18,7 @@
   } from '../../lib/alerts/plan';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
+  import type { Silence } from '../../lib/generated';
   import { MAX_SILENCE_MS } from '../../lib/generated/constants';
   import { moment, silenced } from '../../lib/messages/alerts';
   import { alertsName, SILENCE } from '../../lib/messages/alert-actions';
@@ -49,6 +50,7 @@
   let plan = $state(newPlan(clock.serverNowMs, isMaintenance));
   /** The times to send. They are fixed on submit, so that all silences of one action agree. */
   let when: Planned & { for_ms: number };
+  const created: Silence[] = $state([]);
 
   const nowMs = $derived(clock.serverNowMs);
   const fromMs = $derived(beginOf(plan, nowMs));
@@ -85,7 +87,7 @@
     return all;
   }
 
-  function send(one: Subject, by: string, reason: string | undefined): Promise<void> {
+  function create(one: Subject, by: string, reason: string | undefined): Promise<Silence[]> {
     const page = statusPage && when.maintenance && { status_page: statusPage.name };
     const common = { by, ...page, ...(reason && { reason }), ...when };
     if ('label' in one) return silenceLabel({ label: one.label, ...common });
@@ -93,6 +95,10 @@
     // Leave out `kind` for maintenance. Maintenance covers every kind of alert, and the server
     // rejects a request that limits it.
     return silence({ host, resource, kind: when.maintenance ? undefined : kind, ...common });
+  }
+
+  async function send(one: Subject, by: string, reason: string | undefined) {
+    created.push(...(await create(one, by, reason)));
   }
 </script>
 
@@ -105,6 +111,7 @@
       : ''}
   {subjects}
   {send}
+  warning={created.every(({ warning }) => warning) ? created[0]?.warning : undefined}
   {closed}
 >
   {#snippet children(isBegun)}

@@ -18,9 +18,8 @@
   let added: string | undefined;
 
   async function submit() {
-    // Maintenance notices refer to a page by its name, so no later page may get that of a private one.
     const name = freeName(
-      isPrivate ? `${title.slice(0, 40)} ${newSecret().slice(0, 6)}` : title,
+      title,
       pagesOf(part).map((page) => page.name),
     );
     const access = isPrivate && { private: true, secret: newSecret() };

@@ -95,6 +95,7 @@
   const lostNotes = $derived(
     notesOf(dashboardFile).length - updatedNotes(notesOf(dashboardFile), rows).length,
   );
+  const lostEntries = $derived(published.flatMap((row) => (row.isShown ? [] : [row.name])));
   const turnsOff = $derived(operatorEntries.length + shown.length === 0 && published.length > 0);
 
   function tick(row: EntryRow, isShown: boolean) {
@@ -210,6 +211,7 @@
   {:else if matching.length === 0 && search !== ''}
     <p class="soft">{MESSAGES.noMatch}</p>
   {/if}
+  {#if lostEntries.length > 0}<p class="callout">{MESSAGES.lostEntries(lostEntries)}</p>{/if}
   {#if lostNotes > 0}<p class="callout">{MESSAGES.lostNotes(lostNotes)}</p>{/if}
   <FormFooter {form} hasChanges={() => edits.length > 0}>
     <button type="submit" class="primary" aria-disabled={form.isBusy}

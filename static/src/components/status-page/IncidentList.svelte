@@ -1,4 +1,4 @@
-<!-- This list shows the status page's incidents, which an operator can withdraw and restore. -->
+<!-- This list shows the status page's incidents, which an operator can annotate or withdraw. -->
 <script lang="ts">
   import { clock } from '../../lib/clock.svelte';
   import { Loader } from '../../lib/loader.svelte';
@@ -10,6 +10,7 @@
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Origin from '../settings/Origin.svelte';
+  import NoteDialog from './NoteDialog.svelte';
 
   const { page }: { page: Page } = $props();
 
@@ -29,6 +30,7 @@
    */
   let changed: readonly Incident[] = $state.raw([]);
   let showsOlder = $state(false);
+  let annotated: Incident | undefined = $state.raw();
 
   const operatorWithdrawals = $derived(withdrawalsOf(page.operatorTable));
   const all = $derived([...operatorWithdrawals, ...withdrawalsOf(page.dashboardTable)]);
@@ -60,6 +62,14 @@
         <bdi>{title}</bdi>
         {#if isWithdrawn}<Badge>{MESSAGES.withdrawn}</Badge>{/if}
       </span>
+      {#if !isWithdrawn && !page.part.isLocked}
+        <button
+          type="button"
+          class="small"
+          aria-label="{MESSAGES.addNote} {title}"
+          onclick={() => (annotated = incident)}>{MESSAGES.addNote}…</button
+        >
+      {/if}
       {#if operatorWithdrawals.some((one) => one.incident === incident.id)}
         <Origin part={page.part} source="file" />
       {:else if !page.part.isLocked}
@@ -76,3 +86,4 @@
 {#if rows.some(({ isOlder }) => isOlder)}<label class="form-choice"
     ><input type="checkbox" bind:checked={showsOlder} />{MESSAGES.older}</label
   >{/if}
+{#if annotated}<NoteDialog {page} about={annotated} closed={() => (annotated = undefined)} />{/if}

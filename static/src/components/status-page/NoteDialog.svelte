@@ -14,9 +14,11 @@
   interface Props {
     page: Page;
     note?: Note | undefined;
+    /** The incident that a new note is about, if that is already chosen. */
+    about?: Incident | undefined;
     closed: () => void;
   }
-  const { page, note, closed }: Props = $props();
+  const { page, note, about, closed }: Props = $props();
 
   const id = $props.id();
   const edited = untrack(() => note);
@@ -35,8 +37,8 @@
 
   async function load() {
     try {
-      incidents = await loadIncidents(page.url);
-      chosen = ongoingIncident?.id ?? '';
+      incidents = about ? [about] : await loadIncidents(page.url);
+      chosen = (about ?? ongoingIncident)?.id ?? '';
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       problem = MESSAGES.noIncidents(failure(error));
@@ -77,7 +79,7 @@
   {#if incidents.length > 0}
     <fieldset>
       <legend>{MESSAGES.about}</legend>
-      {#if !ongoingIncident}{@render choice('', MESSAGES.announcement)}{/if}
+      {#if !ongoingIncident && !about}{@render choice('', MESSAGES.announcement)}{/if}
       {#each incidents as incident (incident.id)}
         {@render choice(incident.id, MESSAGES.incident(incident, clock.serverNowMs))}
       {/each}

@@ -27,6 +27,8 @@
   const typed = (key: string) => texts[key] ?? '';
   const effective = (key: string) => typed(key) || inFile(key);
 
+  const fromNowOn = $derived(page.entries.length > 0 ? OPTIONS.fromNowOn : undefined);
+
   function setPrivate(isPrivate: boolean) {
     texts.private = String(isPrivate);
     texts.secret = isPrivate ? (page.text('secret') ?? newSecret()) : '';
@@ -63,8 +65,8 @@
       }
     />
     <div class="form-row">
-      {@render text('time_zone')}
-      {@render text('target')}
+      {@render text('time_zone', fromNowOn)}
+      {@render text('target', fromNowOn)}
     </div>
     {@render text('domains', OPTIONS.domainsHint)}
     {#if !page.isPrivate || effective('url')}{@render text('url')}{/if}

@@ -1,6 +1,13 @@
 /** Reads, acknowledges and silences alerts through the API. All requests throw `RequestError`. */
 
-import type { AlertEntry, AlertList, AlertReport, NewLabelSilence } from '../generated';
+import type {
+  AlertEntry,
+  AlertList,
+  AlertReport,
+  NewLabelSilence,
+  Silence,
+  Silences,
+} from '../generated';
 import { apiUrl, request, send } from '../request';
 import type { AlertSelector } from './list';
 import type { Planned } from './plan';
@@ -60,13 +67,13 @@ export async function unacknowledge(id: string): Promise<void> {
   await send('DELETE', `${alertPath(id)}/acknowledgement`);
 }
 
-export async function silence(wanted: NewSilence): Promise<void> {
-  await send('POST', 'silences', wanted);
+export async function silence(wanted: NewSilence): Promise<Silence[]> {
+  return [await send<Silence>('POST', 'silences', wanted)];
 }
 
 /** Silences each host that has the label now. */
-export async function silenceLabel(wanted: NewLabelSilence): Promise<void> {
-  await send('POST', 'label-silences', wanted);
+export async function silenceLabel(wanted: NewLabelSilence): Promise<Silence[]> {
+  return (await send<Silences>('POST', 'label-silences', wanted)).silences;
 }
 
 /** Ends a silence. `by` names the user, and may be empty. */

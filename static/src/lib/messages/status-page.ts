@@ -29,12 +29,11 @@ export const PAGES = {
   report: 'Monthly report',
   remove: 'Remove page',
   removeHelp: (title: string) =>
-    `This removes “${title}” with its notes. Its checks and hosts stay.`,
-  removeDomains:
-    'Remove its domains from your reverse proxy too. Otherwise they may show the main page.',
+    `This removes “${title}” with its notes and monthly reports. Its checks and hosts stay.`,
+  removeDomains: 'Its domains then show “not found”, until you give them to another page.',
   of: (action: string, title: string) => `${action}: ${title}`,
   otherNames: (title: string | undefined) =>
-    `On the status port, each domain shows only its own page. Any other host name gets ${title === undefined ? '“not found”' : `the main page, “${title}”`}, unless the URL has a page’s own path.`,
+    `On the status port, each domain shows only its own page. A former domain of a page shows nothing. Any other host name gets ${title === undefined ? '“not found”' : `the main page, “${title}”`}, unless the URL has a page’s own path.`,
 } as const;
 
 export const OPTIONS = {
@@ -46,6 +45,7 @@ export const OPTIONS = {
   private: 'Private: only people with a secret link can open it',
   domainsHint:
     'Separate them with commas. Your reverse proxy must pass them to the status port (RESOURCES_STATUS_LISTEN).',
+  fromNowOn: 'Earlier months keep the one that they had.',
   phrases: 'Replaced phrases',
   phrasesHint: 'One on each line, such as: all_up = Everything works',
   phraseKeys: 'List of phrases',
@@ -79,6 +79,8 @@ export const ENTRIES = {
   search: 'Find a check or host',
   others: (count: number) => `${format.count(count)} more. Search to find them.`,
   noMatch: 'No other check or host matches.',
+  lostEntries: (names: readonly string[]) =>
+    `Saving also takes ${names.join(', ')} out of past reports and incidents.`,
   lostNotes: (count: number) =>
     `Saving also removes ${count === 1 ? '1 note' : `${count} notes`} about entries that are no longer shown.`,
   options: 'Options',
@@ -113,6 +115,7 @@ export const INCIDENTS = {
   heading: 'Incidents',
   help: 'Withdrawing an incident removes it and its notes from the status page and the feed. It still counts against uptime.',
   older: 'Show older incidents from the monthly reports',
+  addNote: 'Add note',
   withdraw: 'Withdraw',
   restore: 'Restore',
   withdrawn: 'Withdrawn',

@@ -45,7 +45,12 @@ describe('a new note', () => {
     const atMs = Date.parse(AT);
     const incident = { id: 'a', from_ms: atMs, about: ['Shop'] };
     const ended = { ...incident, from_ms: 0, until_ms: atMs + 500 };
-    expect(newNote('a', incident, atMs - 900)).toEqual({ at: AT, text: 'a', about: ['Shop'] });
+    expect(newNote('a', incident, atMs - 900)).toEqual({
+      at: AT,
+      text: 'a',
+      about: ['Shop'],
+      incident: 'a',
+    });
     expect(newNote('a', ended, atMs + 9_000_000).at).toBe(AT);
     expect(newNote('a', undefined, atMs)).toEqual({ at: AT, text: 'a' });
   });

@@ -21,6 +21,8 @@ export interface Note {
   readonly text: string;
   readonly about?: string | readonly string[];
   readonly until?: string;
+  /** The id of the incident that it belongs to. */
+  readonly incident?: string;
 }
 
 export interface Withdrawal {

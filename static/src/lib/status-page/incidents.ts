@@ -52,11 +52,11 @@ export async function loadIncidents(url: string | undefined): Promise<Incident[]
 }
 
 /**
- * Builds a note. The status page attaches a note to an incident by the note's time, so that time is
- * set to a moment during the incident. A note without an incident is an announcement.
+ * Builds a note. Its time is a moment during the incident, by which the status page attaches it if
+ * late results take the incident's id away. A note without an incident is an announcement.
  */
 export function newNote(text: string, incident: Incident | undefined, nowMs: number): Note {
   const atMs = incident ? (incident.until_ms ?? Math.max(incident.from_ms, nowMs)) : nowMs;
   const at = new Date(atMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  return { at, text, ...(incident && { about: incident.about }) };
+  return { at, text, ...(incident && { about: incident.about, incident: incident.id }) };
 }

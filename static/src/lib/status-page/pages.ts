@@ -70,13 +70,7 @@ export class Page {
 
   /** Saves `edits`, whose paths begin at the page. */
   change(edits: readonly Edit[]): Promise<Change> {
-    // Entries must not become public when the operator deletes a private page from their file.
-    const has = (key: string) => edits.some(({ path }) => path[0] === key);
-    const privacy =
-      this.isPrivate && has('show') && !has('private') ? [{ path: ['private'], value: true }] : [];
-    return this.part.change(
-      [...edits, ...privacy].map((edit) => ({ ...edit, path: this.path(...edit.path) })),
-    );
+    return this.part.change(edits.map((edit) => ({ ...edit, path: this.path(...edit.path) })));
   }
 }
 
