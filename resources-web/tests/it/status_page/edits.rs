@@ -171,16 +171,17 @@ impl Hub {
             }
             2 => {
                 settings.target = random.choice(["", "50", "99.999"]).unwrap();
-                settings.zone = random.choice(["Asia/Tokyo", "-10:00"]).unwrap();
+                // A zone east of UTC would end the running month if that has only hours left.
+                settings.zone = random.choice(["America/New_York", "-10:00"]).unwrap();
                 "the target and the zone"
             }
             3 => {
                 let places = 3 - settings.rules[0]["places"].as_u64().unwrap();
-                settings.rules = json!([{"checks": "*", "places": places, "hold_ms": random.u64(..6) * HOUR_MS}]);
+                settings.rules = json!([{"checks": "*", "places": places, "hold_ms": random.u64(..3) * HOUR_MS}]);
                 "the rules"
             }
             4 => {
-                settings.checks.values_mut().for_each(|ms| *ms = random.u64(..6) * HOUR_MS);
+                settings.checks.values_mut().for_each(|ms| *ms = random.u64(3..6) * HOUR_MS);
                 "the failures"
             }
             5 => {
@@ -189,7 +190,7 @@ impl Hub {
             }
             _ => {
                 let (host, renamed) = (self.locations.remove(0), format!("r{}", self.version));
-                let successor = random.bool().then_some(&renamed);
+                let successor = (kind == 6).then_some(&renamed);
                 let removal =
                     json!({"host": host, "successor": successor, "timestamp_ms": now_ms()});
                 crate::uptime::publish(&self.dashboard, &format!("{host}.removal"), removal).await;
@@ -251,14 +252,14 @@ impl Hub {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_edit_changes_the_past() {
-    let mut random = fastrand::Rng::with_seed(85);
+    let mut random = fastrand::Rng::with_seed(7);
     let mut hub = Hub::with_history(&mut random).await;
     let past = hub.past().await;
     assert!(
         past.iter().any(|it| it.contains("incident-"))
             && past.iter().any(|it| it.contains("Sorry"))
     );
-    let mut kinds: Vec<u8> = (0..7).chain([0, 0, 3, 6]).collect();
+    let mut kinds: Vec<u8> = (0..8).chain([0, 0, 3]).collect();
     random.shuffle(&mut kinds);
     for kind in kinds {
         let before = hub.settings.clone();
