@@ -9,6 +9,7 @@
 
 mod jobs;
 mod results;
+mod starts;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -24,6 +25,7 @@ use resources_model::jobs::PREFIX;
 
 pub(crate) use self::jobs::{ReportedJobs, result_of_run};
 pub(crate) use self::results::LatestResults;
+pub(crate) use self::starts::VerdictStarts;
 use crate::defaults::LOCATION_WAIT_MS;
 use crate::fleet::LocationState;
 use crate::protocol::{Check, CheckDomain, CheckLocation, UnknownReason};

@@ -53,7 +53,6 @@ use crate::pipeline::PipelineWatch;
 use crate::protocol::{Alerting, AlertingState};
 use crate::relay::Relay;
 use crate::state::{AppState, Moves};
-use crate::uptime::VerdictStarts;
 use crate::{api, feed, security, status_page_feed, summary_digest};
 
 /// The number of connections that may wait to be accepted.
@@ -185,7 +184,7 @@ impl Server {
             relay: Relay::new(&args.relay),
             pings: Pings::default(),
             status_page,
-            verdict_starts: VerdictStarts::default(),
+            verdict_starts: std::sync::Mutex::default(),
             moves: Moves::default(),
             socket_permits: Arc::new(Semaphore::new(args.max_connections as usize)),
             sockets: TaskTracker::new(),

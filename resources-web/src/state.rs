@@ -14,11 +14,11 @@ use tokio_util::task::TaskTracker;
 
 use crate::access::Access;
 use crate::assets::DashboardFiles;
+use crate::checks::VerdictStarts;
 use crate::config::Settings;
 use crate::live::Live;
 use crate::pings::Pings;
 use crate::relay::Relay;
-use crate::uptime::VerdictStarts;
 
 /// The shared state of a running server.
 #[derive(Debug)]
@@ -37,7 +37,7 @@ pub(crate) struct AppState {
     pub(crate) relay: Relay,
     pub(crate) pings: Pings,
     pub(crate) status_page: Cache,
-    pub(crate) verdict_starts: VerdictStarts,
+    pub(crate) verdict_starts: std::sync::Mutex<VerdictStarts>,
     pub(crate) moves: Moves,
     /// Has one permit for each WebSocket that `--max-connections` allows.
     pub(crate) socket_permits: Arc<Semaphore>,

@@ -34,7 +34,7 @@ use crate::fleet::LastSample;
 use crate::live::Live;
 use crate::protocol::{Check, Period, Uptime};
 use crate::state::AppState;
-pub(crate) use since::{VerdictStarts, date_verdicts};
+pub(crate) use since::date_verdicts;
 use sources::{Sources, SubjectInput};
 pub(crate) use subject::{MaintenanceWindows, Subject};
 pub(crate) use timeline::Timeline;
