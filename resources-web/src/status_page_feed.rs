@@ -193,9 +193,9 @@ impl Feed {
     /// Builds new models of `files`. Returns how long it took to read their history.
     async fn update(&mut self, files: &[Arc<StatusFile>], all: &Pages) -> Duration {
         for name in files.iter().map(|file| file.name()) {
-            let replaced_ms = self.record.settings.page(name).map_or(0, |page| page.replaced_ms);
-            if self.pages.get(name).is_none_or(|page| page.published.replaced_ms < replaced_ms) {
-                self.pages.insert(name.to_owned(), PageState::load(&self.state, name, replaced_ms));
+            let stem = self.record.settings.page(name).map_or(name, |page| &page.file_stem);
+            if self.pages.get(name).is_none_or(|page| page.file_stem != stem) {
+                self.pages.insert(name.to_owned(), PageState::load(&self.state, stem));
             }
         }
         let mut pasts = Vec::new();

@@ -71,6 +71,11 @@ impl Pages {
         &self.all
     }
 
+    /// The page `name`, if it has an entry.
+    pub(crate) fn get(&self, name: &str) -> Option<&Arc<StatusFile>> {
+        self.all.iter().find(|page| page.name == name)
+    }
+
     /// Whether the settings have the page `name`, even without entries.
     pub(crate) fn has(&self, name: &str) -> bool {
         name == MAIN_PAGE || self.names.contains(name)

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::page::{Members, PastPage, ReportMonth};
 use crate::defaults::{MAIN_PAGE, MAX_FORMER_DOMAINS, MAX_REMOVED_PAGES};
-use crate::file::EntrySource;
+use crate::file::{EntrySource, StatusFile};
 use crate::pages::Pages;
 
 /// What a check's settings are now, as far as they decide what a page shows.
@@ -30,12 +30,24 @@ pub struct CheckSettings {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PastSettings {
-    /// By name, also those that were removed.
     pages: BTreeMap<String, PastPage>,
+    /// The pages that an undo may bring back, latest first.
+    removed: Vec<RemovedPage>,
     /// The checks that any of them shows or has shown.
     checks: BTreeMap<Box<str>, PastCheck>,
     /// Each domain that a further page has or had, with the time at which it was first seen.
     domains: BTreeMap<String, u64>,
+    /// Whether this process has recorded any settings.
+    #[serde(skip)]
+    has_recorded: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+struct RemovedPage {
+    name: String,
+    at_ms: u64,
+    /// `None` once it has returned, perhaps under another name.
+    page: Option<PastPage>,
 }
 
 /// A check keeps its last known settings while its checker is down.
@@ -72,45 +84,67 @@ impl PastSettings {
         if !may_be_edited && !has_new_pause {
             return has_new_hold;
         }
+        let is_start = !std::mem::replace(&mut self.has_recorded, true);
         let before = self.clone();
+        self.record_removals(pages, is_start, now_ms);
         self.record_pages(pages, now_ms);
         self.record_domains(pages, now_ms);
         has_new_hold || has_new_pause || *self != before
     }
 
+    fn record_removals(&mut self, pages: &Pages, is_start: bool, now_ms: u64) {
+        let is_gone = |name: &String, page: &mut PastPage| {
+            !pages.has(name) || pages.get(name).is_some_and(|file| page.is_given_away(file))
+        };
+        for (name, mut page) in self.pages.extract_if(.., is_gone) {
+            // At the start, a page may be missing only because an edit has broken its file.
+            page.identity.title.take_if(|_| is_start && !pages.has(&name));
+            page.turn_off();
+            self.removed.insert(0, RemovedPage { name, at_ms: now_ms, page: Some(page) });
+        }
+        self.removed.truncate(MAX_REMOVED_PAGES);
+    }
+
+    /// The record for `file`, which was not among the pages: that of the same page if it was removed,
+    /// or has just lost another name, and otherwise a new one.
+    fn find_past(&mut self, file: &StatusFile, now_ms: u64) -> PastPage {
+        let candidates =
+            self.removed.iter_mut().filter(|it| it.name == file.name || it.at_ms == now_ms);
+        let found =
+            candidates.map(|it| &mut it.page).find_map(|it| it.take_if(|it| it.is_same(file)));
+        let replaced = self.removed.iter().find(|it| it.name == file.name);
+        found.unwrap_or_else(|| PastPage::new(&file.name, replaced.map_or(0, |it| it.at_ms)))
+    }
+
+    fn all_pages(&self) -> impl Iterator<Item = &PastPage> {
+        self.pages.values().chain(self.removed.iter().flat_map(|it| &it.page))
+    }
+
     fn record_pages(&mut self, pages: &Pages, now_ms: u64) {
         for file in pages.all() {
-            // A page that is renamed keeps its past. Its former name then counts as removed.
-            let is_renamed = |(name, page): &(&String, &PastPage)| {
-                page.removed_ms.is_none() && !pages.has(name) && page.is_same(file)
-            };
-            if self.pages.get(&file.name).is_none_or(|page| page.removed_ms.is_some())
-                && let Some((_, former)) = self.pages.iter().find(is_renamed)
-            {
-                let mut page = former.clone();
-                page.replaced_ms =
-                    self.pages.get(&file.name).and_then(|it| it.removed_ms).unwrap_or(0);
-                self.pages.insert(file.name.clone(), page);
-            }
-            let is_paused = |source: &EntrySource| is_paused(&self.checks, source);
-            self.pages.entry(file.name.clone()).or_default().record(file, is_paused, now_ms);
+            let mut page =
+                self.pages.remove(&file.name).unwrap_or_else(|| self.find_past(file, now_ms));
+            page.record(file, |source| self.is_paused(source), now_ms);
+            self.pages.insert(file.name.clone(), page);
         }
-        for (name, page) in &mut self.pages {
-            if pages.all().iter().all(|file| file.name != *name) {
-                page.turn_off((!pages.has(name)).then_some(now_ms));
-            }
+        // A page that is added without entries is new, as an undo would bring those back too.
+        for RemovedPage { name, at_ms, .. } in self.removed.iter().filter(|it| pages.has(&it.name))
+        {
+            self.pages.entry(name.clone()).or_insert_with(|| PastPage::new(name, *at_ms));
+        }
+        self.pages.iter_mut().filter(|it| pages.get(it.0).is_none()).for_each(|it| it.1.turn_off());
+        for page in
+            self.pages.values_mut().chain(self.removed.iter_mut().flat_map(|it| &mut it.page))
+        {
             page.forget_unedited(|source| {
                 let check = source.check().and_then(|name| self.checks.get(name));
                 check.is_some_and(|it| it.holds_ms.all().len() > 1)
             });
         }
-        let mut removed: Vec<u64> = self.pages.values().filter_map(|it| it.removed_ms).collect();
-        removed.sort_unstable();
-        let oldest_ms = removed.iter().nth_back(MAX_REMOVED_PAGES).map_or(0, |ms| ms + 1);
-        self.pages.retain(|_, page| page.removed_ms.is_none_or(|ms| ms >= oldest_ms));
-        let sources = self.pages.values().flat_map(PastPage::all_sources);
-        let needed: BTreeSet<&str> = sources.filter_map(EntrySource::check).collect();
-        self.checks.retain(|name, _| needed.contains(&**name));
+        let sources = self.all_pages().flat_map(PastPage::all_sources);
+        let needed: BTreeSet<Box<str>> =
+            sources.filter_map(EntrySource::check).map(Into::into).collect();
+        self.checks.retain(|name, _| needed.contains(name));
     }
 
     fn record_domains(&mut self, pages: &Pages, now_ms: u64) {
@@ -140,7 +174,7 @@ impl PastSettings {
     }
 
     pub fn is_paused(&self, source: &EntrySource) -> bool {
-        is_paused(&self.checks, source)
+        source.check().and_then(|name| self.checks.get(name)).is_some_and(|check| check.is_paused)
     }
 
     /// The domains that belong or belonged to a further page.
@@ -150,18 +184,15 @@ impl PastSettings {
 
     /// The hosts that entries showed earlier, each with a time at which it had that name.
     pub fn former_hosts(&self) -> Vec<(HostName, u64)> {
-        self.pages.values().flat_map(PastPage::former_hosts).collect()
+        self.all_pages().flat_map(PastPage::former_hosts).collect()
     }
 
     /// Follows renames and removals. `moved` has those of [`former_hosts`](Self::former_hosts) that
     /// now have another name, or none.
     pub fn move_hosts(&mut self, moved: &BTreeMap<(HostName, u64), Option<HostName>>, now_ms: u64) {
-        self.pages.values_mut().for_each(|page| page.move_hosts(moved, now_ms));
+        let removed = self.removed.iter_mut().flat_map(|it| &mut it.page);
+        self.pages.values_mut().chain(removed).for_each(|page| page.move_hosts(moved, now_ms));
     }
-}
-
-fn is_paused(checks: &BTreeMap<Box<str>, PastCheck>, source: &EntrySource) -> bool {
-    source.check().and_then(|name| checks.get(name)).is_some_and(|check| check.is_paused)
 }
 
 #[cfg(test)]

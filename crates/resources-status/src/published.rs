@@ -30,8 +30,6 @@ pub struct Published {
     feed: Option<Dates>,
     /// The hold time of each check as an earlier version last knew it, by the fingerprint of its name.
     holds_ms: BTreeMap<u64, u64>,
-    /// The [`PastPage::replaced_ms`](crate::PastPage::replaced_ms) of the page that this is about.
-    pub replaced_ms: u64,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -83,12 +81,7 @@ impl PublishedIncident {
 impl Published {
     /// A value that changes whenever this record needs to be stored again.
     pub fn revision(&self) -> Option<u64> {
-        Some(self.feed?.text ^ self.replaced_ms)
-    }
-
-    /// An empty record, for the page that has replaced another one at `replaced_ms`.
-    pub fn after(replaced_ms: u64) -> Self {
-        Self { replaced_ms, ..Self::default() }
+        Some(self.feed?.text)
     }
 
     /// The hold time of `check` before the upgrade. It applies until a location reports the check.

@@ -23,6 +23,7 @@ pub(super) struct PageState {
     /// The incidents and feed entries that the page has shown. They are kept across restarts, so
     /// that their ids stay the same.
     pub(super) published: Published,
+    pub(super) file_stem: String,
     /// The file in which `published` is stored; `None` without a history file.
     published_file: Option<PathBuf>,
     /// The revision of `published` in that file.
@@ -30,17 +31,16 @@ pub(super) struct PageState {
 }
 
 impl PageState {
-    /// Loads what the page `name` has published. If it has replaced another page at `replaced_ms`,
-    /// that page's record is ignored.
-    pub(super) fn load(state: &AppState, name: &str, replaced_ms: u64) -> Self {
+    /// Loads what the page with this [`file_stem`](resources_status::PastPage::file_stem) has published.
+    pub(super) fn load(state: &AppState, stem: &str) -> Self {
         let extension =
-            if name == MAIN_PAGE { "status.json" } else { &format!("status.{name}.json") };
+            if stem == MAIN_PAGE { "status.json" } else { &format!("status.{stem}.json") };
         let published_file = beside_history(state, extension);
         let json = published_file.as_ref().and_then(|file| std::fs::read(file).ok());
-        let published = json.and_then(|json| serde_json::from_slice::<Published>(&json).ok());
-        let published = published.filter(|it| it.replaced_ms >= replaced_ms);
-        let published = published.unwrap_or_else(|| Published::after(replaced_ms));
-        Self { stored: published.revision(), published, published_file, ..Self::default() }
+        let published: Published =
+            json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
+        let (stored, file_stem) = (published.revision(), stem.to_owned());
+        Self { published, file_stem, published_file, stored, ..Self::default() }
     }
 
     /// Builds a model from the current states, and from each entry's `past` if that could be read.

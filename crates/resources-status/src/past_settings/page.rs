@@ -26,14 +26,22 @@ pub struct PastPage {
     /// The entries of the page in its order, followed by those that have left it, latest first. An
     /// undo may bring those back.
     entries: Vec<PastEntry>,
-    /// The fingerprint of its title, and of its secret if it has one.
-    identity: u64,
-    /// The fingerprint of each of its last entries.
-    marks: Vec<u64>,
-    pub(super) removed_ms: Option<u64>,
-    /// When another page of this name was removed; 0 if there was none. What was published or planned
-    /// until then belongs to that page.
+    pub(super) identity: Identity,
+    /// When another page last had its name; 0 if none had. What was planned until then is for that page.
     pub replaced_ms: u64,
+    /// Names the file of what it has published. It differs from its name after a rename or for a
+    /// successor, and is safe in a path.
+    pub file_stem: String,
+}
+
+/// The fingerprints by which a page is recognised.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Identity {
+    secret: Option<u64>,
+    /// `None` if any title fits.
+    pub(super) title: Option<u64>,
+    entries: Vec<u64>,
 }
 
 /// Whether a record is that of an entry.
@@ -79,24 +87,20 @@ impl PastPage {
         Self { terms: Dated::always(Terms::of(file)), ..Self::default() }
     }
 
+    /// The record of a new page `name`.
+    pub(super) fn new(name: &str, replaced_ms: u64) -> Self {
+        let file_stem =
+            if replaced_ms == 0 { name.to_owned() } else { format!("{name}.{replaced_ms}") };
+        Self { replaced_ms, file_stem, ..Self::default() }
+    }
+
     pub(super) fn record(
         &mut self,
         file: &StatusFile,
         is_paused: impl Fn(&EntrySource) -> bool,
         now_ms: u64,
     ) {
-        let (identity, marks) = fingerprints(file);
-        let shown = self.entries.iter().take_while(|it| it.is_shown);
-        let mut shares =
-            shown.map(|it| file.entries.iter().any(|entry| it.shares_member(entry))).peekable();
-        let has_other_members = shares.peek().is_some() && !shares.any(|it| it);
-        match self.removed_ms.take() {
-            Some(removed_ms) if !self.is_same(file) => self.replace(removed_ms),
-            // It was given to somebody else in one edit.
-            None if identity != self.identity && has_other_members => self.replace(now_ms),
-            _ => {}
-        }
-        (self.identity, self.marks) = (identity, marks);
+        self.identity = Identity::of(file);
         self.terms.set(Terms::of(file), now_ms);
         self.arrange(&file.entries);
         for (Entry { shown, needed, .. }, past) in file.entries.iter().zip(&mut self.entries) {
@@ -111,24 +115,30 @@ impl PastPage {
         }
     }
 
-    /// Records that the page has no entries, or was removed at `removed_ms`.
-    pub(super) fn turn_off(&mut self, removed_ms: Option<u64>) {
-        match (self.removed_ms, removed_ms) {
-            // An undo would bring back its entries too.
-            (Some(earlier_ms), None) => self.replace(earlier_ms),
-            (earlier_ms, _) => self.removed_ms = earlier_ms.or(removed_ms),
-        }
+    /// Records that the page has no entries.
+    pub(super) fn turn_off(&mut self) {
         self.arrange(&[]);
     }
 
     /// Whether `file` is this page, which has returned or has another name.
     pub(super) fn is_same(&self, file: &StatusFile) -> bool {
-        let (identity, marks) = fingerprints(file);
-        identity == self.identity && marks.iter().any(|mark| self.marks.contains(mark))
+        let (old, new) = (&self.identity, Identity::of(file));
+        old.secret == new.secret
+            && old.title.is_none_or(|title| Some(title) == new.title)
+            && new.entries.iter().any(|entry| old.entries.contains(entry))
     }
 
-    fn replace(&mut self, replaced_ms: u64) {
-        *self = Self { replaced_ms, ..Self::default() };
+    /// Whether one edit has made the page that of somebody else: `file` has none of its members, and
+    /// either another secret, or another title and none of its entries' names.
+    pub(super) fn is_given_away(&self, file: &StatusFile) -> bool {
+        let (old, new) = (&self.identity, Identity::of(file));
+        let shown = || self.entries.iter().take_while(|it| it.is_shown);
+        let keeps = |is_kept: Match<'_>| {
+            shown().any(|past| file.entries.iter().any(|it| is_kept(past, it)))
+        };
+        let is_other = old.secret != new.secret
+            || (old.title != new.title && !keeps(&|past, entry| past.slug == entry.slug));
+        is_other && shown().next().is_some() && !keeps(&PastEntry::shares_member)
     }
 
     /// Puts the record of each of `entries` at its index, followed by the other records.
@@ -234,15 +244,17 @@ impl PastPage {
     }
 }
 
-/// The [`identity`](PastPage::identity) and the [`marks`](PastPage::marks) of `file`.
-fn fingerprints(file: &StatusFile) -> (u64, Vec<u64>) {
-    let secret = file.key.filter(|_| file.is_private).map_or([0; 32], |key| key.0);
-    let mark =
-        |it: &Entry| fingerprint(&serde_json::to_vec(&(&it.slug, &it.shown)).unwrap_or_default());
-    (
-        fingerprint(secret.iter().chain(file.title.as_bytes())),
-        file.entries.iter().map(mark).collect(),
-    )
+impl Identity {
+    fn of(file: &StatusFile) -> Self {
+        let entry = |it: &Entry| {
+            fingerprint(&serde_json::to_vec(&(&it.slug, &it.shown)).unwrap_or_default())
+        };
+        Self {
+            secret: file.key.filter(|_| file.is_private).map(|key| fingerprint(&key.0)),
+            title: Some(fingerprint(file.title.as_bytes())),
+            entries: file.entries.iter().map(entry).collect(),
+        }
+    }
 }
 
 impl Terms {

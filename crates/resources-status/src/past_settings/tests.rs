@@ -3,17 +3,20 @@ use resources_model::millis::DAY_MS;
 use super::*;
 use crate::model::tests::NOW;
 
-/// A hub that restarts before each edit. Edits are a day apart, from 1 February 2026 at 18:00 UTC on.
+/// A hub that reads its record again before each edit. Edits are a day apart, from 1 February 2026 at 18:00 UTC on.
 #[derive(Default)]
 struct Hub {
     past: PastSettings,
     days: u64,
     paused: &'static str,
+    /// Whether the next settings are the first that the hub reads after its start.
+    is_starting: bool,
 }
 
 impl Hub {
     fn edit(&mut self, text: &str) -> &mut Self {
         self.past = serde_json::from_value(serde_json::json!(self.past)).unwrap();
+        self.past.has_recorded = !std::mem::take(&mut self.is_starting);
         self.days += 1;
         let settings_of = |check: &str| CheckSettings {
             hold_ms: None,
@@ -106,10 +109,13 @@ fn a_page_is_new_if_it_is_added_again_or_given_to_somebody_else_but_not_if_it_is
             "page.{name} = {{ title = '{title}', show = [{{ name = 'Shop', check = '{check}' }}] }}"
         )
     };
+    let given_away = page("a", "Other", "c").replace("Shop", "Mail");
     let added = [String::new(), "page.a.title = 'A'".to_owned(), page("a", "A", "b")];
     for (edits, expected) in [
         (&added[..], "b"),
-        (&[page("a", "Other", "c")], "c"),
+        (&[page("a", "Other", "c")], "a>b>c"),
+        (std::slice::from_ref(&given_away), "c"),
+        (&[given_away.clone(), page("a", "A", "b")], "a>b"),
         (&[page("a", "Other", "b")], "a>b"),
         (&[page("z", "A", "b"), page("z", "A", "c"), page("a", "A", "c")], "a>b>c"),
     ] {
@@ -118,7 +124,18 @@ fn a_page_is_new_if_it_is_added_again_or_given_to_somebody_else_but_not_if_it_is
             hub.edit(text);
         }
         assert_eq!(hub.members(), expected, "{edits:?}");
+        assert_eq!(hub.past.page("a").unwrap().file_stem == "a", expected.starts_with('a'));
     }
+}
+
+#[test]
+fn a_page_whose_file_was_broken_at_a_start_may_return_with_another_title() {
+    let mut hub = Hub::default();
+    hub.show("Shop:a");
+    hub.show("Shop:b");
+    hub.is_starting = true;
+    hub.edit("").edit("page.a = { title = 'New', show = [{ name = 'Shop', check = 'b' }] }");
+    assert_eq!(hub.members(), "a>b");
 }
 
 #[test]

@@ -62,24 +62,26 @@
         <bdi>{title}</bdi>
         {#if isWithdrawn}<Badge>{MESSAGES.withdrawn}</Badge>{/if}
       </span>
-      {#if !isWithdrawn && !page.part.isLocked}
-        <button
-          type="button"
-          class="small"
-          aria-label="{MESSAGES.addNote} {title}"
-          onclick={() => (annotated = incident)}>{MESSAGES.addNote}…</button
-        >
-      {/if}
-      {#if operatorWithdrawals.some((one) => one.incident === incident.id)}
-        <Origin part={page.part} source="file" />
-      {:else if !page.part.isLocked}
-        <button
-          type="button"
-          class="small"
-          aria-label="{action} {title}"
-          onclick={() => toggle(incident)}>{action}</button
-        >
-      {/if}
+      <div class="cluster">
+        {#if !isWithdrawn && !page.part.isLocked}
+          <button
+            type="button"
+            class="small"
+            aria-label="{MESSAGES.addNote} {title}"
+            onclick={() => (annotated = incident)}>{MESSAGES.addNote}…</button
+          >
+        {/if}
+        {#if operatorWithdrawals.some((one) => one.incident === incident.id)}
+          <Origin part={page.part} source="file" />
+        {:else if !page.part.isLocked}
+          <button
+            type="button"
+            class="small"
+            aria-label="{action} {title}"
+            onclick={() => toggle(incident)}>{action}</button
+          >
+        {/if}
+      </div>
     </li>
   {/each}
 </ul>
