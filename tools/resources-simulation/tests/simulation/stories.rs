@@ -836,6 +836,16 @@ fn a_gap_during_quiet_hours_moves_a_start_by_no_more_than_its_length() {
 }
 
 #[test]
+fn a_reminder_after_a_restore_does_not_delay_the_end_of_an_absence() {
+    assert_holds(
+        "reminder = 600
+         day 1 21:44:48 for 1244 s: a backup is made, and then restored
+         day 1 21:44:49 for 3436 s: gw sleeps
+         day 1 21:49:05 for 4623 s: the analyzer is killed",
+    );
+}
+
+#[test]
 fn an_end_that_a_channel_refuses_is_sent_once_the_channel_works() {
     assert_holds(
         "day 1 10:00:00 for 900 s: check 0 fails

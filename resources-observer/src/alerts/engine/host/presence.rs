@@ -143,9 +143,11 @@ impl Host {
         // The alert normally ends at the time of the sample. But the host's clock may be wrong
         // after a boot, so that time is not used if it lies before the alert's last message. That
         // may be a reminder from while the sample was waiting, so `absent_until_ms` is the bound
-        // if it is earlier.
+        // if it is earlier. Without that, as after a restore, the host is only known to have been
+        // absent when it was found offline.
         let alerted_ms = self.offline.alert.message_ms().or(self.stopped.message_ms());
-        let earliest_ms = alerted_ms.min(timing.absent_until_ms.or(alerted_ms));
+        let found_ms = self.offline.is_met.then_some(self.offline.since_ms);
+        let earliest_ms = alerted_ms.min(timing.absent_until_ms.or(found_ms).or(alerted_ms));
         let ended_ms = Some(timing.taken_ms).filter(|ms| Some(*ms) >= earliest_ms);
         if timing.is_back && !self.offline.is_idle() {
             let ended_ms = ended_ms.filter(|_| self.offline.is_met);
