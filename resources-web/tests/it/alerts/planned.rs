@@ -28,7 +28,9 @@ async fn a_planned_silence_is_listed_apart_and_can_be_cancelled() {
     let dashboard = Dashboard::start(&[]).await;
     let from_ms = now_ms() + HOUR_MS;
     let more = json!({"from_ms": from_ms, "maintenance": true, "notice": "Upgrade"});
-    let planned = dashboard.post("silences", &asked(more)).await.json();
+    let mut planned = dashboard.post("silences", &asked(more)).await.json();
+    // This hub has no status page for the notice, which only the response says.
+    assert!(planned.as_object_mut().unwrap().remove("warning").is_some(), "{planned}");
     assert_eq!(
         (&planned["next_from_ms"], &planned["notice"]),
         (&json!(from_ms), &json!("Upgrade"))
