@@ -91,14 +91,21 @@ pub(super) struct Entry {
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Note {
-    pub(super) at_ms: u64,
-    pub(super) until_ms: Option<u64>,
+    pub(super) at: NoteTime,
+    pub(super) until: Option<NoteTime>,
     pub(super) is_pinned: bool,
     pub(super) text: String,
     /// The names of the entries that the note is about; empty if it is about all.
     pub(super) about: Vec<String>,
     /// The id of the incident that it belongs to. Without one, its time and entries decide.
     pub(super) incident: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct NoteTime {
+    pub(super) ms: u64,
+    /// The date and the time of day, if they have no offset. `ms` is then by the page's present zone.
+    pub(super) local: Option<String>,
 }
 
 type Text = Spanned<String>;
@@ -311,9 +318,9 @@ fn entry(table: &Spanned<RawEntry>, earlier: &[Entry]) -> Result<Entry, SpannedE
 }
 
 fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedError> {
-    let at_ms = values::time("at", &raw.at, zone)?;
-    let until_ms = raw.until.as_ref().map(|until| match values::time("until", until, zone)? {
-        until_ms if until_ms > at_ms => Ok(until_ms),
+    let at = values::time("at", &raw.at, zone)?;
+    let until = raw.until.as_ref().map(|until| match values::time("until", until, zone)? {
+        time if time.ms > at.ms => Ok(time),
         _ => Err(SpannedError::of(until, "`until` is not after `at`; write a later time")),
     });
     let mut about = Vec::new();
@@ -332,14 +339,7 @@ fn note(raw: &RawNote, entries: &[Entry], zone: &Zone) -> Result<Note, SpannedEr
     }
     let text = values::lines("text", &raw.text)?;
     let incident = raw.incident.as_ref().map(values::incident).transpose()?;
-    Ok(Note {
-        at_ms,
-        until_ms: until_ms.transpose()?,
-        is_pinned: raw.pinned,
-        text,
-        about,
-        incident,
-    })
+    Ok(Note { at, until: until.transpose()?, is_pinned: raw.pinned, text, about, incident })
 }
 
 #[cfg(test)]

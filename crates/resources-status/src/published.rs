@@ -2,8 +2,8 @@
 //! I/O.
 //!
 //! Incidents are computed from uptime, which late results can correct. With this record, a
-//! corrected incident keeps its id, and each entry of the Atom feed keeps its dates until its text
-//! changes. The record holds fingerprints (hashes) instead of names.
+//! corrected incident keeps its id, a note keeps its time, and each entry of the Atom feed keeps its
+//! dates until its text changes. The record holds fingerprints (hashes) instead of names.
 //!
 //! An incident is *withdrawn* if the operator has hidden it from the page in the settings.
 
@@ -14,6 +14,7 @@ use resources_model::millis::SECOND_MS;
 use serde::{Deserialize, Serialize};
 
 use crate::defaults::{MAX_REMEMBERED_INCIDENTS, STATUS_OUTDATED_AFTER, STATUS_PAST_MS};
+use crate::file::{Note, NoteTime};
 use crate::incident::StatusIncident;
 
 /// The record of published incidents and feed entries, which the web server stores between runs.
@@ -30,6 +31,9 @@ pub struct Published {
     feed: Option<Dates>,
     /// The hold time of each check as an earlier version last knew it, by the fingerprint of its name.
     holds_ms: BTreeMap<u64, u64>,
+    /// The moment that each time of a note stands for, if it was written without an offset.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    local_times_ms: BTreeMap<String, u64>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -81,7 +85,22 @@ impl PublishedIncident {
 impl Published {
     /// A value that changes whenever this record needs to be stored again.
     pub fn revision(&self) -> Option<u64> {
-        Some(self.feed?.text)
+        Some(self.local_times_ms.values().fold(self.feed?.text, |sum, ms| sum.wrapping_add(*ms)))
+    }
+
+    /// Records the times of `notes`. A new zone moves none that has passed, and none into the past.
+    pub(crate) fn update_note_times(&mut self, notes: &[Note], now_ms: u64) {
+        let times = notes.iter().flat_map(|note| [&note.at].into_iter().chain(&note.until));
+        let local = times.filter_map(|NoteTime { ms, local }| {
+            let text = local.clone()?;
+            let kept_ms = self.local_times_ms.get(&text).filter(|old| *(*old).min(ms) <= now_ms);
+            Some((text, *kept_ms.unwrap_or(ms)))
+        });
+        self.local_times_ms = local.collect();
+    }
+
+    pub(crate) fn note_time_ms(&self, NoteTime { ms, local }: &NoteTime) -> u64 {
+        *local.as_ref().and_then(|text| self.local_times_ms.get(text)).unwrap_or(ms)
     }
 
     /// The hold time of `check` before the upgrade. It applies until a location reports the check.

@@ -21,7 +21,7 @@ fn the_example_is_valid() {
         [EntrySource::Check("shop".into()), EntrySource::Host(HostName::new("mail-1").unwrap())]
     );
     assert_eq!(file.frame_sites, ["https://acme.example:443"]);
-    assert_eq!(file.notes[0].at_ms, EVENING_MS + 300_000);
+    assert_eq!(file.notes[0].at.ms, EVENING_MS + 300_000);
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn a_time_is_in_the_zone_of_the_file_unless_it_has_an_offset() {
         "2026-01-31T12:00-05:00",
     ] {
         let text = format!("time_zone = 'europe/berlin'\n{SHOP}[[note]]\ntext = 'a'\nat = {time}");
-        assert_eq!(read(&text).notes[0].at_ms, EVENING_MS, "{time}");
+        assert_eq!(read(&text).notes[0].at.ms, EVENING_MS, "{time}");
     }
 }
 
@@ -172,7 +172,7 @@ fn the_time_zone_may_be_an_offset_as_in_the_rules() {
     let file = read(&format!(
         "time_zone = '+02:00'\n{SHOP}[[note]]\ntext = 'a'\nat = 1970-01-01 03:00:00"
     ));
-    assert_eq!(file.notes[0].at_ms, 3_600_000);
+    assert_eq!(file.notes[0].at.ms, 3_600_000);
 }
 
 #[test]

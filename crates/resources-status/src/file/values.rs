@@ -13,7 +13,7 @@ use toml::value::Datetime;
 use toml::{Spanned, Value};
 use url::{Host, Url};
 
-use super::{MAX_NAME, MAX_TEXT, Text};
+use super::{MAX_NAME, MAX_TEXT, NoteTime, Text};
 use crate::language::Language;
 
 /// The maximum number of characters in a phrase, which a page may repeat for every bar.
@@ -157,7 +157,7 @@ fn site(raw: &Text) -> Result<String, SpannedError> {
 }
 
 /// Parses a TOML date-time, with or without quotes. A time without an offset is in `zone`.
-pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, SpannedError> {
+pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<NoteTime, SpannedError> {
     let time = match raw.get_ref() {
         Value::Datetime(time) => Some(*time),
         Value::String(text) => text.trim().parse::<Datetime>().ok(),
@@ -169,7 +169,8 @@ pub(super) fn time(key: &str, raw: &Spanned<Value>, zone: &Zone) -> Result<u64, 
             Some(_) => text.parse::<Timestamp>().ok()?,
             None => zone.moment(text.parse::<DateTime>().ok()?)?,
         };
-        u64::try_from(moment.as_millisecond()).ok()
+        let ms = u64::try_from(moment.as_millisecond()).ok()?;
+        Some(NoteTime { ms, local: time.offset.is_none().then_some(text) })
     };
     time.and_then(read).ok_or_else(|| {
         let reason = format!(

@@ -46,7 +46,8 @@ pub(super) fn incidents<'a>(
     let mut incidents = join_outages(entries, published, now_ms);
     published.assign_ids(&mut incidents);
     let mut announcements = Vec::new();
-    for (note, id) in newest_first(&file.notes) {
+    published.update_note_times(&file.notes, now_ms);
+    for (note, id) in newest_first(&file.notes, published) {
         let named =
             incidents.iter().position(|incident| Some(&incident.id) == id && !note.is_pinned);
         match named.or_else(|| incidents.iter().position(|it| it.covers_note(&note))) {
@@ -123,12 +124,15 @@ fn join_outages<'a>(
 }
 
 /// The public form of each note, with the id of the incident that it names.
-fn newest_first(notes: &[Note]) -> Vec<(StatusNote, Option<&String>)> {
+fn newest_first<'a>(
+    notes: &'a [Note],
+    published: &Published,
+) -> Vec<(StatusNote, Option<&'a String>)> {
     let mut ids = Ids::default();
     let mut public = |note: &Note| StatusNote {
-        id: ids.next("note", note.at_ms),
-        at_ms: note.at_ms,
-        until_ms: note.until_ms,
+        id: ids.next("note", published.note_time_ms(&note.at)),
+        at_ms: published.note_time_ms(&note.at),
+        until_ms: note.until.as_ref().map(|until| published.note_time_ms(until)),
         is_pinned: note.is_pinned,
         text: note.text.clone(),
         about: note.about.clone(),

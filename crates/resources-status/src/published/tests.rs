@@ -144,3 +144,19 @@ fn an_outage_that_begins_after_a_withdrawal_is_a_new_incident() {
     let later = (NOW + 999 * MINUTE, None);
     assert_eq!(starts(&withdrawn, &[later, soon], 1_001), [later.0, soon.0]);
 }
+
+#[test]
+fn a_new_zone_moves_only_the_times_of_a_note_that_have_not_passed() {
+    let mut published = Published::default();
+    let times_ms = ["UTC", "+09:00", "+02:00"].map(|zone| {
+        let file = crate::model::tests::first_page(&format!(
+            "time_zone = '{zone}'\nshow = [{{ name = 'Shop', check = 'a' }}]\n\
+             note = [{{ at = 2026-01-31 17:00, until = 2026-01-31 23:00, text = 'a' }}]"
+        ));
+        let observed = [observed(Verdict::Up)];
+        let page = StatusPage::build(&mut published, &file, &observed, ResultFlow::Arriving, NOW);
+        (page.announcements[0].at_ms, page.announcements[0].until_ms)
+    });
+    let expected = [300, 300, 180].map(|minutes| (NOW - 60 * MINUTE, Some(NOW + minutes * MINUTE)));
+    assert_eq!(times_ms, expected);
+}
