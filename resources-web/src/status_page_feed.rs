@@ -111,10 +111,7 @@ impl Feed {
                 self.state.status_page.update(Vec::new(), &pages);
             }
             self.record.add(&pages, false, &view, now_ms());
-            if let Err(error) = self.record.store(&self.state).await {
-                self.failures
-                    .warn("cannot store the status pages' earlier settings", &error.to_string());
-            }
+            self.store_record().await;
             if pages.all().is_empty() {
                 edit = edits.recv().await;
                 if edit.is_none() {
@@ -175,6 +172,13 @@ impl Feed {
         Background { pages, settings: &record.settings, planned, without_result }
     }
 
+    async fn store_record(&mut self) {
+        if let Err(error) = self.record.store(&self.state).await {
+            self.failures
+                .warn("cannot store the status pages' earlier settings", &error.to_string());
+        }
+    }
+
     async fn read_maintenance(&mut self, pages: &Pages) {
         let (coming, subjects) = (now_ms()..now_ms() + STATUS_PLANNED_MS, subjects(pages.all()));
         match self
@@ -211,6 +215,10 @@ impl Feed {
                 self.without_result.insert(subject.clone());
             }
         }
+        for (file, past) in files.iter().zip(&mut pasts) {
+            self.record.keep_hosts_pasts(file.name(), std::mem::take(&mut past.hosts_pasts));
+        }
+        self.store_record().await;
         // Reading history can take seconds. States from before could contradict the incidents, for
         // example by showing a check as up during its outage.
         let mut view = LiveView::new(&self.state);

@@ -179,7 +179,8 @@ pub struct DigestRow {
 }
 
 /// The state of a check or host at one moment, as [`Times`] counts it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 #[expect(missing_docs, reason = "the fields of `Times` describe them")]
 pub enum Availability {
     Up,

@@ -12,7 +12,7 @@ use resources_model::contract::HostName;
 use resources_model::dated::Dated;
 use serde::{Deserialize, Serialize};
 
-pub use self::page::{Members, PastPage, ReportMonth};
+pub use self::page::{HostsPast, Members, PastPage, ReportMonth};
 use crate::defaults::{MAIN_PAGE, MAX_FORMER_DOMAINS, MAX_REMOVED_PAGES};
 use crate::file::{EntrySource, StatusFile};
 use crate::pages::Pages;
@@ -166,6 +166,11 @@ impl PastSettings {
     /// The record of the page `name`; `None` until the page was recorded.
     pub fn page(&self, name: &str) -> Option<&PastPage> {
         self.pages.get(name)
+    }
+
+    /// Keeps the copies for the entries of the page `name`, and returns whether one is new.
+    pub fn keep_hosts_pasts(&mut self, name: &str, pasts: Vec<HostsPast>) -> bool {
+        self.pages.get_mut(name).is_some_and(|page| page.keep_hosts_pasts(pasts))
     }
 
     /// The hold times of `check`; `None` if no location has reported it since a page shows it.

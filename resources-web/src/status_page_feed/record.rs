@@ -8,7 +8,7 @@ use resources_core::service::now_ms;
 use resources_history::read::current_name;
 use resources_model::contract::HostName;
 use resources_service::atomic_file;
-use resources_status::{Pages, PastSettings};
+use resources_status::{HostsPast, Pages, PastSettings};
 use serde::Serialize;
 use tokio::task::spawn_blocking;
 
@@ -50,6 +50,10 @@ impl Record {
         let holds_ms = view.locations.holds_ms();
         let settings_of = |check: &str| view.settings_of(check, holds_ms.get(check).copied());
         self.is_unstored |= self.settings.record(pages, may_be_edited, settings_of, at_ms);
+    }
+
+    pub(super) fn keep_hosts_pasts(&mut self, page: &str, pasts: Vec<HostsPast>) {
+        self.is_unstored |= self.settings.keep_hosts_pasts(page, pasts);
     }
 
     /// Applies and stores any change. A failure is retried with the next call.

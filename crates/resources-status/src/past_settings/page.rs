@@ -11,7 +11,7 @@ use resources_model::dated::Dated;
 use resources_model::fingerprint;
 use resources_model::millis::DAY_MS;
 use resources_model::month::Month;
-use resources_model::uptime::KEPT_MONTHS;
+use resources_model::uptime::{Availability, KEPT_MONTHS};
 use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
 
@@ -62,6 +62,18 @@ struct PastEntry {
     is_shown: bool,
     /// When its former hosts last got new names.
     moved_ms: u64,
+    #[serde(skip_serializing_if = "HostsPast::is_empty")]
+    hosts_past: HostsPast,
+}
+
+/// A copy of what an entry says about the times in which it showed its former hosts. Removing a host
+/// deletes its history, and the entry then has only this.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HostsPast {
+    /// In order.
+    pub states: Vec<(Range<u64>, Availability)>,
+    /// Newest first.
+    pub incidents: Vec<Range<u64>>,
 }
 
 /// The checks or the host that count for an entry, and how many of them must be up.
@@ -196,6 +208,17 @@ impl PastPage {
         self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.members)
     }
 
+    /// The copy for each entry of the page.
+    pub fn hosts_pasts(&self) -> impl Iterator<Item = &HostsPast> {
+        self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.hosts_past)
+    }
+
+    pub(super) fn keep_hosts_pasts(&mut self, pasts: Vec<HostsPast>) -> bool {
+        let is_new = self.hosts_pasts().ne(&pasts);
+        self.entries.iter_mut().zip(pasts).for_each(|(entry, past)| entry.hosts_past = past);
+        is_new
+    }
+
     pub(super) fn all_sources(&self) -> impl Iterator<Item = &EntrySource> {
         self.entries.iter().flat_map(|it| it.members.all()).flat_map(|(_, it)| &it.sources)
     }
@@ -267,7 +290,18 @@ impl Terms {
     }
 }
 
+impl HostsPast {
+    pub const fn is_empty(&self) -> bool {
+        self.states.is_empty()
+    }
+}
+
 impl Members {
+    /// Whether this is a host, which may have been removed.
+    pub fn is_host(&self) -> bool {
+        self.sources.iter().all(|it| it.check().is_none())
+    }
+
     fn host(&self) -> Option<&HostName> {
         if let [EntrySource::Host(host)] = &*self.sources { Some(host) } else { None }
     }

@@ -146,10 +146,10 @@ impl Hub {
             writeln!(text, "[[show]]\nname = '{name}'\nchecks = {checks:?}\nneeded = {needed}")
                 .unwrap();
         }
-        let at = Zone::default()
-            .at(last_month().time(&Zone::default()).start + 300 * HOUR_MS)
-            .timestamp();
-        self.file.write(&format!("{text}[[note]]\nat = {at}\ntext = 'Sorry'"));
+        for at in ["13T12:00:00Z", "14 12:00"] {
+            writeln!(text, "[[note]]\nat = {}-{at}\ntext = 'Sorry'", last_month()).unwrap();
+        }
+        self.file.write(&text);
         let version = self.version.to_string();
         until(self.dashboard.address, "it has the file", |page| page["description"] == version)
             .await;
@@ -280,6 +280,51 @@ async fn no_edit_changes_the_past() {
         }
     }
     hub.dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn an_entry_keeps_the_time_of_a_former_host_that_is_removed() {
+    let entry =
+        |host: &str| format!("description = '{host}'\n[[show]]\nname = 'Shop'\nhost = '{host}'");
+    let file = StatusPageFile::new(&entry("old"));
+    let mut dashboard =
+        start(&file, Bus::open(resources_core::bus::BusConfig::in_memory("test"))).await;
+    let began_ms = now_ms();
+    let send = async |dashboard: &Dashboard, sequence, minutes_ago: u64, uptime_minutes: u64| {
+        let mut sample = sample("old", sequence, &Value::Null);
+        (sample["timestamp_ms"], sample["lists"]) =
+            ((now_ms() - minutes_ago * 60_000).into(), json!([]));
+        sample["uptime_seconds"] = (uptime_minutes * 60).into();
+        publish(dashboard, &sample).await;
+    };
+    // The host reboots, and is down for 80 minutes.
+    for (sequence, (ago, uptime)) in (1..).zip([(150, 10), (140, 20), (60, 0), (50, 10)]) {
+        send(&dashboard, sequence, ago, uptime).await;
+    }
+    let past = |page: &Value| {
+        let total = &page["entries"][0]["uptime"][0]["total"];
+        json!([page["incidents"], total["percent"], total["up_ms"], total["down_ms"]])
+    };
+    let is_whole = |page: &Value| past(page)[2].as_u64().is_some_and(|ms| ms >= 20 * 60_000);
+    let before = past(&until(dashboard.address, "it has the past", is_whole).await);
+    assert!(before[0][0]["until_ms"].as_u64().is_some_and(|ms| ms < began_ms), "{before}");
+    file.write(&entry("new"));
+    until(dashboard.address, "it has the file", |page| page["description"] == "new").await;
+
+    let removal = json!({"host": "old", "timestamp_ms": now_ms()});
+    crate::uptime::publish(&dashboard, "old.removal", removal).await;
+    for (status, is_back) in [(404, false), (200, true)] {
+        if is_back {
+            send(&dashboard, 5, 0, 60).await;
+        }
+        let is_stored = async || dashboard.get("/api/v1/hosts/old/uptime").await.status == status;
+        eventually("history has followed", is_stored).await;
+        dashboard = start(&file, dashboard.stop().await).await;
+        // The feed waits for the first reading of history.
+        dashboard.get("/status/feed.atom").await;
+        assert_eq!(past(&dashboard.get("/status/status.json").await.json()), before);
+    }
+    dashboard.stop().await;
 }
 
 #[tokio::test]
