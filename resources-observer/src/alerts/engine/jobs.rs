@@ -58,17 +58,20 @@ impl Jobs {
         let (rules, now_ms) = (step.rules.jobs(), step.now_ms);
         let context = &mut step.context(&CHECKS_HOST);
         for (name, mut job) in self.all.extract_if(.., |name, _| !rules.contains_key(name)) {
-            job.alert.clear_by_edit(Subject::of(&resource(&name)), AlertEdit::Removal, context);
+            let (resource, item) = (resource(&name), unconfirmed_item(&job));
+            let subject = Subject { item: item.as_ref(), ..Subject::of(&resource) };
+            job.alert.clear_by_edit(subject, AlertEdit::Removal, context);
             self.changed.insert(name);
         }
         for (name, rule) in rules {
             let (job, first) = (self.all.entry(name.clone()).or_default(), context.alerts.len());
-            let (resource, is_in_time) =
-                (resource(name), job.apply_rule(rule, token_of(name), now_ms));
+            let (resource, item) = (resource(name), unconfirmed_item(job));
+            let subject = Subject { item: item.as_ref(), ..Subject::of(&resource) };
+            let is_in_time = job.apply_rule(rule, token_of(name), now_ms);
             if job.is_paused() {
-                job.alert.clear(Subject::of(&resource), EndReason::RuleRemoved, context);
+                job.alert.clear(subject, EndReason::RuleRemoved, context);
             } else if is_in_time {
-                job.alert.clear_by_edit(Subject::of(&resource), AlertEdit::Schedule, context);
+                job.alert.clear_by_edit(subject, AlertEdit::Schedule, context);
             }
             for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
                 end.progress.get_or_insert_default().paused = true;
@@ -244,6 +247,13 @@ fn add_display_name(alerts: &mut [AlertMessage], rule: &JobRule) {
     alerts.iter_mut().for_each(|alert| alert.display_name.clone_from(&rule.display_name));
 }
 
+/// Says what is wrong with `job`, if its last run is unconfirmed.
+fn unconfirmed_item(job: &Job) -> Option<AlertItem> {
+    let mut item = job.stays_unconfirmed().then(AlertItem::default)?;
+    item.problem = Some("has an unconfirmed run".into());
+    Some(item)
+}
+
 /// Raises or clears the alert of `job` according to its verdict. An *unconfirmed* run, which was
 /// due while the hub could not receive pings, raises a warning. If the verdict is unknown for
 /// another reason, the alert stays as it is.
@@ -253,9 +263,9 @@ fn update_alert(
     host_rules: &HostRules,
     context: &mut AlertContext<'_>,
 ) {
-    let is_unconfirmed = job.stays_unconfirmed();
+    let unconfirmed = unconfirmed_item(job);
     let Job { state, alert, log_lines, .. } = job;
-    if state.verdict != Verdict::Down && !is_unconfirmed && alert.is_empty() {
+    if state.verdict != Verdict::Down && unconfirmed.is_none() && alert.is_empty() {
         return;
     }
     let (resource, now_ms, first) = (resource(name), context.now_ms, context.alerts.len());
@@ -276,10 +286,9 @@ fn update_alert(
             condition.subject.log_lines = Some(log_lines);
             alert.fail(now_ms, now_ms.saturating_sub(state.since_ms), &condition, context);
         }
-        _ if is_unconfirmed => {
-            let mut item = AlertItem::default();
-            item.problem = Some("has an unconfirmed run".into());
-            let (note, item, level) = (state.cause.as_deref(), Some(&item), Some(Level::Medium));
+        _ if unconfirmed.is_some() => {
+            let (note, item, level) =
+                (state.cause.as_deref(), unconfirmed.as_ref(), Some(Level::Medium));
             // An unconfirmed run ranks below a late one, so that the alert notifies again if a run
             // then turns out to be late.
             let subject = Subject { note, item, level, severity: -1.0, ..condition.subject };

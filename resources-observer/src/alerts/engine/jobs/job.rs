@@ -181,16 +181,18 @@ impl Job {
         waits
     }
 
-    /// Restarts the wait for the next run if the clock was set back, and returns true in that case.
+    /// Restarts the wait for the next run if the clock was set back. Returns whether anything changed.
     pub(super) fn handle_clock_set_back(&mut self, rule: &EventRule, now_ms: u64) -> bool {
         let was_set_back = self.planned_ms > now_ms + JOB_CLOCK_ERROR_MS;
         if was_set_back {
             self.wait_from(now_ms, rule);
             (self.pings_ms, self.succeeded_ms, self.open) = Default::default();
         }
-        // The last reminder may lie in the future although the last run does not.
+        // The start of a run or the last reminder may lie in the future although the last end does not.
+        let open = self.open.len();
+        self.open.retain(|run| run.started_ms <= now_ms + JOB_CLOCK_ERROR_MS);
         self.alert.handle_clock_set_back(now_ms);
-        was_set_back
+        was_set_back || self.open.len() < open
     }
 
     /// When the next run is overdue: at its expected time plus the grace time.

@@ -430,6 +430,15 @@ fn a_job_waits_again_when_the_clock_is_set_back_by_over_a_minute() {
 }
 
 #[test]
+fn a_run_that_started_by_a_clock_that_was_ahead_does_not_hang() {
+    let mut hub = Hub::new("every = '1h'\ntimeout = '30s'");
+    hub.until(10);
+    hub.deliver(ms(200), Some(ping(Signal::Start, "", "")), false);
+    hub.until(300);
+    assert_eq!((hub.notified().len(), hub.status().next_ms), (0, Some(ms(3_600))));
+}
+
+#[test]
 fn a_late_job_is_not_raised_while_old_heartbeats_keep_arriving() {
     use resources_model::jobs::HEARTBEAT_MS;
     for (age_s, waits) in [(60, false), (61, true)] {
@@ -603,6 +612,20 @@ fn an_edit_that_gives_a_job_more_time_ends_its_alert_until_it_is_undone() {
             assert_eq!(hub.edit(&format!("{EVERY}\ntimeout = '30s'")), ["a is down"], "{keys}");
             assert_eq!(hub.status().since_ms, ms(300), "its past stays as it was");
         }
+    }
+}
+
+#[test]
+fn undoing_an_edit_brings_back_the_warning_about_an_unconfirmed_run() {
+    let keys = "every = '1000s'\ngrace = '20s'";
+    for edited in ["every = '1h'\ngrace = '20s'", "every = '1000s'\ngrace = '1h'"] {
+        let mut hub = Hub::new(keys);
+        hub.ping(Signal::Success, "", "");
+        hub.web_is_down(990, 1_010);
+        hub.until(1_100);
+        assert_eq!(hub.notified().len(), 1);
+        assert_eq!(hub.edit(edited), ["a is not overdue by its new schedule"]);
+        assert_eq!(hub.edit(keys), ["a has an unconfirmed run"], "{edited}");
     }
 }
 

@@ -62,7 +62,15 @@ impl Job {
         };
         match after_success {
             _ if !is_excused => {}
-            Some(_) => self.state.set(Verdict::Up, None, now_ms),
+            Some(window) => {
+                // An unconfirmed run has moved the window. Move it back, so that an undo finds that run.
+                if let (Some(RunOutcome::Unknown), Some(ms)) =
+                    (self.state.outcome, self.succeeded_ms)
+                {
+                    (self.window, self.planned_ms, self.has_missed) = (window, ms, true);
+                }
+                self.state.set(Verdict::Up, None, now_ms);
+            }
             None => self.state.set(Verdict::Unknown, Some(WAITING), now_ms),
         }
         is_excused
