@@ -165,7 +165,7 @@ impl Triage {
             if episode.notified == Notified::Never && !episode.raised.notifies() {
                 episode.waiting_since_ms = Some(step.now_ms);
             }
-            episode.notified = Notified::Yes;
+            (episode.notified, episode.worsened_in_silence) = (Notified::Yes, false);
             let raised = Some(episode.raised.clone());
             step.notified.push(NotifiedAlert { raised, ..NotifiedAlert::new(alert, step.trace) });
         }

@@ -112,6 +112,9 @@ fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &Pub
         // The alert's earlier messages were sent before this one, even if their record is lost.
         router.receivers.drop_messages(receiver, id, position.map_or(0, |at| at + 1));
         if delivery.cleared {
+            let state = &mut router.receivers[receiver];
+            state.has_changes |=
+                state.outbox.refused_ends.extract_if(.., |it| is_delivered(it)).count() > 0;
             continue;
         }
         match router.triage.episodes.get(id).map(|episode| episode.current().clone()) {

@@ -53,7 +53,10 @@ impl Incidents {
             resolved.extend(self.take_resolved(&hub_host(), end, reason, episodes));
         }
         let notification = |episode: Episode| {
-            let second_end = episode.end_at(end.timestamp_ms, reason);
+            let mut second_end = episode.end_at(end.timestamp_ms, reason);
+            // A recurring alert ends long after its problem.
+            second_end.ended_ms =
+                Some(end.end_ms()).filter(|ms| reason.is_recovery() && *ms >= second_end.since_ms);
             NotifiedAlert { occasion: Occasion::EndOfIncident, ..episode.ended(second_end, trace) }
         };
         resolved.into_iter().map(notification).collect()
