@@ -50,6 +50,8 @@ pub(crate) struct EngineStatus {
     /// Why the engine's state is in memory instead of its file.
     pub(crate) displaced: Option<FallbackReason>,
     pub(crate) pending: Vec<PendingAlert>,
+    /// The time up to which the samples are evaluated; `None` until the broker has all their alerts.
+    pub(crate) evaluated_ms: Option<u64>,
 }
 
 /// The engine's input to a summary.

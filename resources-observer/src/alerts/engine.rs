@@ -454,6 +454,11 @@ impl Engine {
         if is_in_seconds(self.fleet.known_since_ms) { 0 } else { self.fleet.known_since_ms }
     }
 
+    /// When the newest sample of any host was taken.
+    pub(super) const fn known_until_ms(&self) -> u64 {
+        self.fleet.known_until_ms
+    }
+
     pub(super) const fn set_known_since_ms(&mut self, since_ms: u64) {
         self.fleet.known_since_ms = since_ms;
     }

@@ -349,6 +349,7 @@ impl Evaluator {
             displaced: self.persistent.checkpoint.displaced().cloned(),
             // These change too often to be compared.
             pending: Vec::new(),
+            evaluated_ms: None,
         };
         let is_known =
             |(sent, at): &(_, Instant)| *sent == status && now.instant - *at < STATUS_EVERY;
@@ -357,7 +358,11 @@ impl Evaluator {
             notifier.status = Some((status.clone(), now.instant));
             let summary_input = notifier.has_summaries.then(|| engine.summary_input(uptime).into());
             let absence_ms = std::mem::take(&mut notifier.absence_ms);
-            let status = EngineStatus { pending: engine.pending(), ..status };
+            let is_published = self.unconfirmed == 0
+                && !self.published.may_have_more
+                && !self.persistent.has_urgent_alerts();
+            let evaluated_ms = is_published.then(|| engine.known_until_ms());
+            let status = EngineStatus { pending: engine.pending(), evaluated_ms, ..status };
             notifier.pending = status.pending.len();
             events.push(EngineEvent::Status { status, absence_ms, summary_input });
         }

@@ -139,8 +139,10 @@ impl PastAlerts {
                 self.receive_alert(*update);
             }
             ReportContent::Removal(removal) => self.receive_removal(removal),
-            ReportContent::Heartbeat(_) => {
+            ReportContent::Heartbeat(heartbeat) => {
                 self.later.last_ms = self.later.last_ms.max(report.timestamp_ms);
+                let evaluated_ms = heartbeat.evaluated_ms.unwrap_or(0).min(report.timestamp_ms);
+                self.later.evaluated_ms = self.later.evaluated_ms.max(evaluated_ms);
             }
             ReportContent::Jobs(JobUpdate::Job { status, runs }) => {
                 let mut outcomes = runs.iter().map(|run| run.outcome);

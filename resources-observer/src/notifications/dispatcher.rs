@@ -284,7 +284,10 @@ impl<T: Transport> Dispatcher<T> {
     pub(super) fn take_heartbeat(&mut self) -> WorkerStatus {
         let known_since_ms = self.engine.as_ref().map_or(0, |(status, _)| status.known_since_ms);
         let mut heartbeat = self.notifier.take_heartbeat();
-        heartbeat.pending.extend(self.engine.iter().flat_map(|(status, _)| status.pending.clone()));
+        if let Some((status, _)) = &self.engine {
+            heartbeat.pending.clone_from(&status.pending);
+            heartbeat.evaluated_ms = status.evaluated_ms;
+        }
         self.is_heartbeat_due = self.notifier.take_status_change();
         WorkerStatus { known_since_ms, heartbeat }
     }

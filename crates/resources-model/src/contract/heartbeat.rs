@@ -38,6 +38,11 @@ pub struct Heartbeat {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub instance: Option<Box<Instance>>,
+    /// The time up to which it has evaluated the samples, and the broker has all their alerts.
+    /// Absent while an alert is on its way.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub evaluated_ms: Option<u64>,
 }
 
 /// One observer process.
@@ -80,6 +85,7 @@ impl Heartbeat {
             pending: Vec::new(),
             uptime_requests: Vec::new(),
             instance: None,
+            evaluated_ms: None,
         }
     }
 

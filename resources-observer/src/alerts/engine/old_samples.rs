@@ -23,7 +23,9 @@ impl Engine {
     /// tracker's former runs would look like restarts.
     pub(super) fn skips_as_reread(&mut self, sample: &Analysis, now_ms: u64) -> bool {
         let Some(since_ms) = self.fleet.rereading_since_ms else { return false };
-        let known_ms = self.hosts.get(&sample.host).map_or(0, Host::sampled_ms);
+        // A removed host has only the time of its removal, by the observer's clock.
+        let host = self.hosts.get(&sample.host).filter(|host| !host.is_removed());
+        let known_ms = host.map_or(0, Host::sampled_ms);
         let is_newer = sample.run.is_some() && (1..sample.timestamp_ms).contains(&known_ms);
         if is_newer || now_ms.abs_diff(since_ms) > MAX_REREAD_MS {
             self.fleet.rereading_since_ms = None;

@@ -28,6 +28,8 @@ pub(in crate::alerts) struct LaterMessages {
     pub(in crate::alerts) last_alert_ms: u64,
     /// The time of the last message of any kind.
     pub(in crate::alerts) last_ms: u64,
+    /// The time up to which the heartbeats say that the samples were evaluated.
+    pub(in crate::alerts) evaluated_ms: u64,
     /// The latest `known_since_ms` of any report.
     pub(in crate::alerts) known_since_ms: u64,
     /// Whether another state had used the stream before this one was stored.
@@ -49,8 +51,16 @@ impl LaterMessages {
         alerts: &mut Vec<AlertMessage>,
     ) {
         let stored_ms = engine.stored_ms();
-        if !self.ids.is_empty() {
-            self.mark_evaluated_samples(engine);
+        let is_outdated = self.last_ms > stored_ms + ROUTINE_LOSS_MS;
+        // The later process may have had other rules, as for a host that was paused then. After an
+        // ordinary crash the last samples are evaluated again, which keeps the running hold times.
+        // A process that began with an empty state has skipped the samples before its start.
+        let has_same_past = stored_ms > 0 && self.known_since_ms <= engine.known_since_ms();
+        let is_ahead = is_outdated && has_same_past && self.evaluated_ms > engine.known_until_ms();
+        let skips_samples = is_ahead || !self.ids.is_empty();
+        if skips_samples {
+            let evaluated_ms = if is_ahead { self.evaluated_ms } else { 0 };
+            mark_evaluated_samples(engine, evaluated_ms.max(self.last_alert_ms));
         }
         if self.has_foreign_past {
             engine.fleet.evaluated = 0..stored_ms.max(self.last_alert_ms) + 1;
@@ -63,7 +73,7 @@ impl LaterMessages {
             let ended_ms = self.known_since_ms.max(stored_ms + 1);
             engine.set_known_since_ms(ended_ms);
             self.forget_changed_alerts(engine, ended_ms);
-        } else if !self.ids.is_empty() {
+        } else if skips_samples {
             self.forget_changed_alerts(engine, 0);
         }
         // Apply the removals before adopting alerts. A removed host may have been added again
@@ -73,23 +83,9 @@ impl LaterMessages {
         }
         active.iter().for_each(|alert| engine.adopt(alert, now_ms));
         self.jobs.values().for_each(|(status, outcome)| engine.jobs.resume(status, *outcome));
-        if self.last_ms > stored_ms + ROUTINE_LOSS_MS {
+        if is_outdated {
             engine.hosts.update_all(|host| host.skip_events_until(self.last_ms));
         }
-    }
-
-    /// Records which samples the later process has evaluated, so that they raise no alert again.
-    fn mark_evaluated_samples(&self, Engine { fleet, hosts, .. }: &mut Engine) {
-        let stored_ms = fleet.last_stored_ms();
-        // Reading resumes after the last sample that this state has seen. If the observer had a
-        // backlog, that sample (`known_until_ms`) was taken long before the state was stored
-        // (`stored_ms`). So the range begins at the earlier of the two times, with an hour's
-        // margin.
-        let known_ms = Some(fleet.known_until_ms).filter(|ms| *ms > 0).unwrap_or(stored_ms);
-        fleet.evaluated = known_ms.min(stored_ms).saturating_sub(HOUR_MS)..self.last_alert_ms + 1;
-        let offsets =
-            hosts.iter().filter_map(|(name, host)| Some((name.clone(), host.clock_offset_ms()?)));
-        fleet.clock_offsets_ms = offsets.collect();
     }
 
     /// Drops the stored alerts that the later process has changed or cleared, and those whose last
@@ -102,4 +98,18 @@ impl LaterMessages {
         engine.jobs.forget_outdated(has_changed);
         engine.hosts.update_all(|host| host.forget_outdated(has_changed));
     }
+}
+
+/// Records that the later process has evaluated the samples up to `until_ms`, so that they raise no
+/// alert again.
+fn mark_evaluated_samples(Engine { fleet, hosts, .. }: &mut Engine, until_ms: u64) {
+    let stored_ms = fleet.last_stored_ms();
+    // Reading resumes after the last sample that this state has seen. If the observer had a backlog,
+    // that sample (`known_until_ms`) was taken long before the state was stored (`stored_ms`). So the
+    // range begins at the earlier of the two times, with an hour's margin.
+    let known_ms = Some(fleet.known_until_ms).filter(|ms| *ms > 0).unwrap_or(stored_ms);
+    fleet.evaluated = known_ms.min(stored_ms).saturating_sub(HOUR_MS)..until_ms + 1;
+    let offsets =
+        hosts.iter().filter_map(|(name, host)| Some((name.clone(), host.clock_offset_ms()?)));
+    fleet.clock_offsets_ms = offsets.collect();
 }

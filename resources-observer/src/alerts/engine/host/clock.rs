@@ -162,9 +162,13 @@ impl Host {
         self.clock.alert.is_raised()
     }
 
-    /// How far the host's clock is behind the observer's, if that has raised an alert.
+    /// How far the host's clock was behind the observer's at its newest sample, if that is more than
+    /// a delay explains. Unlike the delay, this is still known after a downtime of the observer.
     pub(in super::super) fn clock_offset_ms(&self) -> Option<i64> {
-        self.delay_ms.filter(|_| self.has_clock_alert())
+        let offset_ms =
+            self.seen_ms().cast_signed().saturating_sub(self.timestamp_ms.cast_signed());
+        (self.timestamp_ms > 0 && offset_ms.unsigned_abs() > CLOCK_TOLERANCE_MS)
+            .then_some(offset_ms)
     }
 
     /// The delay, once it has been known for long enough to rely on it.

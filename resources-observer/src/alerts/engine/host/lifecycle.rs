@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use resources_model::alert_subject::is_forecast;
-use resources_model::contract::{Alert, AlertKind, AlertMessage, EndReason};
+use resources_model::contract::{AlertKind, AlertMessage, EndReason};
 use resources_rules::alert_slot::{AlertContext, AlertSlot, RaisedAlert, Subject};
 use resources_rules::{HostRules, usage_metric};
 
@@ -15,7 +15,12 @@ use super::{Host, non_zero, resource_index};
 impl Host {
     /// Takes over `alert`, which an earlier observer process raised. `raised` is its state in the
     /// form that the engine keeps.
-    pub(in super::super) fn adopt(&mut self, alert: &Alert, raised: RaisedAlert, now_ms: u64) {
+    pub(in super::super) fn adopt(
+        &mut self,
+        alert: &AlertMessage,
+        raised: RaisedAlert,
+        now_ms: u64,
+    ) {
         self.restart_wait(now_ms);
         self.due_ms = 0;
         match (alert.kind, &alert.resource) {
@@ -46,7 +51,7 @@ impl Host {
             (AlertKind::Missing, Some(name)) => self.events.adopt(name, alert.since_ms, raised),
             (AlertKind::Silent, None) => self.offline.adopt(raised),
             (AlertKind::Stopped, None) => {
-                self.stopped_ms = (!raised.is_dormant()).then(|| non_zero(alert.since_ms));
+                self.stopped_ms = (!raised.is_dormant()).then(|| non_zero(alert.episode_ms()));
                 self.stopped.adopt(raised);
             }
             (AlertKind::Restarted, None) if raised.is_dormant() => self.restarted.adopt(raised),

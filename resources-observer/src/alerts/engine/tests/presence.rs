@@ -365,6 +365,36 @@ fn a_restore_compares_the_samples_of_a_wrong_clock_by_its_known_offset() {
 }
 
 #[test]
+fn an_outdated_state_skips_only_the_samples_that_its_successor_has_evaluated() {
+    for (has_same_past, expected) in [(true, [true, false]), (false, [false, false])] {
+        let mut world = World::at_start(
+            "[[group]]\nhosts = ['*']\nrules.clock.enabled = false",
+            &["web", "other"],
+        );
+        world.at("web").clock_ms = -3_600_000;
+        assert_eq!(world.run(100), [""; 0]);
+        let (evaluated_ms, engine) = (world.now_ms() + 300 * SECOND_MS, &mut world.stage.engine);
+        engine.set_stored_ms(evaluated_ms - 300 * SECOND_MS);
+        let known_since_ms = if has_same_past { engine.known_since_ms() } else { evaluated_ms };
+        let later = LaterMessages {
+            evaluated_ms,
+            last_ms: evaluated_ms,
+            known_since_ms,
+            ..LaterMessages::default()
+        };
+        // The service ticks before it has read the stream of alerts.
+        engine.evaluate_time(evaluated_ms + 60 * SECOND_MS, &mut Vec::new());
+        later.apply_to(engine, &[], evaluated_ms + 60 * SECOND_MS, &mut Vec::new());
+        let was_evaluated = |late_ms| {
+            let mut sample = sample("web", 0, 0, 1.0);
+            sample.timestamp_ms = evaluated_ms - 3_600_000 + late_ms;
+            engine.fleet.was_evaluated(&sample)
+        };
+        assert_eq!([0, 1].map(was_evaluated), expected);
+    }
+}
+
+#[test]
 fn a_restore_forgets_a_stop_that_has_no_alert_yet() {
     let mut stage = Stage::new("default.silent.enabled = false");
     stop(&mut stage, 0);
