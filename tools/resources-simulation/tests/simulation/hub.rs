@@ -152,6 +152,10 @@ impl<'a> Hub<'a> {
         if is_sampling {
             self.sample();
         }
+        // The web server reads the stream of alerts before it takes pings or sends a heartbeat.
+        if self.web.as_ref().is_some_and(|web| web.cursors.is_none()) {
+            self.run_web();
+        }
         self.ping(is_sampling);
         let has_messages = self.publish();
         self.run_web();

@@ -35,6 +35,13 @@ fn the_guarantees_hold_for_the_fixed_seeds() {
 }
 
 #[test]
+fn the_guarantees_hold_for_former_counterexamples() {
+    for text in include_str!("counterexamples.txt").split("\n\n") {
+        stories::assert_holds(text);
+    }
+}
+
+#[test]
 fn the_same_seed_gives_the_same_transcript() {
     let [(first, _), (second, _)] = [(); 2].map(|()| run(&random::day(FIXED_SEEDS[0])));
     assert!(first.notifications.len() > 10, "too little happens:\n{first}");

@@ -6,7 +6,7 @@ use crate::story::{Channel, DAY, HOUR, MINUTE};
 use crate::transcript::Transcript;
 
 #[track_caller]
-fn assert_holds(story: &str) -> Transcript {
+pub(crate) fn assert_holds(story: &str) -> Transcript {
     let (transcript, findings) = run(&story.parse().expect("a story"));
     if let Some(violation) = findings.violations.first() {
         panic!("Expected: {violation}\n\nWhat people saw:\n{transcript}");
@@ -852,4 +852,27 @@ fn an_end_that_a_channel_refuses_is_sent_once_the_channel_works() {
          day 1 10:10:00 for 1800 s: the channel phone refuses
          day 1 10:30:00 for 120 s: the observer is killed",
     );
+}
+
+#[test]
+fn a_failure_during_a_pause_is_not_reported_from_an_outdated_file() {
+    let transcript = assert_holds(
+        "day 1 13:03:13 for 1454 s: the observer's disk is read-only
+         day 1 13:04:20 for 1704 s: nas is paused
+         day 1 13:05:17 for 58 s: container 0 fails
+         day 1 13:18:14 for 3736 s: the observer is killed",
+    );
+    assert!(!transcript.to_string().contains("Container"), "{transcript}");
+}
+
+#[test]
+fn peaks_during_a_longer_hold_count_as_flapping_once_that_is_undone() {
+    let transcript = assert_holds(
+        "day 1 10:50:43 for 1098 s: the CPU hold of gw is longer
+         day 1 10:55:05 for 17 s: the CPU of gw is full
+         day 1 10:58:27 for 17 s: the CPU of gw is full
+         day 1 10:59:47 for 17 s: the CPU of gw is full
+         day 1 11:04:48 for 432 s: the CPU of gw is full",
+    );
+    assert!(transcript.to_string().contains("CPU on gw"), "{transcript}");
 }

@@ -6,6 +6,7 @@ use std::ops::Range;
 use resources_observer::test_support::ChannelFault;
 use resources_store::test_support::DiskFault;
 
+use crate::bus::UNWRITTEN;
 use crate::story::{Channel, Component, Event, EventKind, HOUR, Host, Job, MINUTE, Setup, Story};
 
 /// The Unix time of the story's time 0, in milliseconds.
@@ -169,8 +170,11 @@ impl State {
         }
         state.has_booted_into_the_past = events.iter().any(|cut| {
             cut.kind == EventKind::PowerCut
-                && (cut.end()..cut.end() + MISTAKEN_FOR_BACKLOG).contains(&time)
-                && state.hub_ms(cut.end()) <= Self::at(cut.at - 1, events).hub_ms(cut.at)
+                && (cut.end()..first_read(cut, events) + MISTAKEN_FOR_BACKLOG).contains(&time)
+                // The cut may lose the samples since the clock was set back.
+                && [cut.at - 1, cut.at - UNWRITTEN - FIRST_SAMPLE]
+                    .iter()
+                    .any(|at| state.hub_ms(cut.end()) <= Self::at(*at, events).hub_ms(at + 1))
         });
         state
     }
@@ -276,6 +280,8 @@ impl World {
         let jobs = Job::ALL.map(|job| world.states_of(job));
         let mut times = vec![world.span.start];
         times.extend(world.events.iter().flat_map(edges));
+        let boots = world.events.iter().filter(|it| it.kind.booting_host().is_some());
+        times.extend(boots.map(|it| first_read(it, &world.events) + MISTAKEN_FOR_BACKLOG));
         times.extend(jobs.iter().flatten().map(|(time, _)| *time));
         times.retain(|time| world.span.contains(time));
         times.sort_unstable();
@@ -458,6 +464,13 @@ impl World {
     }
 }
 
+/// When the observer can read the first sample after `boot`.
+fn first_read(boot: &Event, events: &[Event]) -> u64 {
+    let components = [Component::Broker, Component::Analyzer, Component::Observer];
+    let downtimes = events.iter().flat_map(|it| components.map(|of| it.downtime(of))).flatten();
+    downtimes.filter(|it| it.contains(&boot.end())).map(|it| it.end).fold(boot.end(), u64::max)
+}
+
 /// The times at which `event` changes the state.
 fn edges(event: &Event) -> Vec<u64> {
     let later = match event.kind {
@@ -465,7 +478,7 @@ fn edges(event: &Event) -> Vec<u64> {
             [STARTING, SETTLING, WITHOUT_CONTAINERS].map(|it| event.end() + it).into()
         }
         kind if kind.booting_host().is_some() => {
-            [STARTING, MISTAKEN_FOR_BACKLOG, SETTLING].map(|it| event.end() + it).into()
+            [STARTING, SETTLING].map(|it| event.end() + it).into()
         }
         EventKind::Maintenance | EventKind::NightlyMaintenance => vec![event.at - Event::PLANNING],
         EventKind::QuietHours(_) => vec![event.at - Event::PLANNING, event.end() + Event::PLANNING],

@@ -70,7 +70,9 @@ pub(super) fn long_episode(oracle: &Oracle<'_>, subject: Subject, time: u64) -> 
     }
     let since = first_episode(oracle, subject, time);
     let may_be_rare = since + 2 * HOUR <= time || oracle.has_wrong_clock(&(since..time));
-    Some(if subject.is_outage() && may_be_rare { MINUTE } else { 9 * MINUTE })
+    // A domain that needs renewal is a failed check.
+    let is_outage = subject.is_outage() || subject == Subject::Domain;
+    Some(if is_outage && may_be_rare { MINUTE } else { 9 * MINUTE })
 }
 
 pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {

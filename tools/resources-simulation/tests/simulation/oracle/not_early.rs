@@ -136,7 +136,10 @@ fn check_repeat(
             }
             // A late run is worse than an unconfirmed one, and a failed run is worse still.
             Subject::Job(job) => {
-                oracle.happens(&(since..made_at), |it| it.job() == Some(job))
+                // After three unconfirmed runs a job counts as down.
+                let runs = made_at.saturating_sub(2 * job.period())..made_at;
+                length_within(&truth.possible, &runs) + MINUTE >= 2 * job.period()
+                    || oracle.happens(&(since..made_at), |it| it.job() == Some(job))
                     || truth.present.iter().any(|it| it.start <= made_at && since < it.end)
             }
             _ => false,

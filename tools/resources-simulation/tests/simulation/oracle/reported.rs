@@ -236,6 +236,11 @@ fn check_power_cut(
         let mut notified = oracle.notified(Channel::Phone);
         notified.retain(|it| [subject, Subject::Restart(host)].contains(&it.subject));
         let (due, excuse) = due_after_recovery(oracle, subject, problem);
+        // Without a `group`, the news of a restart waits for the checks that failed with it.
+        let waits = world.setup.group.is_none()
+            && (0..world.setup.checks)
+                .any(|it| Subject::Check(it).is_present(world.at(back.start)));
+        let due = due + if waits { 3 * MINUTE } else { 0 };
         let holds = is_known(&notified, problem.start, due);
         findings.require_unless(excuse, "1: the phone learns of a power cut", holds, due, subject);
     }

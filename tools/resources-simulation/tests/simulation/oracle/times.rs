@@ -56,8 +56,20 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     let is_offline = matches!(subject, Subject::Offline(_));
     let real = |span: &Range<u64>| if edge == Edge::Start { span.start } else { span.end };
     let candidates = truth.present.iter().chain(&truth.possible);
+    // A problem that an edit has ended begins again with the undo, or with the first of the samples
+    // that are still waiting then.
+    let gaps = world.spans(|state| !subject.is_visible(state));
+    let edits =
+        world.events.iter().filter(|it| edge == Edge::Start && subject.is_ended_by(it.kind));
+    let starts = edits.flat_map(|edit| {
+        let gap = gaps.iter().find(|gap| (gap.start..=gap.end).contains(&edit.end()));
+        [edit.end()].into_iter().chain(gap.map(|gap| gap.start))
+    });
+    let restarts: Vec<_> =
+        starts.filter(|at| subject.is_possible(world.at(*at))).map(|at| at..at + 1).collect();
     let nearest = candidates
         .clone()
+        .chain(&restarts)
         .filter(|it| real(it).abs_diff(time) <= tolerance)
         .min_by_key(|it| real(it).abs_diff(time));
     let problem = nearest.or_else(|| match edge {
@@ -76,7 +88,9 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     let is_resumed =
         |it: &&Range<u64>| it.contains(&time) && !subject.is_watched(world.at(it.start - 1));
     let other = match edge {
-        Edge::Start => truth.present.iter().find(is_resumed),
+        // A gap may move the start of a problem beyond its end, which the hub has not seen.
+        Edge::Start => (truth.present.iter().find(is_resumed))
+            .or_else(|| truth.possible.iter().rfind(|it| since <= it.start && it.end <= time)),
         Edge::End => earlier.filter(|_| time < problem.end),
     };
     let error = |problem: &Range<u64>| time.cast_signed() - real(problem).cast_signed();
@@ -141,7 +155,14 @@ fn excuses(
 
     // A gap in the samples moves the time for as long as a hold time is running.
     let hold = if edge == Edge::Start {
-        super::reported::raising_time(subject)
+        // A longer hold lets the hold time run until that edit is undone.
+        let whole = truth.unbroken.iter().find(|it| it.contains(&real)).unwrap_or(problem);
+        let edits = world.events.iter().filter(|it| {
+            matches!(it.kind, EventKind::LengthenHold(host) if subject == Subject::Cpu(host))
+                && it.at <= whole.end
+        });
+        let longer = edits.map(|it| it.end().min(whole.end).saturating_sub(real)).max();
+        super::reported::raising_time(subject) + longer.unwrap_or(0)
     } else {
         subject.clearing_time()
     };
@@ -206,13 +227,16 @@ fn excuses(
         .map(|it| if let EventKind::ClockIsOff(by) = it.kind { by.unsigned_abs() } else { 0 })
         .sum();
     // A cause explains the time for which it lasts, and a hold time that it interrupts.
+    // Quiet hours prolong that hold time.
+    let held = length_within(&world.spans(|state| subject.is_suspended(state)), between);
     let lasting = |is_cause: &dyn Fn(&State) -> bool| {
-        length_within(&world.spans(is_cause), between) + hold + 2 * tolerance
+        length_within(&world.spans(is_cause), between) + hold + held + 2 * tolerance
     };
     // A gap moves the time by its whole length, even if the moved time lies within that gap.
     let is_in_gap = |state: &State| is_unsent(state) || !subject.is_visible(state);
-    let gaps =
-        length_within(&world.spans(is_in_gap), &(between.start..between.end.max(noticing.end)));
+    let mut gaps = world.spans(is_in_gap);
+    gaps.retain(|gap| gap.start < between.end.max(noticing.end));
+    let gaps = length_within(&gaps, &(between.start..u64::MAX));
     let unseen = lasting(&|state| !subject.is_visible(state));
     let restarts_tracker = |kind: EventKind| {
         subject.host().is_some_and(|host| {
@@ -273,7 +297,10 @@ fn excuses(
             lasting(&|state| is_unwatched(state) || !subject.is_visible(state)),
         ),
         (
-            oracle.happens(&until_read, |it| it == EventKind::BrokerLosesData),
+            // An observer that is killed must read the samples since its last commit again.
+            oracle.happens(&(until_read.start..until_read.end.max(visible_for(30))), |it| {
+                it == EventKind::BrokerLosesData
+            }),
             "the broker loses the samples",
             unseen,
         ),

@@ -80,13 +80,25 @@ impl Truth {
                 && state.runs(Component::Broker)
                 && !subject.is_possible(state)
         });
+        let present = world.spans(|state| subject.is_present(state));
+        // A longer hold delays the alert, and the value still crosses its threshold.
+        let crossings = match subject {
+            Subject::Cpu(host) => world.spans(|state| {
+                let is_delayed = state.settings.has_long_hold[host as usize];
+                subject.is_possible(state) || (is_delayed && state.host(host).has_full_cpu)
+            }),
+            _ => possible.clone(),
+        };
         let is_flapping = |span: &Range<u64>| {
             // Time in which the hub cannot see the subject does not count as calm.
             let is_recent = |other: &&Range<u64>| {
                 other.start <= span.start
                     && length_within(&visible, &(other.end..span.start)) < 20 * MINUTE
             };
-            possible.iter().filter(is_recent).count() >= 3
+            // A disk may cross a raised threshold, and stay within its margin in between.
+            let peaks = present.iter().filter(|it| span.contains(&it.start));
+            crossings.iter().filter(is_recent).count() >= 3
+                || (matches!(subject, Subject::Disk(_)) && peaks.count() >= 3)
         };
         let until_noticed = |span: &Range<u64>| {
             let noticed = match subject {
@@ -113,6 +125,7 @@ impl Truth {
         timed.extend(world.spans(|state| match subject {
             Subject::Offline(host) => !state.host(host).is_online(),
             Subject::Cpu(host) => state.host(host).has_full_cpu,
+            Subject::Disk(host) => state.host(host).disk_percentage > 0,
             Subject::Clock(_) => state.clock_offset != 0,
             _ => false,
         }));
@@ -132,7 +145,6 @@ impl Truth {
             }
         }
         let flapping = problems.iter().filter(|it| is_flapping(it)).cloned().collect();
-        let present = world.spans(|state| subject.is_present(state));
         Self { present, possible, unbroken, flapping, problems, believed }
     }
 

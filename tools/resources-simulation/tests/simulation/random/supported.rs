@@ -43,13 +43,6 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
         let start = start..start;
         let is_near_change = overlaps(&span, &(zone.changes_at()..zone.changes_at()), 2 * HOUR);
         let is_wrong_clock = |kind| matches!(kind, EventKind::ClockIsOff(_));
-        // An observer with an outdated state reads samples again, and evaluates them by the later
-        // rules.
-        let is_end_read_again = || {
-            others.iter().any(|it| {
-                it.kind.sets_state_back() && overlaps(&it.span(), &(span.end..span.end), MINUTE)
-            })
-        };
         match event.kind {
             // These have fixed times, so they follow a wrong clock.
             EventKind::QuietHours(_) | EventKind::RepeatedMaintenance => {
@@ -71,11 +64,6 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                     && !is_down(Component::Broker, &start)
                     && !stays_unread
             }
-            EventKind::Pause(_)
-            | EventKind::RaiseThreshold(_)
-            | EventKind::RaiseDiskThreshold(_)
-            | EventKind::LengthenHold(_)
-            | EventKind::MarkOftenOff(_) => !is_end_read_again(),
             kind if kind.booting_host().is_some() => !any(30, &restarts_tracker),
             // The samples that a restarted observer reads again look like a working analyzer.
             EventKind::Kill(Component::Analyzer) => {
@@ -93,9 +81,19 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                 let misses_silence = matches!(event.kind, EventKind::Rename(_))
                     && is_down(Component::Observer, &span)
                     && others.iter().any(|it| {
+                        // A second rename moves the silence to a name that is new, too.
+                        let is_moved = it.span().contains(&event.at)
+                            && any(2 * HOUR, &|kind| kind == event.kind);
                         Some(it.kind) == event.kind.host().map(EventKind::Silence)
-                            && (event.at..event.at + 2 * HOUR).contains(&it.at)
+                            && (is_moved || (event.at..event.at + 2 * HOUR).contains(&it.at))
                     });
+                // The hub knows of a host's return only from a sample.
+                let outages = others.iter().filter_map(|it| it.downtime(Component::Broker));
+                let heard = outages.filter(|it| it.contains(&span.end)).map(|it| it.end).max();
+                let unheard = span.start..heard.unwrap_or(span.end);
+                let any = |margin, is_it: &dyn Fn(EventKind) -> bool| {
+                    others.iter().any(|it| is_it(it.kind) && overlaps(&it.span(), &unheard, margin))
+                };
                 is_announced
                     && has_right_time
                     && !misses_silence
