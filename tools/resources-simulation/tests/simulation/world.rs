@@ -366,8 +366,12 @@ impl World {
                 ]);
             } else if failure.is_none() && !is_deaf(end..end) {
                 changes.extend((!was_up).then_some((end, JobState::Up)));
-            } else if job == Job::Photos
-                || (job == Job::Sync && is_edited && is_deaf(run - job.period()..next_end))
+            } else if job == Job::Photos {
+                // The hub expects it a period after the last run, which may be before this one starts.
+                let expected =
+                    job.next_run(run - job.period() - 2 * HOUR, zone) + Job::RUN + job.period();
+                changes.push((run.min(expected), JobState::Unclear));
+            } else if (job == Job::Sync && is_edited && is_deaf(run - job.period()..next_end))
                 || (is_missed && is_edited && !was_up)
             {
                 changes.push((run, JobState::Unclear));

@@ -119,6 +119,10 @@ fn check_repeat(
         let unheard = outages.iter().find(|it| (it.start..it.end + MINUTE).contains(&since));
         let since =
             unheard.filter(|_| matches!(subject, Subject::Offline(_))).map_or(since, |it| it.start);
+        // A longer hold delays the alert, and its episode has begun before.
+        let whole = truth.unbroken.iter().find(|it| it.contains(&since));
+        let since =
+            whole.filter(|_| matches!(subject, Subject::Cpu(_))).map_or(since, |it| it.start);
         let longest = made_at - since + 2 * subject.resolution();
         let is_long = shortest.is_some_and(|it| (it..=longest).contains(&(lasted_ms / 1_000)));
         findings.require_unless(
@@ -132,7 +136,10 @@ fn check_repeat(
         let is_worse = match subject {
             Subject::Disk(host) => {
                 let full = world.spans(|state| state.host(host).disk_percentage == 100);
-                length_within(&full, &(since..made_at)) + 2 >= subject.hold()
+                // Peaks add up, and the hub sees the end of each only with the next sample.
+                let ended = full.iter().filter(|it| (since..made_at).contains(&it.end)).count();
+                length_within(&full, &(since..made_at)) + ended as u64 * subject.resolution() + 2
+                    >= subject.hold()
             }
             // A late run is worse than an unconfirmed one, and a failed run is worse still.
             Subject::Job(job) => {
