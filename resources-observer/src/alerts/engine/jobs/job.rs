@@ -135,6 +135,8 @@ impl Job {
         self.pings_ms = status.pinged_ms.into_iter().collect();
         if verdict == Verdict::Up {
             (self.succeeded_ms, self.outages_ms) = Default::default();
+            // An edit computes the window again, and must not do so from an earlier run.
+            self.planned_ms = self.planned_ms.max(status.pinged_ms.unwrap_or(0));
         }
     }
 
