@@ -290,32 +290,32 @@ async fn an_entry_keeps_the_time_of_a_former_host_that_is_removed() {
     let mut dashboard =
         start(&file, Bus::open(resources_core::bus::BusConfig::in_memory("test"))).await;
     let began_ms = now_ms();
-    let send = async |dashboard: &Dashboard, sequence, minutes_ago: u64, uptime_minutes: u64| {
+    let send = async |dashboard: &Dashboard, sequence, at_ms: u64, uptime_minutes: u64| {
         let mut sample = sample("old", sequence, &Value::Null);
-        (sample["timestamp_ms"], sample["lists"]) =
-            ((now_ms() - minutes_ago * 60_000).into(), json!([]));
+        (sample["timestamp_ms"], sample["lists"]) = (at_ms.into(), json!([]));
         sample["uptime_seconds"] = (uptime_minutes * 60).into();
         publish(dashboard, &sample).await;
     };
     // The host reboots, and is down for 80 minutes.
     for (sequence, (ago, uptime)) in (1..).zip([(150, 10), (140, 20), (60, 0), (50, 10)]) {
-        send(&dashboard, sequence, ago, uptime).await;
+        send(&dashboard, sequence, began_ms - ago * 60_000, uptime).await;
     }
     let past = |page: &Value| {
         let total = &page["entries"][0]["uptime"][0]["total"];
         json!([page["incidents"], total["percent"], total["up_ms"], total["down_ms"]])
     };
-    let is_whole = |page: &Value| past(page)[2].as_u64().is_some_and(|ms| ms >= 20 * 60_000);
-    let before = past(&until(dashboard.address, "it has the past", is_whole).await);
-    assert!(before[0][0]["until_ms"].as_u64().is_some_and(|ms| ms < began_ms), "{before}");
+    let has_outage = |page: &Value| page["incidents"][0]["until_ms"].is_u64();
+    until(dashboard.address, "it has the outage", has_outage).await;
     file.write(&entry("new"));
-    until(dashboard.address, "it has the file", |page| page["description"] == "new").await;
+    let is_edited = |page: &Value| page["description"] == "new" && has_outage(page);
+    let before = past(&until(dashboard.address, "it has the file", is_edited).await);
+    assert_eq!(before[3], 80 * 60_000, "{before}");
 
     let removal = json!({"host": "old", "timestamp_ms": now_ms()});
     crate::uptime::publish(&dashboard, "old.removal", removal).await;
     for (status, is_back) in [(404, false), (200, true)] {
         if is_back {
-            send(&dashboard, 5, 0, 60).await;
+            send(&dashboard, 5, now_ms() + 1, 60).await;
         }
         let is_stored = async || dashboard.get("/api/v1/hosts/old/uptime").await.status == status;
         eventually("history has followed", is_stored).await;
