@@ -79,12 +79,15 @@ impl Drop for Tracker {
     }
 }
 
-/// How many samples are in `dir`.
+/// How many samples are in `dir`. A running tracker may delete a segment after it was listed.
 fn on_disk(dir: &Path) -> usize {
     let paths = std::fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
     paths
         .filter(|path| path.extension().is_some_and(|extension| extension == "segment"))
-        .map(|path| resources_tracker::fuzz::spool_segment(&std::fs::read(path).unwrap()))
+        .map(|path| match std::fs::read(path) {
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => 0,
+            bytes => resources_tracker::fuzz::spool_segment(&bytes.unwrap()),
+        })
         .sum()
 }
 
