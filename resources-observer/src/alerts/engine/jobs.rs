@@ -264,7 +264,7 @@ fn update_alert(
     context: &mut AlertContext<'_>,
 ) {
     let unconfirmed = unconfirmed_item(job);
-    let Job { state, alert, log_lines, .. } = job;
+    let Job { state, alert, is_warning, log_lines, .. } = job;
     if state.verdict != Verdict::Down && unconfirmed.is_none() && alert.is_empty() {
         return;
     }
@@ -276,6 +276,8 @@ fn update_alert(
         repeat_ms: rule.runs.repeat_ms,
         ..ConditionRule::at_once(AlertKind::Failed, host_rules)
     };
+    *is_warning = state.verdict != Verdict::Down && (*is_warning || unconfirmed.is_some());
+    condition.subject.level = is_warning.then_some(Level::Medium);
     match state.verdict {
         Verdict::Up => alert.recover(now_ms, false, &condition, context),
         Verdict::Down => {
@@ -287,11 +289,10 @@ fn update_alert(
             alert.fail(now_ms, now_ms.saturating_sub(state.since_ms), &condition, context);
         }
         _ if unconfirmed.is_some() => {
-            let (note, item, level) =
-                (state.cause.as_deref(), unconfirmed.as_ref(), Some(Level::Medium));
+            let (note, item) = (state.cause.as_deref(), unconfirmed.as_ref());
             // An unconfirmed run ranks below a late one, so that the alert notifies again if a run
             // then turns out to be late.
-            let subject = Subject { note, item, level, severity: -1.0, ..condition.subject };
+            let subject = Subject { note, item, severity: -1.0, ..condition.subject };
             // The duration is given as 0, so that the alert never counts as a long outage. The job
             // is not known to be down.
             alert.fail(now_ms, 0, &ConditionRule { subject, ..condition }, context);

@@ -26,6 +26,8 @@ use crate::defaults::{
 pub(in crate::alerts) struct Job {
     pub(super) state: State,
     pub(super) alert: AlertSlot,
+    /// Whether the alert was last about an unconfirmed run, so that its end claims no downtime.
+    pub(super) is_warning: bool,
     /// The output of the run that failed.
     pub(super) log_lines: LogLines,
     /// The lines sent to `/log` since the last start or end. They are used for a failure without
@@ -108,11 +110,11 @@ fn window_after(ended_ms: u64, before_ms: Option<u64>, rule: &EventRule) -> Wind
 
 impl Job {
     pub(super) fn adopt(&mut self, alert: &AlertMessage, raised: RaisedAlert) {
+        self.is_warning = alert.level.is_some();
         if !raised.is_dormant() {
-            let is_unconfirmed = alert.level.is_some();
-            let verdict = if is_unconfirmed { Verdict::Unknown } else { Verdict::Down };
+            let verdict = if self.is_warning { Verdict::Unknown } else { Verdict::Down };
             self.state.set(verdict, alert.note.as_deref(), alert.episode_ms());
-            self.state.outcome = is_unconfirmed.then_some(RunOutcome::Unknown);
+            self.state.outcome = self.is_warning.then_some(RunOutcome::Unknown);
         }
         self.log_lines.clone_from(&alert.log_lines);
         self.alert.adopt(raised);

@@ -505,6 +505,18 @@ fn an_unconfirmed_run_keeps_its_time_and_a_late_one_after_it_is_worse() {
 }
 
 #[test]
+fn the_end_of_an_unconfirmed_run_is_that_of_a_warning_unless_a_run_was_late() {
+    for (until_s, level) in [(1_300, Some(Level::Medium)), (2_500, None)] {
+        let mut hub = Hub::new("every = '20m'\ngrace = '20s'");
+        hub.web_is_down(1_190, 1_230);
+        hub.until(until_s);
+        hub.ping(Signal::Success, "", "");
+        let end = hub.alerts.last().unwrap();
+        assert_eq!((end.end_reason(), end.level), (Some(EndReason::Recovered), level));
+    }
+}
+
+#[test]
 fn a_restored_backup_takes_the_status_of_a_job_from_the_later_process() {
     let failed = || {
         let mut hub = Hub::new(EVERY);
