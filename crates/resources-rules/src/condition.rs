@@ -15,7 +15,7 @@ mod basis;
 
 use std::time::Duration;
 
-use resources_model::contract::{AlertEdit, AlertKind, EndReason};
+use resources_model::contract::{AlertEdit, AlertKind, AlertMessage, EndReason};
 use serde::{Deserialize, Serialize};
 use thin_vec::{ThinVec, thin_vec};
 
@@ -120,9 +120,17 @@ impl Condition {
             false if self.uses_clear_threshold() && exceeds(true, value) => Side::Marginal,
             false => Side::Within,
         };
-        let last_value = self.basis.as_ref().and_then(|basis| basis.value(self.is_met));
-        let stands = (side == Side::Marginal || !self.is_met)
-            && last_value.is_some_and(|value| exceeds(false, value));
+        let is_beyond = |basis: &Basis| basis.is_beyond(self.is_met, |it| exceeds(false, it));
+        let was_beyond =
+            side != Side::Beyond && self.basis.as_deref().and_then(is_beyond) == Some(true);
+        // The threshold of an adopted alert was edited only if its value is not beyond the present
+        // one. If no value would be, something else decides, such as a level.
+        if let Some(basis) = self.basis.as_mut().filter(|basis| basis.settings == 0)
+            && (was_beyond || !(exceeds(false, f64::MAX) || exceeds(false, f64::MIN)))
+        {
+            basis.settings = rule.settings;
+        }
+        let stands = (side == Side::Marginal || !self.is_met) && was_beyond;
         self.observe(side, stands, at_ms, rule, context);
         if let Some(basis) = self.basis.as_mut().filter(|_| side == Side::Beyond) {
             basis.set_value(value, exceeds(false, f64::MAX));
@@ -148,9 +156,8 @@ impl Condition {
     ) {
         let edited = self.basis.as_ref().filter(|basis| basis.settings != rule.fingerprint());
         if matches!(rule.threshold, Some(Threshold::Values { .. }))
-            && edited
-                .and_then(|basis| basis.value(self.is_met))
-                .is_some_and(|it| !rule.is_exceeded(false, it))
+            && edited.and_then(|it| it.is_beyond(self.is_met, |it| rule.is_exceeded(false, it)))
+                == Some(false)
         {
             self.end_by_edit(subject, AlertEdit::Threshold, context);
         }
@@ -446,6 +453,18 @@ impl Condition {
         self.flapping = self.is_met && raised.kind == AlertKind::Flapping;
         self.changes = if self.flapping { thin_vec![raised.message_ms] } else { ThinVec::new() };
         self.alert.adopt(raised);
+    }
+
+    /// Like [`adopt`](Self::adopt), for a condition with a threshold. The value in `message` shows
+    /// whether that threshold has been edited since.
+    pub fn adopt_value(&mut self, raised: RaisedAlert, message: &AlertMessage) {
+        let is_beyond =
+            raised.kind == AlertKind::Level && !raised.is_dormant() && !message.is_marginal;
+        let value = message.percentage.or_else(|| message.details.as_ref()?.value);
+        if let Some(value) = value.filter(|_| is_beyond && !self.alert.is_raised()) {
+            self.basis.insert(Box::default()).set_value(value, true);
+        }
+        self.adopt(raised);
     }
 
     /// The heap memory of a condition without an alert, in bytes.

@@ -53,6 +53,9 @@ pub struct AlertMessage {
     /// it.
     #[serde(default, skip_serializing_if = "is_false")]
     pub is_update: bool,
+    /// Whether the value is between `clear` and `raise`.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub is_marginal: bool,
 }
 
 /// Why an alert was cleared.
@@ -269,6 +272,7 @@ impl From<Alert> for AlertMessage {
             log_lines: LogLines::default(),
             progress: None,
             is_update: false,
+            is_marginal: false,
         }
     }
 }

@@ -165,6 +165,7 @@ impl RaisedAlert {
             timestamp_ms: context.now_ms,
         });
         (message.reason, message.note) = (end, subject.note.map(Into::into));
+        message.is_marginal = subject.is_marginal;
         message.item = subject.item.cloned().map(Box::new);
         message.log_lines = subject.log_lines.cloned().unwrap_or_default();
         message.progress = (!is_default(&self.progress)).then(|| self.progress.into());

@@ -21,7 +21,7 @@ pub(super) enum Side {
 #[serde(default)]
 pub(super) struct Basis {
     /// The [`ConditionRule::settings`](super::ConditionRule::settings) that last confirmed the
-    /// problem.
+    /// problem, or 0 if another process knew them.
     pub(super) settings: u32,
     /// The last value that was beyond the threshold, and the one that was furthest beyond it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -41,6 +41,13 @@ impl Basis {
     /// Afterwards it is the furthest one, as the last one is only where the value has turned back.
     pub(super) fn value(&self, is_met: bool) -> Option<f64> {
         self.values.map(|[last, furthest]| f64::from(if is_met { last } else { furthest }))
+    }
+
+    /// Whether that value `exceeds` a threshold, which it may have equalled before it was rounded.
+    pub(super) fn is_beyond(&self, is_met: bool, exceeds: impl Fn(f64) -> bool) -> Option<bool> {
+        let value = self.value(is_met)?;
+        let error = value * f64::from(f32::EPSILON);
+        Some(exceeds(value + error) || exceeds(value - error))
     }
 
     /// Records a `value` that is beyond the threshold, which `is_upper` or else a lower one.

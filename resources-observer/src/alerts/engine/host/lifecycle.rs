@@ -31,7 +31,7 @@ impl Host {
                 if usage_metric(name).is_some() =>
             {
                 let at = resource_index(&mut self.resources, name);
-                self.resources[at].too_high.adopt(raised);
+                self.resources[at].too_high.adopt_value(raised, alert);
             }
             (AlertKind::Level | AlertKind::Flapping | AlertKind::Failed, Some(name)) => {
                 self.problems.adopt(name, alert, raised, now_ms);

@@ -9,7 +9,7 @@
 use std::mem::discriminant;
 
 use resources_model::contract::{
-    Alert, AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
+    AlertDetails, AlertItem, AlertKind, AlertMessage, EndReason, ItemState, Level, LogLines,
 };
 use resources_model::metric::MetricName;
 use resources_rules::alert_slot::{AlertContext, RaisedAlert, Subject};
@@ -229,7 +229,7 @@ impl Problems {
     pub(super) fn adopt(
         &mut self,
         resource: &str,
-        alert: &Alert,
+        alert: &AlertMessage,
         raised: RaisedAlert,
         now_ms: u64,
     ) {
@@ -246,7 +246,7 @@ impl Problems {
             problem.sampled_ms = if about == About::Field { raised.message_ms } else { now_ms };
             problem.is_warning =
                 alert.kind == AlertKind::Failed && alert.level == Some(Level::Medium);
-            problem.condition.adopt(raised);
+            problem.condition.adopt_value(raised, alert);
         }
     }
 

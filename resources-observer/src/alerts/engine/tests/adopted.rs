@@ -159,3 +159,31 @@ fn the_adopted_alert_of_a_check_waits_a_week_for_any_list_and_five_minutes_for_i
         assert_eq!(world.run(1), ["-check:shop Gone"]);
     }
 }
+
+#[test]
+fn an_adopted_alert_ends_by_an_edit_only_if_its_value_shows_one() {
+    let edited = Some(EndReason::RuleRemoved);
+    // The alert's last value, whether that was marginal, the threshold and the value now.
+    for (last, is_marginal, raise, now, end) in [
+        (92.0, false, 95.0, 92.0, edited),
+        (92.0, false, 95.0, 97.0, None),
+        (90.1, false, 90.1, 85.0, None),
+        (85.0, true, 90.0, 85.0, None),
+        (92.0, false, 90.0, 10.0, Some(EndReason::Recovered)),
+    ] {
+        let (raised, mut at_ms) = lost();
+        let busy = raised.into_iter().find(|alert| alert.kind == AlertKind::Level).unwrap();
+        let mut message = AlertMessage::from(Alert { percentage: Some(last), ..busy });
+        message.is_marginal = is_marginal;
+        let mut stage = Stage::new(&format!("default.cpu = {{ raise = {raise}, clear = 80 }}"));
+        stage.tick(at_ms);
+        stage.engine.adopt(&message, message.timestamp_ms);
+        for sequence in 0..200 {
+            at_ms += SECOND_MS;
+            stage.observe(&sample("busy", sequence, at_ms, now), at_ms);
+            stage.tick(at_ms);
+        }
+        let found = stage.alerts.iter().find_map(AlertMessage::end_reason);
+        assert_eq!(found, end, "{last} and then {now}, with a threshold of {raise}");
+    }
+}
