@@ -30,7 +30,7 @@ pub(crate) struct HeartbeatPublisher {
     pub(crate) broker: Broker,
     pub(crate) config_errors: watch::Receiver<Vec<ConfigError>>,
     /// The heartbeat carries the rules of checks, which the web server needs to decide in the same
-    /// way as the observer whether a check is down.
+    /// way as the observer whether a check is down, and the time zone.
     pub(crate) active_config: watch::Receiver<ActiveConfig>,
 }
 
@@ -42,6 +42,7 @@ impl HeartbeatPublisher {
         let mut received_at = Instant::now();
         loop {
             status.heartbeat.check_rules = self.active_config.borrow().rules.quorums();
+            status.heartbeat.time_zone = Some(self.active_config.borrow().rules.zone().name);
             status.heartbeat.mistakes.clone_from(&self.config_errors.borrow_and_update());
             let message = message(status.clone(), now_ms())?;
             let mut pause = MIN_PAUSE;
@@ -117,7 +118,7 @@ mod tests {
         let (workers, statuses) = mpsc::channel(1);
         let (publisher, broker) = (bus.publisher(), Broker::new(bus.link(), None));
         let (set_errors, config_errors) = watch::channel(Vec::new());
-        let rules = Rules::parse("r", "check.shop.places = 2").unwrap();
+        let rules = Rules::parse("r", "time_zone = '+02:00'\ncheck.shop.places = 2").unwrap();
         let (_, active_config) = watch::channel(ActiveConfig { rules, channels: None });
         tokio::spawn(
             HeartbeatPublisher { statuses, publisher, broker, config_errors, active_config }.run(),
@@ -135,6 +136,7 @@ mod tests {
         let heartbeat = sign_of_life.unwrap();
         assert_eq!((report.known_since_ms, heartbeat.targets), (7, targets));
         assert_eq!(heartbeat.check_rules, [CheckRule::new("shop", 2.try_into().ok())]);
+        assert_eq!(heartbeat.time_zone.as_deref(), Some("+02:00"));
 
         let errors = vec![ConfigError::new("rules", "line 1", "the last valid rules apply")];
         set_errors.send_replace(errors.clone());

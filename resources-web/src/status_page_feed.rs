@@ -111,7 +111,11 @@ impl Feed {
                 self.state.status_page.update(Vec::new(), &pages);
             }
             self.record.add(&pages, false, &view, now_ms());
-            self.store_record().await;
+            self.record.follow_hosts(&self.state).await;
+            if let Err(error) = self.record.store(&self.state).await {
+                self.failures
+                    .warn("cannot store the status pages' earlier settings", &error.to_string());
+            }
             if pages.all().is_empty() {
                 edit = edits.recv().await;
                 if edit.is_none() {
@@ -172,13 +176,6 @@ impl Feed {
         Background { pages, settings: &record.settings, planned, without_result }
     }
 
-    async fn store_record(&mut self) {
-        if let Err(error) = self.record.store(&self.state).await {
-            self.failures
-                .warn("cannot store the status pages' earlier settings", &error.to_string());
-        }
-    }
-
     async fn read_maintenance(&mut self, pages: &Pages) {
         let (coming, subjects) = (now_ms()..now_ms() + STATUS_PLANNED_MS, subjects(pages.all()));
         match self
@@ -203,7 +200,12 @@ impl Feed {
             }
         }
         let mut pasts = Vec::new();
-        let read = timeout(READ_TIMEOUT, self.read_history(files, &mut pasts)).await;
+        let mut read = timeout(READ_TIMEOUT, self.read_history(files, &mut pasts)).await;
+        // A host that has moved meanwhile was not found under its former name.
+        if self.record.follow_hosts(&self.state).await {
+            pasts.clear();
+            read = timeout(READ_TIMEOUT, self.read_history(files, &mut pasts)).await;
+        }
         let read = read.unwrap_or_else(|_| Err(ApiError::unavailable("history is too slow")));
         if let Err(error) = &read {
             self.failures.warn("the status page lacks uptime and new incidents", error.message());
@@ -215,10 +217,6 @@ impl Feed {
                 self.without_result.insert(subject.clone());
             }
         }
-        for (file, past) in files.iter().zip(&mut pasts) {
-            self.record.keep_hosts_pasts(file.name(), std::mem::take(&mut past.hosts_pasts));
-        }
-        self.store_record().await;
         // Reading history can take seconds. States from before could contradict the incidents, for
         // example by showing a check as up during its outage.
         let mut view = LiveView::new(&self.state);

@@ -23,6 +23,7 @@ use resources_history::alerts::{absences, check_rules, former_quorums, job_spans
 use resources_history::spans::{check_names, established_ms, host_names};
 use resources_model::checks::{Quorums, Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
+use resources_model::dated::Dated;
 use resources_model::jobs::PREFIX;
 use resources_model::month::Month;
 use resources_model::uptime::KEPT_MS;
@@ -105,14 +106,14 @@ fn last_sample(live: &Live, host: &HostName, now_ms: u64) -> Option<LastSample> 
         .filter(|last_sample| now_ms < last_sample.late_ms && live.blocked_reason().is_none())
 }
 
-/// The uptime of `subject` in every period and in the months of `zone`, and its outages.
+/// The uptime of `subject` in every period and in the months of `zones`, and its outages.
 ///
 /// # Errors
 /// 404 for an unknown subject, 503 when history is off or cannot be read.
 pub(crate) async fn report(
     state: &AppState,
     subject: &Subject,
-    zone: Zone,
+    zones: Dated<Zone>,
     now_ms: u64,
 ) -> Result<Uptime, ApiError> {
     let report = move |timeline: &Timeline| {
@@ -122,8 +123,8 @@ pub(crate) async fn report(
         Uptime {
             first_ms: timeline.first_ms.map(|ms| ms.max(Period::Year.start_ms(now_ms))),
             periods: Period::ALL.map(|period| timeline.uptime(period)).into(),
-            months: timeline.months(Month::kept(now_ms, &zone).map(|it| (it, it.time(&zone)))),
-            time_zone: zone.name.clone(),
+            months: timeline.months(Month::kept(now_ms, &zones).into_iter()),
+            time_zone: zones.last().cloned().unwrap_or_default().name,
             outages,
             omitted_outages: omitted.try_into().unwrap_or(u32::MAX),
         }

@@ -30,9 +30,9 @@ pub use self::query::{Filter, Page, read_cleared, read_entry};
 pub use self::rules::{HostRules, SharedThresholds, host_settings, read_rules, shared_thresholds};
 pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
-pub use self::uptime::{Absence, absences, check_rules, former_quorums};
+pub use self::uptime::{Absence, absences, check_rules, former_quorums, time_zones};
 use super::database::{FORMAT, read_clock, read_position, write_position};
-use super::recorder::current_name;
+use super::recorder::{Moved, current_name, follow_host};
 use super::{History, Reader};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 
@@ -97,9 +97,8 @@ impl AlertStore {
         self.connection.pragma_update(None, "synchronous", synchronous)?;
         let transaction = begin_write(&mut self.connection)?;
         for entry in &pending.episodes {
-            if let Some(host) = current_name(&transaction, entry.host.as_str(), entry.since_ms)? {
-                write_episode(&transaction, &host, entry)?;
-            }
+            let moved = follow_host(&transaction, entry.host.as_str(), entry.since_ms)?;
+            write_episode(&transaction, moved.as_ref(), entry)?;
         }
         pending.deliveries.iter().try_for_each(|it| timeline::write_delivery(&transaction, it))?;
         for entry in pending.revised.values().chain(pending.entries.values()) {
@@ -127,6 +126,7 @@ impl AlertStore {
         for rules in &pending.check_rules {
             uptime::write_check_rules(&transaction, rules, &pending.listed_checks)?;
         }
+        pending.time_zones.iter().try_for_each(|it| uptime::write_time_zone(&transaction, it))?;
         if let Some(position) = position {
             write_position(&transaction, "alert_position", position)?;
         }
@@ -206,21 +206,27 @@ pub(super) fn delete_unreadable(connection: &Connection) -> rusqlite::Result<usi
         + delete("silence", silences::COLUMNS, |row| silences::silence(row).is_ok())?)
 }
 
-/// Stores the latest episode of `entry`, if the episode has ended. `host` is the current name of
-/// its host.
-fn write_episode(connection: &Connection, host: &str, entry: &AlertEntry) -> rusqlite::Result<()> {
+/// Stores the latest episode of `entry`, if the episode has ended. If its host has `moved` by a
+/// removal, only its uptime is kept.
+fn write_episode(
+    connection: &Connection,
+    moved: Option<&Moved>,
+    entry: &AlertEntry,
+) -> rusqlite::Result<()> {
     let Some(episode) = entry.ended_episode() else { return Ok(()) };
-    if entry.progress.is_some_and(|progress| progress.recurrence.is_some()) {
+    let recurs = entry.progress.is_some_and(|progress| progress.recurrence.is_some());
+    if recurs && moved.is_none_or(|it| !it.is_removed) {
         timeline::write_episode(connection, &episode)?;
     }
+    let host = moved.map_or(entry.host.as_str(), |it| &it.name);
     uptime::write_absence(connection, host, entry.kind, &episode)
 }
 
 /// Stores an alert under the current name of its host, or deletes it if that host was removed.
 fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::Result<()> {
-    let host = match entry.cleared_ms {
+    let moved = match entry.cleared_ms {
         // An active alert keeps the host name that its messages use, until it clears.
-        None => Some(entry.host.as_str().to_owned()),
+        None => None,
         Some(cleared_ms) => {
             // Find the host's current name, or learn that it was removed. Normally that replays all
             // removals and renames since the alert began. But if the host got the name `entry.host`
@@ -229,20 +235,21 @@ fn write_entry(transaction: &Transaction<'_>, entry: &AlertEntry) -> rusqlite::R
             let renamed_ms: Option<u64> = transaction
                 .prepare_cached("SELECT max(until_ms) FROM removed WHERE successor = ?1 AND until_ms BETWEEN ?2 AND ?3")?
                 .query_row((entry.host.as_str(), entry.since_ms, cleared_ms), |row| row.get(0))?;
-            current_name(
+            follow_host(
                 transaction,
                 entry.host.as_str(),
                 renamed_ms.map_or(entry.since_ms, |ms| ms + 1),
             )?
         }
     };
-    let Some(host) = host else {
+    if !entry.is_dormant() {
+        write_episode(transaction, moved.as_ref(), entry)?;
+    }
+    if moved.as_ref().is_some_and(|it| it.is_removed) {
         transaction.prepare_cached("DELETE FROM alert WHERE id = ?1")?.execute([&entry.id])?;
         return Ok(());
-    };
-    if !entry.is_dormant() {
-        write_episode(transaction, &host, entry)?;
     }
+    let host = moved.as_ref().map_or(entry.host.as_str(), |it| &it.name);
     let acknowledged = entry.acknowledged.as_ref();
     // A cleared alert no longer changes, even when a message arrives again.
     transaction

@@ -35,8 +35,8 @@ use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
 use hosts::Hosts;
 pub use left_out::Counts;
 pub(super) use left_out::LeftOutHosts;
-pub use removal::current_name;
-use removal::removed_ms;
+pub(crate) use removal::current_name;
+pub use removal::{Moved, follow_host, removed_ms, uptime_id};
 use series::SampleBuffer;
 
 /// How far a sample may be ahead of our clock. Beyond that, its host's clock is wrong.

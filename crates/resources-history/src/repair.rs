@@ -134,6 +134,7 @@ fn content(table: &str) -> Option<&'static str> {
             Some("records of the uptime of checks")
         }
         "job" | "job_run" | "job_span" => Some("runs and uptime of jobs; restart the observer"),
+        "time_zones" => Some("former time zones, by which past months were cut"),
         "removed" => Some("records of removed hosts"),
         _ => None,
     }

@@ -33,7 +33,8 @@ pub(super) fn return_spare_pages(connection: &Connection) -> rusqlite::Result<()
     if free < MIN_FREE_PAGES + pragma(connection, "page_count")? / 4 {
         return Ok(());
     }
-    let hosts: u64 = connection.query_row("SELECT count(*) FROM host", [], |row| row.get(0))?;
+    let hosts: u64 =
+        connection.query_row("SELECT count(*) FROM host WHERE name < '~'", [], |row| row.get(0))?;
     if free * pragma(connection, "page_size")? > hosts * FRESH_BYTES {
         return_pages(connection)?;
     }

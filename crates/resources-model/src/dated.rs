@@ -47,6 +47,11 @@ impl<T> Dated<T> {
             .take_while(move |(part, _)| part.start < time.end)
             .filter(|(part, _)| !part.is_empty())
     }
+
+    /// Converts each value, and keeps its time.
+    pub fn map<U>(&self, mut convert: impl FnMut(&T) -> U) -> Dated<U> {
+        Dated(self.0.iter().map(|(set_ms, value)| (*set_ms, convert(value))).collect())
+    }
 }
 
 impl<T: PartialEq> Dated<T> {

@@ -7,6 +7,8 @@ use std::str::FromStr;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 
+use crate::dated::Dated;
+use crate::millis::DAY_MS;
 use crate::uptime::KEPT_MONTHS;
 use crate::zone::Zone;
 
@@ -20,10 +22,23 @@ impl Month {
         Self(zone.at(time_ms).date().first_of_month())
     }
 
-    /// The running month and the whole months whose uptime is kept, newest first.
-    pub fn kept(now_ms: u64, zone: &Zone) -> impl Iterator<Item = Self> + use<> {
-        std::iter::successors(Some(Self::at(now_ms, zone)), |month| Some(month.previous()))
-            .take(KEPT_MONTHS + 1)
+    /// The running month and the whole months whose uptime is kept, newest first, each with its time.
+    /// A month begins by the zone of that moment, so a new zone moves no beginning that has passed.
+    pub fn kept(now_ms: u64, zones: &Dated<Zone>) -> Vec<(Self, Range<u64>)> {
+        // In every zone, a month begins within a day of its beginning in UTC.
+        let (utc, mut until_ms) = (Zone::default(), u64::MAX);
+        let newest = Self::at(now_ms + 33 * DAY_MS, &utc);
+        let all =
+            std::iter::successors(Some(newest), |it| Some(it.previous())).map_while(|month| {
+                let near_ms = month.time(&utc).start;
+                let mut zones = zones.during(near_ms.saturating_sub(DAY_MS)..near_ms + DAY_MS);
+                let from_ms = zones.find_map(|(time, zone)| {
+                    let from_ms = month.time(zone).start;
+                    (from_ms < time.end).then_some(from_ms.max(time.start))
+                })?;
+                Some((month, from_ms..std::mem::replace(&mut until_ms, from_ms)))
+            });
+        all.skip_while(|(_, time)| time.start > now_ms).take(KEPT_MONTHS + 1).collect()
     }
 
     /// The month before this one.
@@ -67,16 +82,16 @@ impl fmt::Display for Month {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::millis::DAY_MS;
     use crate::uptime::KEPT_MS;
 
     #[test]
     fn kept_months_have_no_gaps_and_lie_within_the_retention() {
         // Asunción skipped the first hour of October 2023.
         for name in ["Europe/Berlin", "America/Asuncion", "+14:00"] {
-            let zone = Zone::try_from(name.to_owned()).unwrap();
+            let zones = Dated::always(Zone::try_from(name.to_owned()).unwrap());
             for now_ms in (19_500..21_000).map(|day| day * DAY_MS) {
-                let times: Vec<_> = Month::kept(now_ms, &zone).map(|it| it.time(&zone)).collect();
+                let times: Vec<_> =
+                    Month::kept(now_ms, &zones).into_iter().map(|it| it.1).collect();
                 assert!(times[0].contains(&now_ms) && times[0].end - times[13].start < KEPT_MS);
                 assert!(times.windows(2).all(|pair| pair[0].start == pair[1].end));
             }

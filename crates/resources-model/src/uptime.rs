@@ -179,8 +179,7 @@ pub struct DigestRow {
 }
 
 /// The state of a check or host at one moment, as [`Times`] counts it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the fields of `Times` describe them")]
 pub enum Availability {
     Up,

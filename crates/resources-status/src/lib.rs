@@ -30,7 +30,9 @@ pub use file::{EntrySource, StatusFile, logo_files, slug};
 pub use model::StatusPage;
 pub use model::{MaintenanceWindow, Observed, ResultFlow};
 pub use pages::Pages;
-pub use past_settings::{CheckSettings, HostsPast, Members, PastPage, PastSettings, ReportMonth};
+pub use past_settings::{
+    CheckSettings, HostMoves, Members, PastPage, PastSettings, ReportMonth, ShownHost,
+};
 pub use published::Published;
 pub use render::{DEFAULT_PERIOD, error_page};
 pub use settings_format::{StatusSettingsReceiver, watch_settings};

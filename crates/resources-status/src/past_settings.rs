@@ -8,11 +8,10 @@ mod page;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use resources_model::contract::HostName;
 use resources_model::dated::Dated;
 use serde::{Deserialize, Serialize};
 
-pub use self::page::{HostsPast, Members, PastPage, ReportMonth};
+pub use self::page::{HostMoves, Members, PastPage, ReportMonth, ShownHost};
 use crate::defaults::{MAIN_PAGE, MAX_FORMER_DOMAINS, MAX_REMOVED_PAGES};
 use crate::file::{EntrySource, StatusFile};
 use crate::pages::Pages;
@@ -168,11 +167,6 @@ impl PastSettings {
         self.pages.get(name)
     }
 
-    /// Keeps the copies for the entries of the page `name`, and returns whether one is new.
-    pub fn keep_hosts_pasts(&mut self, name: &str, pasts: Vec<HostsPast>) -> bool {
-        self.pages.get_mut(name).is_some_and(|page| page.keep_hosts_pasts(pasts))
-    }
-
     /// The hold times of `check`; `None` if no location has reported it since a page shows it.
     pub fn holds_ms(&self, check: &str) -> Option<&Dated<u64>> {
         self.checks.get(check).map(|it| &it.holds_ms).filter(|it| it.last().is_some())
@@ -187,16 +181,15 @@ impl PastSettings {
         self.domains.keys().cloned().collect()
     }
 
-    /// The hosts that entries showed earlier, each with a time at which it had that name.
-    pub fn former_hosts(&self) -> Vec<(HostName, u64)> {
-        self.all_pages().flat_map(PastPage::former_hosts).collect()
+    /// The hosts that entries show or have shown.
+    pub fn hosts(&self) -> BTreeSet<ShownHost> {
+        self.all_pages().flat_map(PastPage::hosts).collect()
     }
 
-    /// Follows renames and removals. `moved` has those of [`former_hosts`](Self::former_hosts) that
-    /// now have another name, or none.
-    pub fn move_hosts(&mut self, moved: &BTreeMap<(HostName, u64), Option<HostName>>, now_ms: u64) {
+    /// Follows the renames and removals of [`hosts`](Self::hosts).
+    pub fn move_hosts(&mut self, moves: &HostMoves) {
         let removed = self.removed.iter_mut().flat_map(|it| &mut it.page);
-        self.pages.values_mut().chain(removed).for_each(|page| page.move_hosts(moved, now_ms));
+        self.pages.values_mut().chain(removed).for_each(|page| page.move_hosts(moves));
     }
 }
 

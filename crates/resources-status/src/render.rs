@@ -37,9 +37,6 @@ impl fmt::Display for Escaped<'_> {
     }
 }
 
-#[cfg(test)]
-mod tests;
-
 /// A page with only the `message` of an error. It is the same for every status page and for none, so
 /// it has no title, style or language of theirs.
 pub fn error_page(message: &str) -> String {
@@ -59,3 +56,6 @@ pub fn error_page(message: &str) -> String {
         Escaped(&sentence)
     )
 }
+
+#[cfg(test)]
+mod tests;

@@ -149,6 +149,11 @@ impl Board {
                     self.pending.check_rules.push((report.timestamp_ms, heartbeat.check_rules));
                     self.has_update = true;
                 }
+                if let Some(zone) = heartbeat.time_zone
+                    && self.reported.time_zone.replace(zone.clone()).as_ref() != Some(&zone)
+                {
+                    self.pending.time_zones.push((report.timestamp_ms, zone));
+                }
                 self.report(report, None);
                 self.pending.deliveries.extend(heartbeat.deliveries);
             }

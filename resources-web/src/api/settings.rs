@@ -18,7 +18,10 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::IntoResponse;
 use resources_accounts::Role;
+use resources_core::service::now_ms;
+use resources_history::alerts::time_zones;
 use resources_model::checks::Verdict;
+use resources_model::dated::Dated;
 use resources_model::zone::Zone;
 use resources_service::editing::exchange::{self, ExchangeError};
 use resources_service::editing::{
@@ -88,11 +91,16 @@ pub(super) async fn published(state: &AppState, part: Part) -> ApiResult<editing
     Ok(found)
 }
 
-/// The hub's time zone, which is that of the observer's rules.
-pub(super) async fn hub_zone(state: &AppState) -> Zone {
+/// The hub's time zones, which are those of the observer's rules. There is at least one.
+pub(super) async fn hub_zones(state: &AppState) -> ApiResult<Dated<Zone>> {
+    let names = state.alerts.read(time_zones).await?;
+    let mut zones = names.map(|name| Zone::try_from(name.to_string()).unwrap_or_default());
+    // The settings have a new zone some seconds before the observer's heartbeat.
     let rules = published(state, Part::Rules).await.unwrap_or_default();
     let of = |file: &serde_json::Value| file["time_zone"].as_str()?.to_owned().try_into().ok();
-    of(&rules.dashboard).or_else(|| of(&rules.operator)).unwrap_or_default()
+    let newest = of(&rules.dashboard).or_else(|| of(&rules.operator));
+    zones.set(newest.or_else(|| zones.last().cloned()).unwrap_or_default(), now_ms());
+    Ok(zones)
 }
 
 pub(super) async fn overview(cx: Context) -> Json<SettingsOverview> {

@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use axum::Json;
 use resources_core::service::now_ms;
+use resources_model::dated::Dated;
 use resources_model::month::Month;
 use resources_model::uptime::KEPT_MONTHS;
 use resources_model::zone::Zone;
@@ -37,12 +38,12 @@ pub(super) fn period(query: &Query) -> ApiResult<Option<Period>> {
     })
 }
 
-/// The parameter `time_zone`, or else the hub's zone.
-async fn zone(cx: &Context, query: &Query) -> ApiResult<Zone> {
+/// The parameter `time_zone`, or else the hub's zones.
+async fn zones(cx: &Context, query: &Query) -> ApiResult<Dated<Zone>> {
     if let Some(name) = query.value("time_zone") {
-        return Zone::try_from(name.to_owned()).map_err(ApiError::bad_request);
+        return Zone::try_from(name.to_owned()).map(Dated::always).map_err(ApiError::bad_request);
     }
-    Ok(settings::hub_zone(&cx.state).await)
+    settings::hub_zones(&cx.state).await
 }
 
 /// The name and the time of the requested month or period.
@@ -51,33 +52,32 @@ async fn requested_time(
     query: &Query,
     now_ms: u64,
 ) -> ApiResult<(String, Range<u64>)> {
-    let (period, zone) = (period(query)?, zone(cx, query).await?);
-    let month = match (query.value("month"), period) {
+    let (period, kept) = (period(query)?, Month::kept(now_ms, &zones(cx, query).await?));
+    let month: Month = match (query.value("month"), period) {
         (Some(_), Some(_)) => return Err(ApiError::bad_request("give either month or period")),
-        (Some("last"), None) => Month::at(now_ms, &zone).previous(),
+        (Some("last"), None) => kept.get(1).ok_or_else(ApiError::internal)?.0,
         (Some(month), None) => month.parse().map_err(ApiError::bad_request)?,
         (None, period) => {
             let period = period.unwrap_or(DEFAULT_PERIOD);
             return Ok((period.name().to_owned(), period.until(now_ms)));
         }
     };
-    if !Month::kept(now_ms, &zone).any(|kept| kept == month) {
+    let Some((_, time)) = kept.into_iter().find(|kept| kept.0 == month) else {
         return Err(ApiError::bad_request(format!(
             "there is no uptime for {month}; choose this month or one of the {KEPT_MONTHS} before it"
         )));
-    }
-    let time = month.time(&zone);
+    };
     Ok((month.to_string(), time.start..time.end.min(now_ms)))
 }
 
 pub(super) async fn check_uptime(cx: Context, NamePath(name): NamePath) -> ApiResult<Json<Uptime>> {
-    let zone = zone(&cx, &cx.query(&["time_zone"])?).await?;
-    report(&cx.state, &Subject::Check(name), zone, now_ms()).await.map(Json)
+    let zones = zones(&cx, &cx.query(&["time_zone"])?).await?;
+    report(&cx.state, &Subject::Check(name), zones, now_ms()).await.map(Json)
 }
 
 pub(super) async fn host_uptime(cx: Context, HostPath(host): HostPath) -> ApiResult<Json<Uptime>> {
-    let zone = zone(&cx, &cx.query(&["time_zone"])?).await?;
-    report(&cx.state, &Subject::Host(host), zone, now_ms()).await.map(Json)
+    let zones = zones(&cx, &cx.query(&["time_zone"])?).await?;
+    report(&cx.state, &Subject::Host(host), zones, now_ms()).await.map(Json)
 }
 
 pub(super) async fn uptime(cx: Context) -> ApiResult {
@@ -130,7 +130,7 @@ pub(super) fn describe_period(meaning: &str) -> Parameter {
 
 #[cfg(test)]
 fn describe_zone() -> Parameter {
-    let meaning = "The zone in which months are cut. The default is the `time_zone` of the rules.";
+    let meaning = "The zone in which months are cut. The default is the `time_zone` that the rules had at the time.";
     Parameter::text("time_zone", meaning, "Europe/Berlin")
 }
 

@@ -36,7 +36,7 @@ pub(super) async fn usual(cx: Context, HostPath(host): HostPath) -> ApiResult<Js
         _ => return Err(ApiError::bad_request("resource is one name; ask for each by itself")),
     };
     let (name, series) = (host.clone(), resource.clone());
-    let zone = settings::hub_zone(&cx.state).await;
+    let zone = settings::hub_zones(&cx.state).await?.last().cloned().unwrap_or_default();
     let hours =
         reader.read_values(move |view| read::usual(view, name.as_str(), &series, range, &zone));
     Ok(Json(HostUsual { host, resource, hours: hours.await? }))

@@ -171,7 +171,7 @@ pub struct Uptime {
     /// The uptime in the running month and in up to 13 earlier ones, newest first. Months before
     /// the first result are left out.
     pub months: Vec<MonthUptime>,
-    /// The time zone in which the months are cut.
+    /// The time zone in which months are cut now. Earlier months keep the times that they had.
     pub time_zone: Box<str>,
     /// The outages of the last 365 days, newest first.
     pub outages: Vec<Outage>,

@@ -1,14 +1,12 @@
 //! Keeps the record of the pages' earlier settings current, and stores it beside the history file.
 
-use std::collections::BTreeMap;
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 
-use resources_core::service::now_ms;
-use resources_history::read::current_name;
+use resources_history::read::{follow_host, host_id, removed_ms};
 use resources_model::contract::HostName;
 use resources_service::atomic_file;
-use resources_status::{HostsPast, Pages, PastSettings};
+use resources_status::{HostMoves, Pages, PastSettings};
 use serde::Serialize;
 use tokio::task::spawn_blocking;
 
@@ -52,16 +50,11 @@ impl Record {
         self.is_unstored |= self.settings.record(pages, may_be_edited, settings_of, at_ms);
     }
 
-    pub(super) fn keep_hosts_pasts(&mut self, page: &str, pasts: Vec<HostsPast>) {
-        self.is_unstored |= self.settings.keep_hosts_pasts(page, pasts);
-    }
-
     /// Applies and stores any change. A failure is retried with the next call.
     pub(super) async fn store(&mut self, state: &AppState) -> io::Result<()> {
         if self.is_unstored {
             state.status_page.set_former_domains(self.settings.domains());
         }
-        self.follow_hosts(state).await;
         if let Some(file) = self.file.clone().filter(|_| self.is_unstored) {
             write_json(file, &self.settings).await?;
         }
@@ -69,24 +62,31 @@ impl Record {
         Ok(())
     }
 
-    /// Gives the hosts that entries showed earlier the names under which history has them now.
-    async fn follow_hosts(&mut self, state: &AppState) {
-        let hosts = self.settings.former_hosts();
-        let Some(reader) = state.history.reader().filter(|_| !hosts.is_empty()) else { return };
-        let moved = reader.read(move |connection| {
-            let mut moved = BTreeMap::new();
-            for (host, at_ms) in hosts {
-                let name = current_name(connection, host.as_str(), at_ms)?;
-                if name.as_deref() != Some(host.as_str()) {
-                    moved.insert((host, at_ms), name.and_then(|it| HostName::new(&it).ok()));
+    /// Gives the hosts of entries the names under which history has their uptime now. Returns whether
+    /// one has moved.
+    pub(super) async fn follow_hosts(&mut self, state: &AppState) -> bool {
+        let hosts = self.settings.hosts();
+        let Some(reader) = state.history.reader().filter(|_| !hosts.is_empty()) else {
+            return false;
+        };
+        let moves = reader.read(move |connection| {
+            let (connection, mut moves) = (&connection.unchecked_transaction()?, HostMoves::new());
+            for host in hosts {
+                let name = host.name.as_str();
+                let mut at_ms = host.at_ms;
+                if host.is_interim && host_id(connection, name)?.is_none() {
+                    at_ms = at_ms.min(removed_ms(connection, name)?.unwrap_or(at_ms));
                 }
+                let moved = follow_host(connection, name, at_ms)?;
+                let new = moved.and_then(|it| Some((HostName::new(&it.name).ok()?, it.times_ms)));
+                moves.extend(new.filter(|new| new.0 != host.name).map(|new| (host, new)));
             }
-            Ok(moved)
+            Ok(moves)
         });
-        if let Some(moved) = moved.await.ok().filter(|moved| !moved.is_empty()) {
-            self.settings.move_hosts(&moved, now_ms());
-            self.is_unstored = true;
-        }
+        let Some(moves) = moves.await.ok().filter(|it| !it.is_empty()) else { return false };
+        self.settings.move_hosts(&moves);
+        self.is_unstored = true;
+        true
     }
 }
 

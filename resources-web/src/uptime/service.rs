@@ -6,7 +6,7 @@ use std::ops::Range;
 use resources_model::dated::Dated;
 use resources_model::uptime::Availability;
 
-use super::timeline::{Timeline, overlay};
+use super::timeline::{Downtime, Segment, Timeline, overlay};
 
 /// A timeline, and the start and end of each of its incidents, newest first.
 pub(crate) type WithIncidents = (Timeline, Vec<(u64, Option<u64>)>);
@@ -20,8 +20,18 @@ pub(crate) fn combine(
     quorum: &Dated<Quorum>,
     now_ms: u64,
 ) -> WithIncidents {
-    let states = combined_states(members, quorum, |member| member.0.states());
-    let mut timeline = Timeline::of_states(states, now_ms);
+    let (mut segments, mut maintenance) = (Vec::new(), Vec::new());
+    for (time, state) in combined_states(members, quorum, |member| member.0.states()) {
+        match state {
+            Availability::Up => segments.push(Segment { time, failure: None }),
+            Availability::Down => {
+                segments.push(Segment { time, failure: Some(Downtime::default()) });
+            }
+            Availability::Maintenance => maintenance.push(time),
+            Availability::Unknown => {}
+        }
+    }
+    let mut timeline = Timeline::new(segments, maintenance, now_ms);
     // Each member has its own hold time. So an outage is an incident if the members' incidents alone
     // would have caused it.
     let by_incidents = combined_states(members, quorum, |(_, incidents)| {

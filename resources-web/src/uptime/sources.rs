@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use resources_history::alerts::{Absence, JobSpan};
 use resources_history::defaults::MAX_SPANS;
-use resources_history::read::host_id;
+use resources_history::read::{host_id, uptime_id};
 use resources_history::spans::{self, CheckSpan, HostSpan, WHOLE_LOCATION};
 use resources_model::checks::{Quorums, Verdict, Vote, with_uptime};
 use resources_model::contract::HostName;
@@ -139,7 +139,7 @@ impl Sources {
                     self.of_check(connection, name, &quorum, planned, &mut cuts)?
                 }
                 Subject::Host(host) => {
-                    let id = host_id(connection, host.as_str())?;
+                    let id = uptime_id(connection, host.as_str())?;
                     let spans = id.map(|id| spans::host_spans(connection, id, self.time.start));
                     spans.transpose()?.or_else(|| is_shown.then(Vec::new)).map(|spans| {
                         let alerted =

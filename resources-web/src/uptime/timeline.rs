@@ -106,22 +106,6 @@ impl Timeline {
         }
     }
 
-    /// The inverse of [`states`](Self::states), without the causes of downtime.
-    pub(crate) fn of_states(states: Vec<(Range<u64>, Availability)>, now_ms: u64) -> Self {
-        let (mut segments, mut maintenance) = (Vec::new(), Vec::new());
-        for (time, state) in states {
-            match state {
-                Availability::Up => segments.push(Segment { time, failure: None }),
-                Availability::Down => {
-                    segments.push(Segment { time, failure: Some(Downtime::default()) });
-                }
-                Availability::Maintenance => maintenance.push(time),
-                Availability::Unknown => {}
-            }
-        }
-        Self::new(segments, maintenance, now_ms)
-    }
-
     pub(crate) fn uptime(&self, period: Period) -> PeriodUptime {
         self.in_bars(period, period.start_ms(self.now_ms), period.length_ms() / period.bars())
     }
@@ -167,7 +151,7 @@ impl Timeline {
     }
 
     /// The times whose state is known, in order.
-    pub(crate) fn states(&self) -> Vec<(Range<u64>, Availability)> {
+    pub(super) fn states(&self) -> Vec<(Range<u64>, Availability)> {
         let state =
             |it: &Segment| it.failure.as_ref().map_or(Availability::Up, |_| Availability::Down);
         let mut states: Vec<_> =

@@ -33,6 +33,8 @@ pub struct PendingWrites {
     pub check_rules: Vec<(u64, Vec<CheckRule>)>,
     /// With `check_rules`: the checks that run now, whose spans may not be in this database.
     pub listed_checks: Vec<Box<str>>,
+    /// The observer's time zone after each change, with its time.
+    pub time_zones: Vec<(u64, Box<str>)>,
 }
 
 impl PendingWrites {
@@ -47,6 +49,7 @@ impl PendingWrites {
             + self.deliveries.len()
             + self.jobs.len()
             + self.check_rules.len()
+            + self.time_zones.len()
             + hosts
     }
 

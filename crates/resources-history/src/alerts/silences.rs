@@ -10,7 +10,7 @@ use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, params};
 use super::{LATEST_MS, from_text, to_text};
 use crate::alerts::{MAX_AHEAD_MS, REMEMBERED_MS};
 use crate::defaults::{MAX_PAST_MAINTENANCE, UPTIME_KEPT_MS};
-use crate::recorder::current_name;
+use crate::recorder::follow_host;
 
 pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
                                   timestamp_ms, repeat, maintenance, notice, status_page";
@@ -126,10 +126,9 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
         message.clone_from(new);
     }
     message.merge(new);
-    let maintained_host = match message.maintenance {
-        true => current_name(transaction, message.host.as_str(), message.timestamp_ms)?,
-        false => None,
-    };
+    let moved = follow_host(transaction, message.host.as_str(), message.timestamp_ms)?;
+    let host = moved.as_ref().map_or(message.host.as_str(), |it| &it.name);
+    let maintained_host = message.maintenance.then_some(host);
     transaction
         .prepare_cached(&format!(
             "INSERT INTO silence ({COLUMNS}, maintained_host)

@@ -104,4 +104,14 @@ fn cleared_alerts_are_renamed_and_deleted_with_their_host() {
     remove("new", Some("shop"), removed_ms + 2);
     write(&mut store, AlertEntry { host: HostName::new("shop").unwrap(), ..cleared("moved") });
     assert_eq!(host_of(&store, "moved").as_deref(), Some("shop"));
+
+    // A removed host's absences get its alias: the one that is ongoing, and one that arrives late.
+    let absent = |id| AlertEntry { host: HostName::new("db").unwrap(), ..cleared(id) };
+    write(&mut store, AlertEntry { cleared_ms: None, ..absent("ongoing") });
+    remove("db", None, removed_ms + 3);
+    write(&mut store, absent("arriving"));
+    let alias = follow_host(&store.connection, "db", 0).unwrap().unwrap().name;
+    let found = absences(&store.connection, &alias, 0).unwrap();
+    let ends = Vec::from_iter(found.iter().map(|it| it.until_ms));
+    assert_eq!(ends, [Some(removed_ms + 3), Some(now_ms)]);
 }

@@ -1,11 +1,12 @@
 //! Stores what uptime needs from the stream of alerts: when each host was offline (its *absences*),
-//! the observer's rules for checks, and each check's former *quorums*: how many locations had to
-//! agree on a failure before an edit.
+//! the observer's time zones and rules for checks, and each check's former *quorums*: how many
+//! locations had to agree on a failure before an edit.
 
 use std::num::NonZeroU16;
 
 use resources_model::checks::Quorums;
 use resources_model::contract::{AlertKind, CheckRule};
+use resources_model::dated::Dated;
 use resources_store::Json;
 use rusqlite::{Connection, OptionalExtension as _};
 
@@ -45,7 +46,7 @@ pub struct Absence {
     pub is_stopped: bool,
 }
 
-/// Stores `episode` if it is an absence. `host` is the current name of its host.
+/// Stores `episode` if it is an absence. `host` is the current name or the alias of its host.
 pub(super) fn write_absence(
     connection: &Connection,
     host: &str,
@@ -128,4 +129,24 @@ pub fn former_quorums(
     let mut all = rows.collect::<Result<Vec<_>, _>>()?;
     all.reverse();
     Ok(all)
+}
+
+/// Stores that the observer has the time zone `name` at `at_ms`.
+pub(super) fn write_time_zone(
+    connection: &Connection,
+    (at_ms, name): &(u64, Box<str>),
+) -> rusqlite::Result<()> {
+    let mut names = time_zones(connection)?;
+    if names.set(name.clone(), *at_ms) {
+        connection.execute("REPLACE INTO time_zones VALUES (1, ?1)", [Json(names)])?;
+    }
+    Ok(())
+}
+
+/// The names of the observer's time zones; none if it has reported none, or they cannot be decoded.
+pub fn time_zones(connection: &Connection) -> rusqlite::Result<Dated<Box<str>>> {
+    let stored = connection.query_row("SELECT names FROM time_zones", [], |row| {
+        Ok(row.get(0).ok().map(|Json(names)| names))
+    });
+    Ok(stored.optional()?.flatten().unwrap_or_default())
 }

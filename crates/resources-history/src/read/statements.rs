@@ -32,8 +32,8 @@ pub(super) const TAKEN: &str =
 pub(super) const PROCESSES: &str = "SELECT timestamp_ms, cpu, list FROM processes \
      WHERE host_id = ?1 AND bucket_s >= ?2 AND bucket_s < ?3 ORDER BY bucket_s";
 
-/// All removed and renamed hosts. The query needs no limit, because the table's size is limited.
-pub(super) const REMOVED: &str = "SELECT host, until_ms, successor FROM removed";
+/// The last removal or rename of each name. The query needs no limit, because the table's size is limited.
+pub(super) const REMOVED: &str = "SELECT host, max(until_ms), successor FROM removed GROUP BY host";
 
 /// The last analysis of the host named `?1`, if it was sampled before `?2`.
 pub(super) const LATEST_OF_HOST: &str = "SELECT host.id, name, facts.body, latest.body FROM host \

@@ -2,16 +2,21 @@
 //! both under the new name. A rename arrives as a removal with a `successor`, which is the new
 //! name.
 //!
-//! A removed host's results of checks stay, as they are those checks' uptime. Its row in `host` then
-//! gets the name `~ID`, which no host can have, and which sorts after all that one can.
+//! A removed host's uptime and results of checks stay, as status pages have published them. They get
+//! an *alias*, so that the next host of that name inherits nothing. The row in `host` gets the name
+//! `~ALIAS`, which no host can have, and which sorts after all that one can.
+
+use std::ops::RangeInclusive;
 
 use resources_core::bus::Position;
 use resources_model::contract::{HostName, Removal};
+use resources_model::fingerprint;
 use resources_store::begin_write;
 use rusqlite::{Connection, OptionalExtension as _, Transaction};
 
 use super::MAX_AHEAD_MS;
 use super::host::read_counted;
+use crate::alerts::absences;
 use crate::database::{HOST_TABLES, host_id, write_position};
 use crate::encoding::OnDamage;
 use crate::legacy::migrate_host;
@@ -24,6 +29,19 @@ const MAX_BLOCKS: usize = 1_000;
 
 /// The maximum number of stored removals. The oldest is evicted.
 const MAX_REMOVALS: usize = 10_000;
+
+/// How an alias begins.
+const ALIAS: &str = "resources.removed.";
+
+/// What has become of a host that was renamed or removed.
+#[derive(Debug)]
+pub struct Moved {
+    /// Its current name, or its alias if it `is_removed`.
+    pub name: String,
+    pub is_removed: bool,
+    /// The times of its first and its last move.
+    pub times_ms: RangeInclusive<u64>,
+}
 
 /// A removal that is not written yet.
 #[derive(Debug)]
@@ -38,31 +56,59 @@ pub(super) struct PendingRemoval {
 
 /// When the host called `host` was last removed or renamed. Samples until then do not count for
 /// this name.
-pub(super) fn removed_ms(connection: &Connection, host: &str) -> rusqlite::Result<Option<u64>> {
+pub fn removed_ms(connection: &Connection, host: &str) -> rusqlite::Result<Option<u64>> {
     connection
-        .prepare_cached("SELECT until_ms FROM removed WHERE host = ?1")?
+        .prepare_cached("SELECT max(until_ms) FROM removed WHERE host = ?1")?
         .query_row([host], |row| row.get(0))
-        .optional()
 }
 
 /// The current name of the host that was called `host` at `at_ms`; `None` if it was removed.
-pub fn current_name(
+pub(crate) fn current_name(
     connection: &Connection,
     host: &str,
     at_ms: u64,
 ) -> rusqlite::Result<Option<String>> {
+    let Some(moved) = follow_host(connection, host, at_ms)? else {
+        return Ok(Some(host.to_owned()));
+    };
+    Ok((!moved.is_removed).then_some(moved.name))
+}
+
+/// Follows the host that was called `host` at `at_ms`; `None` if it has kept that name.
+pub fn follow_host(
+    connection: &Connection,
+    host: &str,
+    at_ms: u64,
+) -> rusqlite::Result<Option<Moved>> {
     let mut next = connection.prepare_cached(
-        "SELECT successor, until_ms FROM removed WHERE host = ?1 AND until_ms >= ?2",
+        "SELECT successor, until_ms FROM removed WHERE host = ?1 AND until_ms >= ?2 ORDER BY until_ms",
     )?;
-    let (mut name, mut since_ms) = (host.to_owned(), at_ms);
+    let mut moved: Option<Moved> = None;
     loop {
-        let removal: Option<(Option<String>, u64)> =
-            next.query_row((&name, since_ms), |row| row.try_into()).optional()?;
-        let Some((successor, until_ms)) = removal else { return Ok(Some(name)) };
-        let Some(successor) = successor else { return Ok(None) };
         // Follow only later removals, so that the loop also ends for a host that was renamed back
         // to a former name.
-        (name, since_ms) = (successor, until_ms + 1);
+        let (name, since_ms) =
+            moved.as_ref().map_or((host, at_ms), |it| (&it.name, it.times_ms.end() + 1));
+        let removal: Option<(Option<String>, u64)> =
+            next.query_row((name, since_ms), |row| row.try_into()).optional()?;
+        let Some((successor, until_ms)) = removal else { return Ok(moved) };
+        moved = Some(Moved {
+            is_removed: successor.is_none(),
+            name: successor.unwrap_or_else(|| alias(name, until_ms)),
+            times_ms: moved.as_ref().map_or(until_ms, |it| *it.times_ms.start())..=until_ms,
+        });
+    }
+}
+
+fn alias(host: &str, removed_ms: u64) -> String {
+    format!("{ALIAS}{:016x}", fingerprint(host.as_bytes().iter().chain(&removed_ms.to_be_bytes())))
+}
+
+/// The id under which the spans of `host` are stored, which may be an alias.
+pub fn uptime_id(connection: &Connection, host: &str) -> rusqlite::Result<Option<i64>> {
+    match host_id(connection, host)? {
+        None if host.starts_with(ALIAS) => host_id(connection, &format!("~{host}")),
+        id => Ok(id),
     }
 }
 
@@ -99,9 +145,10 @@ impl PendingRemoval {
             }
             _ => {}
         }
+        let alias = alias(self.host.as_str(), self.until_ms);
         let transaction = begin_write(connection)?;
         match (id, &self.successor) {
-            (Some(id), None) => delete(&transaction, id)?,
+            (Some(id), None) => delete(&transaction, id, &alias)?,
             (Some(id), Some(successor)) => rename(&transaction, id, successor, successor_id)?,
             _ => {}
         }
@@ -111,18 +158,36 @@ impl PendingRemoval {
                 "DELETE FROM host_rules WHERE host = ?1 AND timestamp_ms <= ?2",
                 (self.host.as_str(), self.until_ms),
             )?;
-            // Later maintenance belongs to a host that was added again under this name.
-            transaction.execute(
-                "UPDATE silence SET maintained_host = ?3
-                 WHERE maintained_host = ?1 AND timestamp_ms <= ?2",
-                (self.host.as_str(), self.until_ms, self.successor.as_ref().map(HostName::as_str)),
+            self.move_uptime(
+                &transaction,
+                self.successor.as_ref().map_or(&alias, HostName::as_str),
             )?;
+            self.store(&transaction)?;
         }
-        self.store(&transaction)?;
         if let Some(position) = self.position {
             write_position(&transaction, "position", position)?;
         }
         transaction.commit()
+    }
+
+    /// Moves the host's absences and maintenance to `name`. Later ones belong to a host that was
+    /// added again under its name.
+    fn move_uptime(&self, transaction: &Transaction<'_>, name: &str) -> rusqlite::Result<()> {
+        let (host, until_ms) = (self.host.as_str(), self.until_ms);
+        // An absence that has not ended is known only from its alert, which keeps the host's name.
+        for it in absences(transaction, host, until_ms)? {
+            if it.until_ms.is_none() && it.from_ms <= until_ms && self.successor.is_none() {
+                let insert = "INSERT OR IGNORE INTO absence VALUES (?1, ?2, ?3, ?4)";
+                transaction.execute(insert, (name, until_ms, it.from_ms, it.is_stopped))?;
+            }
+        }
+        for sql in [
+            "UPDATE OR REPLACE absence SET host = ?3 WHERE host = ?1 AND from_ms <= ?2",
+            "UPDATE silence SET maintained_host = ?3 WHERE maintained_host = ?1 AND timestamp_ms <= ?2",
+        ] {
+            transaction.execute(sql, (host, until_ms, name))?;
+        }
+        Ok(())
     }
 
     /// The id of the host to remove; `None` if it is not in history, or was added again after the
@@ -151,18 +216,12 @@ impl PendingRemoval {
     fn store(&self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
         let successor = self.successor.as_ref().map(HostName::as_str);
         transaction
-            .prepare_cached(
-                "INSERT INTO removed (host, until_ms, successor) VALUES (?1, ?2, ?3)
-                 ON CONFLICT (host) DO UPDATE SET
-                     until_ms = excluded.until_ms,
-                     successor = excluded.successor
-                 WHERE excluded.until_ms >= removed.until_ms",
-            )?
+            .prepare_cached("INSERT INTO removed (host, until_ms, successor) VALUES (?1, ?2, ?3)")?
             .execute((self.host.as_str(), self.until_ms, successor))?;
         transaction
             .prepare_cached(
-                "DELETE FROM removed WHERE host IN (
-                     SELECT host FROM removed ORDER BY until_ms DESC LIMIT -1 OFFSET ?1)",
+                "DELETE FROM removed WHERE (host, until_ms) IN (
+                     SELECT host, until_ms FROM removed ORDER BY until_ms DESC LIMIT -1 OFFSET ?1)",
             )?
             .execute([MAX_REMOVALS])?;
         Ok(())
@@ -206,13 +265,7 @@ fn remove_cleared(
 ) -> rusqlite::Result<()> {
     // Later alerts belong to a host that was added again under this name.
     const OF_HOST: &str = "WHERE host = ?1 AND cleared_ms IS NOT NULL AND since_ms <= ?2";
-    const ABSENT: &str = "WHERE host = ?1 AND from_ms <= ?2";
     let host = host.as_str();
-    if let Some(successor) = successor {
-        let rename = format!("UPDATE OR REPLACE absence SET host = ?3 {ABSENT}");
-        transaction.execute(&rename, (host, until_ms, successor.as_str()))?;
-    }
-    transaction.execute(&format!("DELETE FROM absence {ABSENT}"), (host, until_ms))?;
     match successor {
         Some(successor) => transaction.execute(
             &format!("UPDATE alert SET host = ?3 {OF_HOST}"),
@@ -223,20 +276,21 @@ fn remove_cleared(
     .map(drop)
 }
 
-/// Deletes all rows of a host other than its blocks and its results of checks.
-fn delete(transaction: &Transaction<'_>, id: i64) -> rusqlite::Result<()> {
-    for table in HOST_TABLES.into_iter().filter(|table| *table != "check_span") {
+/// Deletes all rows of a host other than its blocks and its spans, which get the `alias`.
+fn delete(transaction: &Transaction<'_>, id: i64, alias: &str) -> rusqlite::Result<()> {
+    spans::merge_host(transaction, id, None)?;
+    for table in HOST_TABLES.into_iter().filter(|it| !["host_span", "check_span"].contains(it)) {
         transaction.execute(&format!("DELETE FROM {table} WHERE host_id = ?1"), [id])?;
     }
     for sql in [
         "DELETE FROM taken WHERE run_id IN (SELECT id FROM run WHERE host_id = ?1)",
         "DELETE FROM run WHERE host_id = ?1",
-        "DELETE FROM host WHERE id = ?1 AND NOT EXISTS (SELECT 1 FROM check_span WHERE host_id = ?1)",
-        "UPDATE host SET name = '~' || id WHERE id = ?1",
     ] {
         transaction.prepare_cached(sql)?.execute([id])?;
     }
-    Ok(())
+    // The alias is taken if a repair has lost the removal, and the stream was read again.
+    let rename = "UPDATE OR REPLACE host SET name = '~' || ?2 WHERE id = ?1";
+    transaction.execute(rename, (id, alias)).map(drop)
 }
 
 /// Renames the host `id` to `successor`. If that name already has a host, `successor_id`, all of

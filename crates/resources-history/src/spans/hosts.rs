@@ -23,7 +23,7 @@ const NEWEST: &str = "SELECT from_ms, max(until_ms, CASE WHEN is_open THEN coale
      FROM host_span WHERE host_id = ?1 AND from_ms <= ?2 ORDER BY from_ms DESC";
 
 /// The hosts that have spans.
-const NAMES: &str = "SELECT name FROM host WHERE name > '' \
+const NAMES: &str = "SELECT name FROM host WHERE name > '' AND name < '~' \
      AND EXISTS (SELECT 1 FROM host_span WHERE host_id = id) ORDER BY name";
 
 /// Among the spans of the host `?1`, finds the one with exactly `?2` newer spans, and returns its

@@ -314,7 +314,7 @@ fn the_newest_list_and_the_units_follow_a_rename_and_leave_with_a_removal() {
     );
     assert_eq!(units(&dir, "b")["job:0:size"], "B");
     remove("b", json!({"host": "b", "timestamp_ms": at_ms + 2}));
-    for table in HOST_TABLES {
+    for table in HOST_TABLES.into_iter().filter(|table| *table != "host_span") {
         assert_eq!(number(&dir.connect(), &format!("SELECT count(*) FROM {table}")), 0, "{table}");
     }
 }

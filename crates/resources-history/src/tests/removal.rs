@@ -34,13 +34,13 @@ fn the_history_of_a_removed_host_is_deleted() {
     remove(&mut recorder, "a", None, removed_ms);
     let connection = dir.connect();
     assert_eq!((counted(&connection, "a"), counted(&connection, "b")), ([0; 4], [1; 4]));
-    for table in ["host", "run", "taken", "latest", "fresh", "host_series"] {
+    for table in ["host WHERE name < '~'", "run", "taken", "latest", "fresh", "host_series"] {
         assert_eq!(count(&dir, table), 1, "{table}");
     }
     assert_eq!(count(&dir, "block"), 0);
     // Removing a host that history does not know changes nothing.
     remove(&mut recorder, "nobody", Some("a"), removed_ms);
-    assert_eq!(count(&dir, "host"), 1);
+    assert_eq!(count(&dir, "host WHERE name < '~'"), 1);
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_sample_from_before_the_removal_is_skipped_whenever_it_arrives() {
     for _ in 0..2 {
         recorder.receive_sample(&late, 2);
         recorder.commit(now_ms()).unwrap();
-        assert_eq!(count(&dir, "host"), 0);
+        assert_eq!(count(&dir, "host WHERE name < '~'"), 0);
         drop(recorder);
         recorder = dir.recorder();
     }

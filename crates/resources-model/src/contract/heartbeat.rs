@@ -23,6 +23,9 @@ pub struct Heartbeat {
     /// The rules for checks that the web server applies too. The last matching rule wins.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub check_rules: Vec<CheckRule>,
+    /// The zone of the rules, in which months of uptime begin. Older observers leave this out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<Box<str>>,
     /// The notification deliveries that ended since the previous heartbeat.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deliveries: Vec<AlertDelivery>,
@@ -81,6 +84,7 @@ impl Heartbeat {
             targets,
             mistakes: Vec::new(),
             check_rules: Vec::new(),
+            time_zone: None,
             deliveries: Vec::new(),
             pending: Vec::new(),
             uptime_requests: Vec::new(),

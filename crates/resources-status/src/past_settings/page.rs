@@ -4,14 +4,12 @@
 //! is renamed or returns is the same, and so keeps its past.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use resources_model::contract::HostName;
 use resources_model::dated::Dated;
 use resources_model::fingerprint;
-use resources_model::millis::DAY_MS;
 use resources_model::month::Month;
-use resources_model::uptime::{Availability, KEPT_MONTHS};
 use resources_model::zone::Zone;
 use serde::{Deserialize, Serialize};
 
@@ -60,21 +58,23 @@ struct PastEntry {
     slug: String,
     members: Dated<Members>,
     is_shown: bool,
-    /// When its former hosts last got new names.
+    /// The time of the last rename or removal that its hosts have followed.
     moved_ms: u64,
-    #[serde(skip_serializing_if = "HostsPast::is_empty")]
-    hosts_past: HostsPast,
 }
 
-/// A copy of what an entry says about the times in which it showed its former hosts. Removing a host
-/// deletes its history, and the entry then has only this.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HostsPast {
-    /// In order.
-    pub states: Vec<(Range<u64>, Availability)>,
-    /// Newest first.
-    pub incidents: Vec<Range<u64>>,
+/// A host that an entry shows or has shown.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ShownHost {
+    pub name: HostName,
+    /// A time at which it had that name.
+    pub at_ms: u64,
+    /// Whether it was shown only between two edits. Its name may have been outdated by then.
+    pub is_interim: bool,
 }
+
+/// For each host that was renamed or removed: the name under which history has its uptime now, and
+/// the times of its first and last move.
+pub type HostMoves = BTreeMap<ShownHost, (HostName, RangeInclusive<u64>)>;
 
 /// The checks or the host that count for an entry, and how many of them must be up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -208,62 +208,27 @@ impl PastPage {
         self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.members)
     }
 
-    /// The copy for each entry of the page.
-    pub fn hosts_pasts(&self) -> impl Iterator<Item = &HostsPast> {
-        self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.hosts_past)
-    }
-
-    pub(super) fn keep_hosts_pasts(&mut self, pasts: Vec<HostsPast>) -> bool {
-        let is_new = self.hosts_pasts().ne(&pasts);
-        self.entries.iter_mut().zip(pasts).for_each(|(entry, past)| entry.hosts_past = past);
-        is_new
-    }
-
     pub(super) fn all_sources(&self) -> impl Iterator<Item = &EntrySource> {
         self.entries.iter().flat_map(|it| it.members.all()).flat_map(|(_, it)| &it.sources)
     }
 
-    pub(super) fn former_hosts(&self) -> impl Iterator<Item = (HostName, u64)> {
+    pub(super) fn hosts(&self) -> impl Iterator<Item = ShownHost> {
         self.entries
             .iter()
-            .flat_map(|entry| (0..entry.members.all().len()).filter_map(|at| entry.former_host(at)))
+            .flat_map(|entry| (0..entry.members.all().len()).filter_map(|at| entry.host(at)))
     }
 
-    pub(super) fn move_hosts(
-        &mut self,
-        moved: &BTreeMap<(HostName, u64), Option<HostName>>,
-        now_ms: u64,
-    ) {
-        for entry in &mut self.entries {
-            let (mut all, mut moved_ms) = (entry.members.all().to_vec(), entry.moved_ms);
-            for (at, (_, members)) in all.iter_mut().enumerate() {
-                if let Some(name) = entry.former_host(at).and_then(|host| moved.get(&host)) {
-                    members.sources = name.iter().cloned().map(EntrySource::Host).collect();
-                    moved_ms = now_ms;
-                }
-            }
-            (entry.members, entry.moved_ms) = (all.into_iter().collect(), moved_ms);
-        }
+    pub(super) fn move_hosts(&mut self, moves: &HostMoves) {
+        self.entries.iter_mut().for_each(|entry| entry.move_hosts(moves));
     }
 
     /// The running month and the whole months that are kept, newest first.
     pub fn months(&self, now_ms: u64) -> Vec<ReportMonth> {
-        // In every zone, a month begins within a day of its beginning in UTC.
-        let (utc, mut until_ms) = (Zone::default(), u64::MAX);
-        let newest = Month::at(now_ms + 33 * DAY_MS, &utc);
-        let all =
-            std::iter::successors(Some(newest), |it| Some(it.previous())).map_while(|month| {
-                let near_ms = month.time(&utc).start;
-                let mut terms = self.terms.during(near_ms.saturating_sub(DAY_MS)..near_ms + DAY_MS);
-                let from_ms = terms.find_map(|(time, terms)| {
-                    let from_ms = month.time(&terms.zone()).start;
-                    (from_ms < time.end).then_some(from_ms.max(time.start))
-                })?;
-                let time = from_ms..std::mem::replace(&mut until_ms, from_ms);
-                let (_, terms) = self.terms.during(time.clone()).last()?;
-                Some(ReportMonth { month, time, target: terms.target, zone: terms.zone() })
-            });
-        all.skip_while(|it| it.time.start > now_ms).take(KEPT_MONTHS + 1).collect()
+        let report = |(month, time): (Month, Range<u64>)| {
+            let (_, terms) = self.terms.during(time.clone()).last()?;
+            Some(ReportMonth { month, time, target: terms.target, zone: terms.zone() })
+        };
+        Month::kept(now_ms, &self.terms.map(Terms::zone)).into_iter().map_while(report).collect()
     }
 }
 
@@ -290,18 +255,7 @@ impl Terms {
     }
 }
 
-impl HostsPast {
-    pub const fn is_empty(&self) -> bool {
-        self.states.is_empty()
-    }
-}
-
 impl Members {
-    /// Whether this is a host, which may have been removed.
-    pub fn is_host(&self) -> bool {
-        self.sources.iter().all(|it| it.check().is_none())
-    }
-
     fn host(&self) -> Option<&HostName> {
         if let [EntrySource::Host(host)] = &*self.sources { Some(host) } else { None }
     }
@@ -316,11 +270,34 @@ impl PastEntry {
         self.members.last().is_some_and(|it| it.sources.iter().any(|it| entry.shown.contains(it)))
     }
 
-    /// The host of the members at this index, and a time at which it had that name. `None` for the
-    /// present members, as the settings name those.
-    fn former_host(&self, at: usize) -> Option<(HostName, u64)> {
+    /// The host of the members at this index.
+    fn host(&self, at: usize) -> Option<ShownHost> {
         let all = self.members.all();
-        let (set_ms, members) = all.get(at).filter(|_| !self.is_shown || at + 1 < all.len())?;
-        Some((members.host()?.clone(), self.moved_ms.max(*set_ms)))
+        let (set_ms, members) = all.get(at)?;
+        Some(ShownHost {
+            name: members.host()?.clone(),
+            at_ms: self.moved_ms.max(*set_ms),
+            is_interim: at > 0 && (!self.is_shown || at + 1 < all.len()),
+        })
+    }
+
+    /// Gives each host its new name up to the time of its move. From then on, the former name stands
+    /// for whichever host gets it next.
+    fn move_hosts(&mut self, moves: &HostMoves) {
+        let (all, mut moved, mut moved_ms) = (self.members.all(), Dated::default(), self.moved_ms);
+        for (at, (set_ms, members)) in all.iter().enumerate() {
+            let Some((name, times_ms)) = self.host(at).and_then(|host| moves.get(&host)) else {
+                moved.set(members.clone(), *set_ms);
+                continue;
+            };
+            let sources = vec![EntrySource::Host(name.clone())];
+            moved.set(Members { sources, needed: members.needed }, *set_ms);
+            let until_ms = all.get(at + 1).map_or(u64::MAX, |next| next.0);
+            if (*set_ms..until_ms).contains(times_ms.start()) {
+                moved.set(members.clone(), times_ms.start() + 1);
+            }
+            moved_ms = moved_ms.max(*times_ms.end());
+        }
+        (self.members, self.moved_ms) = (moved, moved_ms);
     }
 }

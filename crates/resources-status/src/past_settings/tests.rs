@@ -139,14 +139,17 @@ fn a_page_whose_file_was_broken_at_a_start_may_return_with_another_title() {
 }
 
 #[test]
-fn former_hosts_follow_a_rename_and_a_removal() {
+fn a_host_is_followed_up_to_its_move_and_its_name_is_then_that_of_the_next_host() {
     let mut hub = Hub::default();
-    for host in ["gone", "old", "new"] {
+    for host in ["a", "b", "c"] {
         hub.edit(&format!("page.a.show = [{{ name = 'Server', host = '{host}' }}]"));
     }
-    let moved = hub.past.former_hosts().into_iter().zip([None, HostName::new("new").ok()]);
-    hub.past.move_hosts(&moved.collect(), NOW + 4 * DAY_MS);
-    assert_eq!((hub.members(), hub.past.former_hosts()), (">new".to_owned(), Vec::new()));
+    let (hosts, moved_ms) = (hub.past.hosts(), NOW + 4 * DAY_MS);
+    assert_eq!(Vec::from_iter(hosts.iter().map(|it| it.is_interim)), [false, true, false]);
+    let moves = ["x", "y", "z"].map(|name| (name.parse().unwrap(), moved_ms..=moved_ms));
+    hub.past.move_hosts(&hosts.into_iter().zip(moves).collect());
+    assert_eq!(hub.members(), "x>y>z>c");
+    assert_eq!(hub.past.hosts().first().map(|it| it.at_ms), Some(moved_ms + 1));
 }
 
 #[test]

@@ -36,7 +36,8 @@ fn months(percent: f64, is_incomplete: bool) -> Vec<MonthUptime> {
         let (month, is_running) = (month.to_string(), NOW < until_ms);
         MonthUptime { month, from_ms, until_ms, total, outages: 1, is_running, is_incomplete }
     };
-    Month::kept(NOW, &Zone::default()).take(2).map(month).collect()
+    let running = Month::at(NOW, &Zone::default());
+    [running, running.previous()].map(month).into()
 }
 
 #[test]

@@ -25,6 +25,8 @@ pub(super) struct Reported {
     /// How many locations must agree on each check, derived from `check_rules`.
     pub(super) quorums: Arc<Quorums>,
     pub(super) jobs: Arc<Jobs>,
+    /// `None` until this process has read a heartbeat with a zone.
+    pub(super) time_zone: Option<Box<str>>,
 }
 
 impl Reported {

@@ -24,13 +24,17 @@ fn a_check_keeps_the_results_of_a_location_that_is_renamed_or_removed() {
     assert_eq!(stored.read(SubjectInput::new(Subject::Host(name("old"))), Period::Day), None);
 
     remove(&mut stored, "new", None, 60);
-    assert_eq!(stored.count("host_span"), 0);
+    let moved = resources_history::read::follow_host(&stored.connect(), "old", 0).unwrap().unwrap();
+    assert_eq!((moved.times_ms, stored.host(&moved.name, &[], None).0), (at(50)..=at(60), 52));
+    assert_eq!(resources_history::spans::host_names(&stored.connect()).unwrap(), []);
     assert_eq!(stored.count("host WHERE name IN ('old', 'new')"), 0);
     assert_eq!(stored.check("shop"), (0, 48, "0-48 status 503".into()));
     // Another host of that name inherits nothing, and may be removed too.
     stored.write([listing("new", 80, &[("shop", "ok", 70)])]);
     assert_eq!(stored.host("new", &[], None).0, 0);
     remove(&mut stored, "new", None, 90);
+    let again = resources_history::read::follow_host(&stored.connect(), "new", 0).unwrap().unwrap();
+    assert_eq!(again.name, moved.name, "the first host of that name is still found");
     assert_eq!(stored.check("shop"), (10, 48, "0-48 status 503".into()));
 }
 
@@ -42,7 +46,8 @@ fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
         .connect()
         .execute_batch(
             "ALTER TABLE silence DROP status_page;
-        DROP TABLE established_check; DROP TABLE former_quorum; PRAGMA user_version = 11",
+        DROP TABLE established_check; DROP TABLE former_quorum; DROP TABLE time_zones;
+        PRAGMA user_version = 11",
         )
         .unwrap();
     let mut stored = stored.restart();

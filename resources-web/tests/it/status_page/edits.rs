@@ -109,7 +109,7 @@ impl Hub {
     async fn report_rules(&self) {
         let heartbeat = json!({
             "hosts": [], "rules": [], "notifications": [], "known_since_ms": 0, "timestamp_ms": now_ms(),
-            "sign_of_life": {"every_ms": 15_000, "check_rules": self.settings.rules},
+            "sign_of_life": {"every_ms": 15_000, "check_rules": self.settings.rules, "time_zone": self.settings.zone},
         });
         crate::uptime::publish(&self.dashboard, Report::KEY, heartbeat).await;
         let has_rules = async || {
@@ -117,6 +117,11 @@ impl Hub {
             checks["checks"][0]["places_needed"] == self.settings.rules[0]["places"]
         };
         eventually("the rules apply", has_rules).await;
+        let has_zone = async || {
+            let uptime = self.dashboard.get("/api/v1/checks/a/uptime").await.json();
+            uptime["time_zone"] == self.settings.zone
+        };
+        eventually("the zone applies", has_zone).await;
     }
 
     /// Waits until history has everything that was published so far.
@@ -283,48 +288,52 @@ async fn no_edit_changes_the_past() {
 }
 
 #[tokio::test]
-async fn an_entry_keeps_the_time_of_a_former_host_that_is_removed() {
+async fn an_entry_keeps_the_time_of_a_host_that_is_removed_before_or_after_it_is_replaced() {
     let entry =
         |host: &str| format!("description = '{host}'\n[[show]]\nname = 'Shop'\nhost = '{host}'");
-    let file = StatusPageFile::new(&entry("old"));
-    let mut dashboard =
-        start(&file, Bus::open(resources_core::bus::BusConfig::in_memory("test"))).await;
-    let began_ms = now_ms();
-    let send = async |dashboard: &Dashboard, sequence, at_ms: u64, uptime_minutes: u64| {
+    let send = async |dashboard: &Dashboard, sequence, minutes_ago: u64, uptime_minutes: u64| {
         let mut sample = sample("old", sequence, &Value::Null);
-        (sample["timestamp_ms"], sample["lists"]) = (at_ms.into(), json!([]));
+        (sample["timestamp_ms"], sample["lists"]) =
+            ((now_ms() - minutes_ago * 60_000).into(), json!([]));
         sample["uptime_seconds"] = (uptime_minutes * 60).into();
         publish(dashboard, &sample).await;
     };
-    // The host reboots, and is down for 80 minutes.
-    for (sequence, (ago, uptime)) in (1..).zip([(150, 10), (140, 20), (60, 0), (50, 10)]) {
-        send(&dashboard, sequence, began_ms - ago * 60_000, uptime).await;
-    }
     let past = |page: &Value| {
         let total = &page["entries"][0]["uptime"][0]["total"];
-        json!([page["incidents"], total["percent"], total["up_ms"], total["down_ms"]])
+        json!([page["incidents"], total["down_ms"], total["up_ms"].as_u64() >= Some(20 * 60_000)])
     };
-    let has_outage = |page: &Value| page["incidents"][0]["until_ms"].is_u64();
-    until(dashboard.address, "it has the outage", has_outage).await;
-    file.write(&entry("new"));
-    let is_edited = |page: &Value| page["description"] == "new" && has_outage(page);
-    let before = past(&until(dashboard.address, "it has the file", is_edited).await);
-    assert_eq!(before[3], 80 * 60_000, "{before}");
-
-    let removal = json!({"host": "old", "timestamp_ms": now_ms()});
-    crate::uptime::publish(&dashboard, "old.removal", removal).await;
-    for (status, is_back) in [(404, false), (200, true)] {
-        if is_back {
-            send(&dashboard, 5, now_ms() + 1, 60).await;
+    let is_whole = |page: &Value| past(page)[1].as_u64() > Some(0) && past(page)[2] == true;
+    for steps in [["replace", "remove", "return"], ["remove", "return", "replace"]] {
+        let file = StatusPageFile::new(&entry("old"));
+        let mut dashboard =
+            start(&file, Bus::open(resources_core::bus::BusConfig::in_memory("test"))).await;
+        // The host reboots, and is down for 80 minutes.
+        for (sequence, (ago, uptime)) in (1..).zip([(150, 10), (140, 20), (60, 0), (50, 10)]) {
+            send(&dashboard, sequence, ago, uptime).await;
         }
-        let is_stored = async || dashboard.get("/api/v1/hosts/old/uptime").await.status == status;
-        eventually("history has followed", is_stored).await;
-        dashboard = start(&file, dashboard.stop().await).await;
-        // The feed waits for the first reading of history.
-        dashboard.get("/status/feed.atom").await;
-        assert_eq!(past(&dashboard.get("/status/status.json").await.json()), before);
+        let before = past(&until(dashboard.address, "it has the past", is_whole).await);
+        assert!(before[0][0]["until_ms"].is_u64(), "{before}");
+        for step in steps {
+            match step {
+                "replace" => file.write(&entry("new")),
+                "remove" => {
+                    let removal = json!({"host": "old", "timestamp_ms": now_ms()});
+                    crate::uptime::publish(&dashboard, "old.removal", removal).await;
+                }
+                _ => send(&dashboard, 5, 0, 60).await,
+            }
+            let status = if step == "remove" { 404 } else { 200 };
+            let is_stored =
+                async || dashboard.get("/api/v1/hosts/old/uptime").await.status == status;
+            eventually("history has followed", is_stored).await;
+            dashboard = start(&file, dashboard.stop().await).await;
+            // The feed waits for the first reading of history.
+            dashboard.get("/status/feed.atom").await;
+            let after = past(&dashboard.get("/status/status.json").await.json());
+            assert_eq!(after, before, "after {step} of {steps:?}");
+        }
+        dashboard.stop().await;
     }
-    dashboard.stop().await;
 }
 
 #[tokio::test]

@@ -17,7 +17,8 @@ show = [{ check = 'a', name = 'A' }, { checks = ['a', 'b'], name = 'Both' },
 #[tokio::test]
 async fn a_month_is_exact_across_its_ends_a_change_of_the_clocks_and_a_late_result() {
     let utc = Zone::default();
-    let mut past = Month::kept(now_ms() - 24 * HOUR_MS, &utc).skip(1);
+    let running = Month::at(now_ms() - 24 * HOUR_MS, &utc);
+    let mut past = std::iter::successors(Some(running), |it| Some(it.previous())).skip(1);
     let october = past.find(|it| it.to_string().ends_with("-10")).unwrap();
     // Hour 10 is midnight in Berlin, where October has 745 hours.
     let at = |hour: u64| october.time(&utc).start - 12 * HOUR_MS + hour * HOUR_MS;

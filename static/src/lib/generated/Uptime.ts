@@ -21,7 +21,7 @@ periods: Array<PeriodUptime>,
  */
 months: Array<MonthUptime>, 
 /**
- * The time zone in which the months are cut.
+ * The time zone in which months are cut now. Earlier months keep the times that they had.
  */
 time_zone: string, 
 /**

@@ -176,7 +176,7 @@ export const REMOVE = {
   heading: (host: string) => `Remove ${host}`,
   submit: 'Remove',
   busy: 'Removing…',
-  what: 'This deletes the host’s history, uptime, alerts and dashboard settings. Status pages and their past reports lose the entries that show it now, with their incidents and notes. Checks that it ran keep their uptime. It cannot be undone.',
+  what: 'This deletes the host’s history, uptime, alerts and dashboard settings. Status pages and their past reports lose its entries that were added in the dashboard, with their incidents and notes. Checks that it ran keep their uptime. It cannot be undone.',
   credentials: 'Its credentials are revoked, so its tracker can no longer send samples.',
   cluster:
     'The cluster’s credentials are revoked, so none of its nodes can send samples. Their history stays.',

@@ -107,7 +107,7 @@ export const MONTHS = {
   name: (month: string) =>
     new Date(month).toLocaleDateString('en', { month: 'long', year: 'numeric', timeZone: 'UTC' }),
   downloadOf: (month: string) => `Download the outages of ${month} as CSV`,
-  zone: (zone: string) => `Months begin at midnight, ${zone}.`,
+  zone: (zone: string) => `Months begin at midnight in the hub’s time zone, now ${zone}.`,
 } as const;
 
 export const OUTAGES = {

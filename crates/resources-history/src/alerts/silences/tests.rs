@@ -46,7 +46,7 @@ fn an_ended_series_keeps_its_past_for_more_than_a_year() {
 }
 
 #[test]
-fn maintenance_is_renamed_and_removed_with_its_host() {
+fn maintenance_follows_its_host_to_a_new_name_and_to_an_alias() {
     let (_dir, mut recorder, mut connection) = open();
     let now_ms = resources_core::service::now_ms();
     let mut remove = |host: &str, successor: Option<&str>, at| {
@@ -75,7 +75,8 @@ fn maintenance_is_renamed_and_removed_with_its_host() {
     store(&mut connection, &copy, 0);
     assert_eq!(hosts(&connection), ["shop", "shop", "web"]);
     remove("shop", None, "2025-04-01T00:00Z");
-    assert_eq!(hosts(&connection), ["web"]);
+    let alias = follow_host(&connection, "shop", 0).unwrap().unwrap().name;
+    assert_eq!(hosts(&connection), [&alias, &alias, "web"]);
 }
 
 #[test]
