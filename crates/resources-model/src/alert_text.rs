@@ -331,7 +331,11 @@ impl<'a> Phrases<'a> {
                 (format!("{all_clear}, and is now{at}"), "The problem lasted")
             }
             (AlertKind::Silent | AlertKind::Stopped, _) => (all_clear, "It was offline for"),
-            (_, Subject::Check(_)) if self.alert.level != Some(Level::Medium) => {
+            // A job's problem may have begun with an unconfirmed run, which is no downtime.
+            (_, Subject::Check(name))
+                if self.alert.level != Some(Level::Medium)
+                    && !name.starts_with(crate::jobs::PREFIX) =>
+            {
                 (all_clear, "It was down for")
             }
             _ => (all_clear, "The problem lasted"),

@@ -26,7 +26,7 @@ use crate::defaults::{
 pub(in crate::alerts) struct Job {
     pub(super) state: State,
     pub(super) alert: AlertSlot,
-    /// Whether the alert was last about an unconfirmed run, so that its end claims no downtime.
+    /// Whether the alert was last about an unconfirmed run, so that its end is that of a warning.
     pub(super) is_warning: bool,
     /// The output of the run that failed.
     pub(super) log_lines: LogLines,
