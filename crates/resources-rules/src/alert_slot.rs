@@ -174,11 +174,12 @@ impl AlertSlot {
         );
     }
 
-    /// Takes the next severity as notified, because it is measured from an edited threshold. A
-    /// lower threshold must not make the problem look worse.
+    /// Records that the alert outlasts an edit. An update then shows a value that is valid by the new
+    /// threshold, as a process that adopts the alert knows no other.
     pub(crate) fn rebase(&mut self, rule: &ConditionRule<'_>) {
-        if !rule.subject.resource.is_some_and(severity::is_capacity) {
-            self.0.iter_mut().for_each(|alert| alert.published = None);
+        if let Some(published) = self.0.as_mut().and_then(|alert| alert.published.as_mut()) {
+            published.is_rebased = !rule.subject.resource.is_some_and(severity::is_capacity);
+            published.forget_texts();
         }
     }
 

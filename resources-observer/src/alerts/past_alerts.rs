@@ -116,6 +116,8 @@ impl PastAlerts {
         if alert.state == AlertState::Cleared {
             self.active.clear(&alert.id);
         } else if let Some(known) = self.active.get_mut(&alert.id).filter(|_| alert.is_update) {
+            (known.percentage, known.is_marginal) = (alert.percentage, alert.is_marginal);
+            known.details.clone_from(&alert.details);
             (known.timestamp_ms, known.progress) = (alert.timestamp_ms, alert.progress);
         // A new state does not take over an alert for which it has seen only an update. The stream
         // no longer has the message that raised that alert, so the web server and the notifier end
@@ -280,6 +282,19 @@ mod tests {
         ids.sort_unstable();
         assert_eq!(ids, ["first", "second", "third"].map(Into::into));
         bus.close().await;
+    }
+
+    #[test]
+    fn an_alert_is_adopted_with_the_value_of_its_last_update() {
+        let mut past = PastAlerts::default();
+        for (percentage, is_update) in [(92.0, false), (97.0, true)] {
+            let message = serde_json::json!({
+                "id": "a", "host": "web", "resource": "cpu", "kind": "level", "state": "raised",
+                "percentage": percentage, "is_update": is_update, "since_ms": 1, "timestamp_ms": 1,
+            });
+            past.receive_alert(serde_json::from_value(message).unwrap());
+        }
+        assert_eq!(Vec::from_iter(past.active().iter().map(|it| it.percentage)), [Some(97.0)]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -15,8 +15,8 @@ use resources_model::contract::LogLines;
 use resources_model::fingerprint;
 use serde::{Deserialize, Serialize};
 
-use super::Subject;
 use super::rule::ConditionRule;
+use super::{Subject, is_default};
 use crate::defaults::{EASED_MS, MINUTE_MS, PROMPT_WORSENINGS, RECURRING_MEMORY_MS};
 
 /// Each update is stored by the broker and by every reader, so updates are rate-limited: after a
@@ -50,6 +50,10 @@ pub(super) struct Published {
     eased_since_ms: Option<u64>,
     /// How many notifications a rising severity has caused.
     worsenings: u8,
+    /// Whether the next severity counts as notified, because it is measured from an edited threshold.
+    /// A lower threshold must not make the problem look worse.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_rebased: bool,
     /// The state of the rate limit: the time from which [`UPDATE_BURST`] updates in a row are
     /// allowed again, by the observer's clock.
     rested_ms: u64,
@@ -117,6 +121,10 @@ impl Published {
         rule: &ConditionRule<'_>,
         now_ms: u64,
     ) -> Option<Change> {
+        if self.is_rebased {
+            self.reset(rule.subject);
+            self.forget_texts();
+        }
         let current = Self::new(rule.subject);
         // Without a stored fingerprint the texts count as unchanged, so an upgrade sends no update.
         self.text_fingerprint = self.text_fingerprint.or(current.text_fingerprint);

@@ -258,3 +258,21 @@ fn a_shorter_time_to_full_ends_the_alert_of_a_disk_that_lasts_longer() {
     fill(&mut stage, 13 * 60..13 * 60 + 5, growing);
     assert_eq!(stage.take_titles(), ["Disk /var on web is within its new threshold"]);
 }
+
+#[test]
+fn an_alert_that_has_outlasted_an_edit_stays_when_it_is_adopted() {
+    let edited = cpu_rule("cpu = { raise = 95, clear = 90 }");
+    for at_edit in [97.0, 93.0] {
+        let mut stage = Stage::new(&cpu_rule(""));
+        stage.use_cpu(92.0, 90);
+        stage.use_cpu(97.0, 5);
+        stage.edit(&edited);
+        stage.use_cpu(at_edit, 20);
+        let last = stage.alerts.last().unwrap().clone();
+        assert_eq!(stage.take_titles(), [AT_92]);
+        let mut successor = Stage { sent: stage.sent, ..Stage::new(&edited) };
+        successor.engine.adopt(&last, last.timestamp_ms);
+        successor.use_cpu(93.0, 100);
+        assert_eq!(successor.take_titles(), NONE, "{at_edit}");
+    }
+}
