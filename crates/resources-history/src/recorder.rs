@@ -36,7 +36,7 @@ use hosts::Hosts;
 pub use left_out::Counts;
 pub(super) use left_out::LeftOutHosts;
 pub(crate) use removal::current_name;
-pub use removal::{Moved, follow_host, removed_ms, uptime_id};
+pub use removal::{Moved, follow_host, named_ms, removed_ms, uptime_id};
 use series::SampleBuffer;
 
 /// How far a sample may be ahead of our clock. Beyond that, its host's clock is wrong.

@@ -11,8 +11,9 @@ CREATE TABLE removed (
     host TEXT NOT NULL,
     until_ms INTEGER NOT NULL,  -- samples until then do not bring it back
     successor TEXT,             -- they count for this host; null when it was not renamed
+    named_ms INTEGER,           -- since when the host has been sending as its successor
     PRIMARY KEY (host, until_ms)
 ) STRICT, WITHOUT ROWID;
 
-INSERT INTO removed SELECT host, until_ms, successor FROM last_removed;
+INSERT INTO removed SELECT host, until_ms, successor, NULL FROM last_removed;
 DROP TABLE last_removed;

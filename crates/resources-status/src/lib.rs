@@ -31,7 +31,7 @@ pub use model::StatusPage;
 pub use model::{MaintenanceWindow, Observed, ResultFlow};
 pub use pages::Pages;
 pub use past_settings::{
-    CheckSettings, HostMoves, Members, PastPage, PastSettings, ReportMonth, ShownHost,
+    CheckSettings, HostMove, HostMoves, Members, PastPage, PastSettings, ReportMonth, ShownHost,
 };
 pub use published::Published;
 pub use render::{DEFAULT_PERIOD, error_page};

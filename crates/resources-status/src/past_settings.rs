@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use resources_model::dated::Dated;
 use serde::{Deserialize, Serialize};
 
-pub use self::page::{HostMoves, Members, PastPage, ReportMonth, ShownHost};
+pub use self::page::{HostMove, HostMoves, Members, PastPage, ReportMonth, ShownHost};
 use crate::defaults::{MAIN_PAGE, MAX_FORMER_DOMAINS, MAX_REMOVED_PAGES};
 use crate::file::{EntrySource, StatusFile};
 use crate::pages::Pages;
@@ -132,14 +132,6 @@ impl PastSettings {
             self.pages.entry(name.clone()).or_insert_with(|| PastPage::new(name, *at_ms));
         }
         self.pages.iter_mut().filter(|it| pages.get(it.0).is_none()).for_each(|it| it.1.turn_off());
-        for page in
-            self.pages.values_mut().chain(self.removed.iter_mut().flat_map(|it| &mut it.page))
-        {
-            page.forget_unedited(|source| {
-                let check = source.check().and_then(|name| self.checks.get(name));
-                check.is_some_and(|it| it.holds_ms.all().len() > 1)
-            });
-        }
         let sources = self.all_pages().flat_map(PastPage::all_sources);
         let needed: BTreeSet<Box<str>> =
             sources.filter_map(EntrySource::check).map(Into::into).collect();

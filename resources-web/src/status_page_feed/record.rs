@@ -3,10 +3,10 @@
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 
-use resources_history::read::{follow_host, host_id, removed_ms};
+use resources_history::read::{follow_host, host_id, named_ms, removed_ms};
 use resources_model::contract::HostName;
 use resources_service::atomic_file;
-use resources_status::{HostMoves, Pages, PastSettings};
+use resources_status::{HostMove, HostMoves, Pages, PastSettings};
 use serde::Serialize;
 use tokio::task::spawn_blocking;
 
@@ -78,8 +78,17 @@ impl Record {
                     at_ms = at_ms.min(removed_ms(connection, name)?.unwrap_or(at_ms));
                 }
                 let moved = follow_host(connection, name, at_ms)?;
-                let new = moved.and_then(|it| Some((HostName::new(&it.name).ok()?, it.times_ms)));
-                moves.extend(new.filter(|new| new.0 != host.name).map(|new| (host, new)));
+                let until_ms =
+                    moved.as_ref().map_or(i64::MAX.cast_unsigned(), |it| *it.times_ms.start());
+                let named_ms = match host.is_first {
+                    true => None,
+                    false => named_ms(connection, name, at_ms..=until_ms)?.filter(|ms| *ms > at_ms),
+                };
+                let to = moved.and_then(|it| Some((HostName::new(&it.name).ok()?, it.times_ms)));
+                let to = to.filter(|(name, _)| *name != host.name);
+                if named_ms.is_some() || to.is_some() {
+                    moves.insert(host, HostMove { named_ms, to });
+                }
             }
             Ok(moves)
         });

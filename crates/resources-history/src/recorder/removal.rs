@@ -100,6 +100,19 @@ pub fn follow_host(
     }
 }
 
+/// When a host got the name `host` by the first such rename in `times_ms`; `None` if there was none.
+pub fn named_ms(
+    connection: &Connection,
+    host: &str,
+    times_ms: RangeInclusive<u64>,
+) -> rusqlite::Result<Option<u64>> {
+    let mut first = connection.prepare_cached(
+        "SELECT named_ms FROM removed WHERE successor = ?1 AND until_ms BETWEEN ?2 AND ?3 ORDER BY until_ms",
+    )?;
+    let found = first.query_row((host, times_ms.start(), times_ms.end()), |row| row.get(0));
+    Ok(found.optional()?.flatten())
+}
+
 fn alias(host: &str, removed_ms: u64) -> String {
     format!("{ALIAS}{:016x}", fingerprint(host.as_bytes().iter().chain(&removed_ms.to_be_bytes())))
 }
@@ -147,6 +160,8 @@ impl PendingRemoval {
         }
         let alias = alias(self.host.as_str(), self.until_ms);
         let transaction = begin_write(connection)?;
+        let first_sample = "SELECT min(from_ms) FROM host_span WHERE host_id = ?1";
+        let named_ms = transaction.query_row(first_sample, [successor_id], |row| row.get(0))?;
         match (id, &self.successor) {
             (Some(id), None) => delete(&transaction, id, &alias)?,
             (Some(id), Some(successor)) => rename(&transaction, id, successor, successor_id)?,
@@ -162,7 +177,7 @@ impl PendingRemoval {
                 &transaction,
                 self.successor.as_ref().map_or(&alias, HostName::as_str),
             )?;
-            self.store(&transaction)?;
+            self.store(&transaction, named_ms)?;
         }
         if let Some(position) = self.position {
             write_position(&transaction, "position", position)?;
@@ -213,11 +228,14 @@ impl PendingRemoval {
     }
 
     /// Stores the removal itself, which decides what happens to samples that arrive later.
-    fn store(&self, transaction: &Transaction<'_>) -> rusqlite::Result<()> {
+    /// `named_ms` is the time of the successor's first sample.
+    fn store(&self, transaction: &Transaction<'_>, named_ms: Option<u64>) -> rusqlite::Result<()> {
         let successor = self.successor.as_ref().map(HostName::as_str);
-        transaction
-            .prepare_cached("INSERT INTO removed (host, until_ms, successor) VALUES (?1, ?2, ?3)")?
-            .execute((self.host.as_str(), self.until_ms, successor))?;
+        let named_ms = successor.map(|_| self.until_ms.min(named_ms.unwrap_or(u64::MAX)));
+        transaction.execute(
+            "INSERT INTO removed (host, until_ms, successor, named_ms) VALUES (?1, ?2, ?3, ?4)",
+            (self.host.as_str(), self.until_ms, successor, named_ms),
+        )?;
         transaction
             .prepare_cached(
                 "DELETE FROM removed WHERE (host, until_ms) IN (

@@ -60,6 +60,8 @@ struct PastEntry {
     is_shown: bool,
     /// The time of the last rename or removal that its hosts have followed.
     moved_ms: u64,
+    /// Whether the settings have a former name of its host. The last member but one is that host.
+    is_outdated: bool,
 }
 
 /// A host that an entry shows or has shown.
@@ -68,13 +70,22 @@ pub struct ShownHost {
     pub name: HostName,
     /// A time at which it had that name.
     pub at_ms: u64,
+    /// Whether the entry began with it, and so shows all of its past.
+    pub is_first: bool,
     /// Whether it was shown only between two edits. Its name may have been outdated by then.
     pub is_interim: bool,
 }
 
-/// For each host that was renamed or removed: the name under which history has its uptime now, and
-/// the times of its first and last move.
-pub type HostMoves = BTreeMap<ShownHost, (HostName, RangeInclusive<u64>)>;
+/// What renames and removals have done to a [`ShownHost`].
+#[derive(Debug, Clone, Default)]
+pub struct HostMove {
+    /// When a rename gave its name to a host, if none had it before.
+    pub named_ms: Option<u64>,
+    /// The name under which history has its uptime now, and the times of its first and last move.
+    pub to: Option<(HostName, RangeInclusive<u64>)>,
+}
+
+pub type HostMoves = BTreeMap<ShownHost, HostMove>;
 
 /// The checks or the host that count for an entry, and how many of them must be up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -122,7 +133,8 @@ impl PastPage {
                 past.members.set(Members { sources: shown.clone(), needed: *needed }, now_ms);
             }
             if !running.is_empty() {
-                past.members.set(Members { sources: running, needed: *needed }, now_ms);
+                let members = Members { sources: running, needed: *needed };
+                past.is_outdated &= !past.members.set(members, now_ms);
             }
         }
     }
@@ -191,18 +203,6 @@ impl PastPage {
         self.entries = shown.chain(left).collect();
     }
 
-    /// Forgets each entry that has left the page and has only ever had one member, unless that
-    /// `was_edited`. Its return would look the same without a record, and the name of a removed host
-    /// must not stay.
-    pub(super) fn forget_unedited(&mut self, was_edited: impl Fn(&EntrySource) -> bool) {
-        self.entries.retain(|entry| match entry.members.all() {
-            [(_, Members { sources, .. })] => {
-                entry.is_shown || sources.len() > 1 || sources.iter().any(&was_edited)
-            }
-            _ => true,
-        });
-    }
-
     /// The members of each entry of the page.
     pub fn members(&self) -> impl Iterator<Item = &Dated<Members>> {
         self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.members)
@@ -267,7 +267,8 @@ impl PastEntry {
     }
 
     fn shares_member(&self, entry: &Entry) -> bool {
-        self.members.last().is_some_and(|it| it.sources.iter().any(|it| entry.shown.contains(it)))
+        let present = self.members.all().iter().rev().take(1 + usize::from(self.is_outdated));
+        present.flat_map(|(_, it)| &it.sources).any(|it| entry.shown.contains(it))
     }
 
     /// The host of the members at this index.
@@ -277,27 +278,38 @@ impl PastEntry {
         Some(ShownHost {
             name: members.host()?.clone(),
             at_ms: self.moved_ms.max(*set_ms),
-            is_interim: at > 0 && (!self.is_shown || at + 1 < all.len()),
+            is_first: at == 0,
+            is_interim: at > 0 && at + 1 < all.len(),
         })
     }
 
     /// Gives each host its new name up to the time of its move. From then on, the former name stands
-    /// for whichever host gets it next.
+    /// for whichever host gets it next, from the time at which that gets it.
     fn move_hosts(&mut self, moves: &HostMoves) {
         let (all, mut moved, mut moved_ms) = (self.members.all(), Dated::default(), self.moved_ms);
+        let mut is_outdated = false;
         for (at, (set_ms, members)) in all.iter().enumerate() {
-            let Some((name, times_ms)) = self.host(at).and_then(|host| moves.get(&host)) else {
-                moved.set(members.clone(), *set_ms);
-                continue;
+            let found = self.host(at).and_then(|host| moves.get(&host));
+            let HostMove { named_ms, to } = found.cloned().unwrap_or_default();
+            let with = |sources| Members { sources, needed: members.needed };
+            let followed = match &to {
+                Some((name, _)) => with(vec![EntrySource::Host(name.clone())]),
+                None => members.clone(),
             };
-            let sources = vec![EntrySource::Host(name.clone())];
-            moved.set(Members { sources, needed: members.needed }, *set_ms);
             let until_ms = all.get(at + 1).map_or(u64::MAX, |next| next.0);
-            if (*set_ms..until_ms).contains(times_ms.start()) {
-                moved.set(members.clone(), times_ms.start() + 1);
+            let from_ms = named_ms.filter(|_| moved.last() != Some(&followed)).unwrap_or(*set_ms);
+            if from_ms > *set_ms {
+                moved.set(with(Vec::new()), *set_ms);
             }
-            moved_ms = moved_ms.max(*times_ms.end());
+            let is_added = from_ms <= until_ms && moved.set(followed, from_ms);
+            is_outdated = self.is_outdated && is_added;
+            if let Some((_, times_ms)) = to {
+                if (*set_ms..until_ms).contains(times_ms.start()) {
+                    is_outdated = moved.set(members.clone(), times_ms.start() + 1);
+                }
+                moved_ms = moved_ms.max(*times_ms.end());
+            }
         }
-        (self.members, self.moved_ms) = (moved, moved_ms);
+        (self.members, self.moved_ms, self.is_outdated) = (moved, moved_ms, is_outdated);
     }
 }

@@ -146,10 +146,35 @@ fn a_host_is_followed_up_to_its_move_and_its_name_is_then_that_of_the_next_host(
     }
     let (hosts, moved_ms) = (hub.past.hosts(), NOW + 4 * DAY_MS);
     assert_eq!(Vec::from_iter(hosts.iter().map(|it| it.is_interim)), [false, true, false]);
-    let moves = ["x", "y", "z"].map(|name| (name.parse().unwrap(), moved_ms..=moved_ms));
+    let moves = ["x", "y", "z"].map(|name| to(name, moved_ms));
     hub.past.move_hosts(&hosts.into_iter().zip(moves).collect());
     assert_eq!(hub.members(), "x>y>z>c");
     assert_eq!(hub.past.hosts().first().map(|it| it.at_ms), Some(moved_ms + 1));
+}
+
+fn to(name: &str, moved_ms: u64) -> HostMove {
+    HostMove { named_ms: None, to: Some((name.parse().unwrap(), moved_ms..=moved_ms)) }
+}
+
+#[test]
+fn an_entry_with_the_former_name_of_its_host_keeps_its_past_when_it_returns_or_is_corrected() {
+    let page =
+        |name: &str, host: &str| format!("page.a.show = [{{ name = '{name}', host = '{host}' }}]");
+    for (edits, expected) in [
+        (vec![String::new(), page("Server", "b")], "a>c>b"),
+        (vec!["page.a.show = []".to_owned(), page("Server", "c")], "a>c>b>c"),
+        (vec![page("Other", "c")], "a>c>b>c"),
+        (vec![page("Server", "d"), page("Other", "b")], "b"),
+    ] {
+        let mut hub = Hub::default();
+        hub.edit(&page("Server", "a")).edit(&page("Server", "b"));
+        let renamed = hub.past.hosts().pop_last().unwrap();
+        hub.past.move_hosts(&[(renamed, to("c", NOW + 2 * DAY_MS + 1))].into());
+        for text in &edits {
+            hub.edit(text);
+        }
+        assert_eq!(hub.members(), expected, "{edits:?}");
+    }
 }
 
 #[test]

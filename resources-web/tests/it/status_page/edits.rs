@@ -303,7 +303,11 @@ async fn an_entry_keeps_the_time_of_a_host_that_is_removed_before_or_after_it_is
         json!([page["incidents"], total["down_ms"], total["up_ms"].as_u64() >= Some(20 * 60_000)])
     };
     let is_whole = |page: &Value| past(page)[1].as_u64() > Some(0) && past(page)[2] == true;
-    for steps in [["replace", "remove", "return"], ["remove", "return", "replace"]] {
+    for steps in [
+        ["replace", "remove", "return"],
+        ["remove", "return", "replace"],
+        ["remove", "typo", "return"],
+    ] {
         let file = StatusPageFile::new(&entry("old"));
         let mut dashboard =
             start(&file, Bus::open(resources_core::bus::BusConfig::in_memory("test"))).await;
@@ -316,13 +320,24 @@ async fn an_entry_keeps_the_time_of_a_host_that_is_removed_before_or_after_it_is
         for step in steps {
             match step {
                 "replace" => file.write(&entry("new")),
+                "typo" => {
+                    let bus = dashboard.stop().await;
+                    file.write("[[show");
+                    dashboard = start(&file, bus).await;
+                    let record = file.dir.path().join("history.pages.json");
+                    let is_off = async || {
+                        !std::fs::read_to_string(&record).unwrap().contains(r#""is_shown":true"#)
+                    };
+                    eventually("the entry is off", is_off).await;
+                    file.write(&entry("old"));
+                }
                 "remove" => {
                     let removal = json!({"host": "old", "timestamp_ms": now_ms()});
                     crate::uptime::publish(&dashboard, "old.removal", removal).await;
                 }
                 _ => send(&dashboard, 5, 0, 60).await,
             }
-            let status = if step == "remove" { 404 } else { 200 };
+            let status = if matches!(step, "remove" | "typo") { 404 } else { 200 };
             let is_stored =
                 async || dashboard.get("/api/v1/hosts/old/uptime").await.status == status;
             eventually("history has followed", is_stored).await;
@@ -334,6 +349,44 @@ async fn an_entry_keeps_the_time_of_a_host_that_is_removed_before_or_after_it_is
         }
         dashboard.stop().await;
     }
+}
+
+#[tokio::test]
+async fn a_host_that_is_renamed_to_the_name_in_an_entry_brings_no_past_into_it() {
+    let entry =
+        |host: &str| format!("description = '{host}'\n[[show]]\nname = 'Shop'\nhost = '{host}'");
+    let file = StatusPageFile::new(&entry("first"));
+    let dashboard =
+        start(&file, Bus::open(resources_core::bus::BusConfig::in_memory("test"))).await;
+    until(dashboard.address, "it has the entry", |page| page["description"] == "first").await;
+    file.write(&entry("web"));
+    until(dashboard.address, "it has the edit", |page| page["description"] == "web").await;
+    let began_ms = now_ms();
+    eventually("a millisecond has passed", async || now_ms() > began_ms).await;
+    for (sequence, at_ms) in [(1, began_ms), (2, now_ms())] {
+        let mut sample = sample("spare", sequence, &Value::Null);
+        (sample["timestamp_ms"], sample["lists"]) = (at_ms.into(), json!([]));
+        publish(&dashboard, &sample).await;
+    }
+    let has_uptime = async |host: &str| {
+        dashboard.get(&format!("/api/v1/hosts/{host}/uptime")).await.status == 200
+    };
+    eventually("history has the host", async || has_uptime("spare").await).await;
+    let renamed_ms = now_ms();
+    let rename = json!({"host": "spare", "successor": "web", "timestamp_ms": renamed_ms});
+    crate::uptime::publish(&dashboard, "spare.removal", rename).await;
+    eventually("history has the rename", async || has_uptime("web").await).await;
+    let dashboard = start(&file, dashboard.stop().await).await;
+    // The feed waits for the first reading of history.
+    dashboard.get("/status/feed.atom").await;
+    let page = dashboard.get("/status/status.json").await.json();
+    let up_ms = page["entries"][0]["uptime"][0]["total"]["up_ms"].as_u64().unwrap_or(0);
+    let record = std::fs::read_to_string(file.dir.path().join("history.pages.json")).unwrap();
+    assert!(
+        up_ms <= now_ms() - renamed_ms && record.contains(&format!("[{renamed_ms},")),
+        "{record}"
+    );
+    dashboard.stop().await;
 }
 
 #[tokio::test]
