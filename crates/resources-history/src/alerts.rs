@@ -32,7 +32,7 @@ pub use self::silences::{Maintenance, maintenance};
 pub use self::timeline::{read_begun, read_deliveries, read_episodes};
 pub use self::uptime::{Absence, absences, check_rules, former_quorums, time_zones};
 use super::database::{FORMAT, read_clock, read_position, write_position};
-use super::recorder::{Moved, current_name, follow_host};
+use super::host_moves::{Moved, current_name, follow_host};
 use super::{History, Reader};
 use crate::defaults::{CLEARED_RETENTION_MS, MAX_CLEARED, MAX_CLEARED_IN_MEMORY};
 

@@ -36,6 +36,7 @@ mod eviction;
 mod extent;
 mod fresh;
 pub mod handover;
+mod host_moves;
 mod intake;
 pub mod lateness;
 mod legacy;

@@ -21,7 +21,7 @@ mod usual;
 pub use super::alert_minutes::are_kept as is_kept_for_alert;
 pub use super::database::host_id;
 pub use super::decimal::Decimal;
-pub use super::recorder::{Moved, follow_host, named_ms, removed_ms, uptime_id};
+pub use super::host_moves::{Moved, follow_host, named_ms, removed_ms, uptime_id};
 pub use super::rollup::Rollup;
 pub use chart::{Charts, series};
 pub use columns::Series;

@@ -24,6 +24,7 @@ use rusqlite::Connection;
 
 use super::database::{FORMAT, read_clock, read_position, write_clock, write_position};
 use super::eviction::{Cutoffs, EvictionReason, Evictor};
+use super::host_moves::{current_name, removed_ms};
 use super::legacy::Migration;
 use super::packer::{COLLECT_MS, Packer};
 use super::pending::PendingSamples;
@@ -35,8 +36,6 @@ use crate::defaults::{HOST_GONE_MS, MAX_HOSTS};
 use hosts::Hosts;
 pub use left_out::Counts;
 pub(super) use left_out::LeftOutHosts;
-pub(crate) use removal::current_name;
-pub use removal::{Moved, follow_host, named_ms, removed_ms, uptime_id};
 use series::SampleBuffer;
 
 /// How far a sample may be ahead of our clock. Beyond that, its host's clock is wrong.

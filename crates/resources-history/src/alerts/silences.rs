@@ -10,7 +10,7 @@ use rusqlite::{Connection, OptionalExtension as _, Row, Transaction, params};
 use super::{LATEST_MS, from_text, to_text};
 use crate::alerts::{MAX_AHEAD_MS, REMEMBERED_MS};
 use crate::defaults::{MAX_PAST_MAINTENANCE, UPTIME_KEPT_MS};
-use crate::recorder::follow_host;
+use crate::host_moves::follow_host;
 
 pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
                                   timestamp_ms, repeat, maintenance, notice, status_page";

@@ -8,8 +8,8 @@ use std::collections::HashMap;
 use rusqlite::Connection;
 
 use super::host::Host;
-use super::removal::removed_ms;
 use crate::database::host_id;
+use crate::host_moves::removed_ms;
 use crate::retention::Deleted;
 
 #[derive(Debug, Default)]
