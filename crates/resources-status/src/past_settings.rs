@@ -86,7 +86,7 @@ impl PastSettings {
         let is_start = !std::mem::replace(&mut self.has_recorded, true);
         let before = self.clone();
         self.record_removals(pages, is_start, now_ms);
-        self.record_pages(pages, now_ms);
+        self.record_pages(pages, is_start, now_ms);
         self.record_domains(pages, now_ms);
         has_new_hold || has_new_pause || *self != before
     }
@@ -119,7 +119,7 @@ impl PastSettings {
         self.pages.values().chain(self.removed.iter().flat_map(|it| &it.page))
     }
 
-    fn record_pages(&mut self, pages: &Pages, now_ms: u64) {
+    fn record_pages(&mut self, pages: &Pages, is_start: bool, now_ms: u64) {
         for file in pages.all() {
             let mut page =
                 self.pages.remove(&file.name).unwrap_or_else(|| self.find_past(file, now_ms));
@@ -132,6 +132,14 @@ impl PastSettings {
             self.pages.entry(name.clone()).or_insert_with(|| PastPage::new(name, *at_ms));
         }
         self.pages.iter_mut().filter(|it| pages.get(it.0).is_none()).for_each(|it| it.1.turn_off());
+        // At the start, an entry may be missing only because an edit has broken its file.
+        let removed = self.removed.iter_mut().flat_map(|it| &mut it.page);
+        for page in self.pages.values_mut().chain(removed).filter(|_| !is_start) {
+            page.forget_unedited(|source| {
+                let check = source.check().and_then(|name| self.checks.get(name));
+                check.is_some_and(|it| it.holds_ms.all().len() > 1)
+            });
+        }
         let sources = self.all_pages().flat_map(PastPage::all_sources);
         let needed: BTreeSet<Box<str>> =
             sources.filter_map(EntrySource::check).map(Into::into).collect();

@@ -62,6 +62,9 @@ struct PastEntry {
     moved_ms: u64,
     /// Whether the settings have a former name of its host. The last member but one is that host.
     is_outdated: bool,
+    /// The fingerprint of its checks or its host in the settings. Once it has left the page, this is
+    /// all that stays of a host's former name.
+    fingerprint: u64,
 }
 
 /// A host that an entry shows or has shown.
@@ -127,6 +130,7 @@ impl PastPage {
         self.terms.set(Terms::of(file), now_ms);
         self.arrange(&file.entries);
         for (Entry { shown, needed, .. }, past) in file.entries.iter().zip(&mut self.entries) {
+            past.fingerprint = fingerprint_of(shown);
             let running: Vec<_> = shown.iter().filter(|it| !is_paused(it)).cloned().collect();
             // The members that are paused now have counted until then.
             if past.members.last().is_none() || running.is_empty() {
@@ -203,6 +207,20 @@ impl PastPage {
         self.entries = shown.chain(left).collect();
     }
 
+    /// Forgets each entry that has left the page and has only ever had the one member in its settings,
+    /// unless that `was_edited`. Its return would look the same without a record, and the name of a
+    /// removed host or check must not stay.
+    pub(super) fn forget_unedited(&mut self, was_edited: impl Fn(&EntrySource) -> bool) {
+        self.entries.retain(|entry| match entry.members.all() {
+            [(_, Members { sources, .. })] if !entry.is_shown => {
+                sources.len() > 1
+                    || sources.iter().any(&was_edited)
+                    || fingerprint_of(sources) != entry.fingerprint
+            }
+            _ => true,
+        });
+    }
+
     /// The members of each entry of the page.
     pub fn members(&self) -> impl Iterator<Item = &Dated<Members>> {
         self.entries.iter().take_while(|it| it.is_shown).map(|it| &it.members)
@@ -230,6 +248,10 @@ impl PastPage {
         };
         Month::kept(now_ms, &self.terms.map(Terms::zone)).into_iter().map_while(report).collect()
     }
+}
+
+fn fingerprint_of(sources: &[EntrySource]) -> u64 {
+    fingerprint(&serde_json::to_vec(sources).unwrap_or_default())
 }
 
 impl Identity {
@@ -269,6 +291,7 @@ impl PastEntry {
     fn shares_member(&self, entry: &Entry) -> bool {
         let present = self.members.all().iter().rev().take(1 + usize::from(self.is_outdated));
         present.flat_map(|(_, it)| &it.sources).any(|it| entry.shown.contains(it))
+            || (!self.is_shown && self.fingerprint == fingerprint_of(&entry.shown))
     }
 
     /// The host of the members at this index.
@@ -279,7 +302,7 @@ impl PastEntry {
             name: members.host()?.clone(),
             at_ms: self.moved_ms.max(*set_ms),
             is_first: at == 0,
-            is_interim: at > 0 && at + 1 < all.len(),
+            is_interim: at > 0 && (!self.is_shown || at + 1 < all.len()),
         })
     }
 
