@@ -45,7 +45,7 @@ fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
     stored
         .connect()
         .execute_batch(
-            "ALTER TABLE silence DROP status_page;
+            "ALTER TABLE silence DROP status_page; ALTER TABLE removed DROP named_ms;
         DROP TABLE established_check; DROP TABLE former_quorum; DROP TABLE time_zones;
         PRAGMA user_version = 11",
         )
