@@ -36,3 +36,20 @@ grep -qxF "$before" "$clone/.env" || fail 'the password has changed'
 anna 'docker compose exec -T rabbitmq cat /etc/resources/tls/authority.pem' >"$machines/web-01/root/authority.pem"
 quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
 wait_for_all_samples web-01 1
+
+step 'changing to a CA for this hub alone'
+download() { on web-01 curl -fsS --cacert authority.pem -o downloaded.pem "https://$hub_name:8888/resources-ca.crt"; }
+download
+if cmp -s "$machines"/web-01/root/{authority,downloaded}.pem; then
+  quiet anna 'docker compose exec -T rabbitmq resources doctor || true'
+  expect 'resources certificate constrain'
+fi
+quiet anna 'docker compose run --rm -T hub certificate constrain'
+fingerprint=$(printed_after 'SHA-256 ')
+download
+quiet openssl x509 -noout -fingerprint -sha256 -ext nameConstraints -in "$machines/web-01/root/downloaded.pem"
+expect "=$fingerprint\$"
+expect 'Name Constraints: critical'
+wait_for 30 signs_in web-01 "https://$hub_name:8888" --cacert downloaded.pem
+quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
+wait_for_all_samples web-01 1

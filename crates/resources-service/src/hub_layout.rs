@@ -1,12 +1,25 @@
 //! Detects how the hub on this host was installed, because commands and remedies depend on that.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
 /// The file with all certificates that the hub's CA has issued, without their keys. Every service
 /// may read it.
 pub const ISSUED_CERTIFICATES: &str = "/etc/resources/tls/issued.pem";
+
+/// The file with the certificate of the hub's CA, which trackers trust.
+pub const CA_FILE: &str = "authority.pem";
+
+/// The file with the certificate of the CA that can vouch only for the dashboard's own names.
+pub const DASHBOARD_CA_FILE: &str = "dashboard-authority.pem";
+
+/// The CA certificate in `tls_dir` that browsers are asked to trust. An older hub has only one.
+#[must_use]
+pub fn ca_for_browsers(tls_dir: &Path) -> PathBuf {
+    let constrained = tls_dir.join(DASHBOARD_CA_FILE);
+    if constrained.exists() { constrained } else { tls_dir.join(CA_FILE) }
+}
 
 /// The hub renews its certificates 30 days before they expire. If a certificate expires in less
 /// than this time, its renewal has failed.

@@ -16,6 +16,7 @@ use clap::{Args, ValueEnum};
 use resources_accounts::{Edit, Role, Users};
 use resources_core::service::{Failure, Unit, file_parser};
 use resources_model::text::clean;
+use resources_service::hub_layout::{DASHBOARD_CA_FILE, ca_for_browsers};
 use resources_web::{BasePath, Network};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
@@ -27,10 +28,10 @@ use super::user::password::PasswordArgs;
 use super::user::{edit, hash, parse_name, unusable};
 use crate::hub::HubLayout;
 use crate::hub::address;
-use crate::hub::certificate_authority::{CA_FILE, CertificateAuthority, TLS_DIR, is_valid_for};
+use crate::hub::certificate_authority::{CertificateAuthority, TLS_DIR, TRUST_AGAIN, is_valid_for};
 use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
-use crate::hub::files::{create_dir, create_shared_dir, delete, read, update};
+use crate::hub::files::{create_dir, create_shared_dir, delete, read, read_lossy, update};
 use crate::hub::layout::LocalHub;
 use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, WEB_STATE_DIR, read_bus_config};
 use crate::hub::prepare::{self, PackageBroker, flash};
@@ -200,13 +201,13 @@ pub(crate) async fn run(args: SetupArgs, stop: CancellationToken) -> Result<(), 
     }
     let observer = Unit::read(OBSERVER)?.unwrap_or_default();
     let advice = hosts::advice(&record, observer.variable(HUB_URL), &dashboard);
-    let fingerprint = apply(&dashboard).await?;
+    let trust = apply(&dashboard).await?;
     if observer.variable(HUB_URL) != Some(&dashboard.url()) {
         let file = Path::new(SETTINGS_DIR).join("observer.env");
         set_variables(&file, &[(HUB_URL, Some(dashboard.url()))])?;
         systemctl("try-restart", &[OBSERVER]).await?;
     }
-    print(&(advice + &summary(&dashboard, &fingerprint)))
+    print(&(advice + &summary(&dashboard, &trust)))
 }
 
 /// Detects settings that would fail, before anything is changed.
@@ -249,10 +250,10 @@ async fn check(dashboard: &DashboardAccess, args: &SetupArgs) -> Result<(), Fail
     }
 }
 
-/// Stores the settings, and restarts the web server with them. Returns the CA's fingerprint.
+/// Stores the settings, and restarts the web server with them. Returns the lines about the CA.
 async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
     let tls_dir = Path::new(TLS_DIR);
-    let fingerprint = provide_certificate(dashboard, tls_dir)?;
+    let trust = provide_certificate(dashboard, tls_dir)?;
     {
         let mut editor = RecordEditor::open(tls_dir)?;
         editor.record.address = Some(dashboard.address.clone());
@@ -282,11 +283,14 @@ async fn apply(dashboard: &DashboardAccess) -> Result<String, Failure> {
     check_not_overridden(&variables)?;
     systemctl("restart", &[WEB]).await?;
     wait_until_listening(dashboard.listen()).await?;
-    Ok(fingerprint)
+    Ok(trust)
 }
 
-/// Installs the certificate where the web server reads it. Returns the CA's fingerprint.
+/// Installs the certificate where the web server reads it. Returns the lines about the CA that
+/// browsers must trust, if there is one.
 fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<String, Failure> {
+    let stored_ca = || read_lossy(&tls_dir.join(DASHBOARD_CA_FILE));
+    let before = stored_ca()?;
     match &dashboard.https {
         Https::Hub => drop(certify_dashboard(tls_dir, [dashboard.address.clone()])?),
         Https::Files(files) => {
@@ -301,7 +305,15 @@ fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<St
     if dashboard.https.files().is_none() {
         delete(&operator_certificate_dir(tls_dir))?;
     }
-    CertificateAuthority::open(tls_dir)?.fingerprint()
+    let fingerprint = CertificateAuthority::open(tls_dir)?.fingerprint()?;
+    if dashboard.https != Https::Hub {
+        return Ok(String::new());
+    }
+    let is_replaced = before.is_some() && before != stored_ca()?;
+    Ok(format!(
+        "{}Browsers warn until they trust the hub's certificate authority: SHA-256 {fingerprint}\n",
+        if is_replaced { format!("{TRUST_AGAIN}\n") } else { String::new() }
+    ))
 }
 
 /// Checks that the web server's unit really gets these `variables`. A flag, or another environment
@@ -330,10 +342,12 @@ async fn wait_until_listening(address: SocketAddr) -> Result<(), Failure> {
         .map_err(|_| failure!("the dashboard did not start; `journalctl -u {WEB}` says why"))
 }
 
-fn summary(dashboard: &DashboardAccess, fingerprint: &str) -> String {
+fn summary(dashboard: &DashboardAccess, trust: &str) -> String {
     let url = dashboard.url();
     let https = match &dashboard.https {
-        Https::Hub => format!("Browsers warn until they trust {TLS_DIR}/{CA_FILE}.\n"),
+        Https::Hub => {
+            format!("{trust}Its file is {}.\n", ca_for_browsers(Path::new(TLS_DIR)).display())
+        }
         Https::Files(_) => String::new(),
         Https::Proxy { .. } => format!(
             "Configure the reverse proxy to forward requests and WebSockets to port {} of this \
@@ -348,8 +362,7 @@ fn summary(dashboard: &DashboardAccess, fingerprint: &str) -> String {
         String::new()
     };
     format!(
-        "{https}The hub's certificate authority: SHA-256 {fingerprint}\n\
-         To add a host from a terminal: sudo resources host add NAME{via}\n\n\
+        "{https}To add a host from a terminal: sudo resources host add NAME{via}\n\n\
          Open {url} and sign in. The dashboard shows the first steps: set up notifications and a \
          heartbeat, add a host, add a user.\n"
     )

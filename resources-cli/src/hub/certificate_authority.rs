@@ -2,7 +2,10 @@
 //!
 //! Each certificate has a directory with `certificate.pem`, `key.pem` and `names`, which lists its
 //! hostnames and addresses. The directory's group may read the key. Renewal keeps the key, so a
-//! reader never sees a certificate and a key that do not match.
+//! reader never sees a certificate and a key that do not match. The module `dashboard` has the
+//! second CA, which browsers trust.
+
+mod dashboard;
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -15,7 +18,8 @@ use rcgen::{
     Issuer, KeyPair, KeyUsagePurpose, SerialNumber,
 };
 use resources_core::service::{Failure, now_ms};
-use resources_service::hub_layout::ISSUED_CERTIFICATES;
+pub(crate) use resources_service::hub_layout::CA_FILE;
+use resources_service::hub_layout::{ISSUED_CERTIFICATES, ca_for_browsers};
 use resources_service::trust::validities_ms;
 use ring::digest::{SHA256, digest};
 use ring::rand::{SystemRandom, generate};
@@ -24,6 +28,7 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
+pub(crate) use self::dashboard::{DASHBOARD_CERTIFICATE, TRUST_AGAIN};
 use super::files::{cannot_read, cannot_write, lock, name, read, read_lossy, update, write};
 
 /// The directory with the hub's CA and certificates. Other hub directories are found relative to
@@ -33,7 +38,7 @@ pub(crate) const TLS_DIR: &str = "/etc/resources/tls";
 /// The name of the broker's certificate, which every hub has.
 pub(crate) const BROKER_CERTIFICATE: &str = "broker";
 
-pub(crate) const CA_FILE: &str = "authority.pem";
+const CA_NAME: &str = "Resources hub";
 const CA_KEY_FILE: &str = "authority-key.pem";
 const CERTIFICATE_FILE: &str = "certificate.pem";
 const KEY_FILE: &str = "key.pem";
@@ -87,10 +92,7 @@ impl CertificateAuthority {
         let path = dir.join(CA_FILE);
         let stored = read_lossy(&path)?.filter(|pem| validity_of(pem).is_some());
         let wrong_ms = stored.as_deref().and_then(validity_of).filter(|it| !it.contains(&now_ms()));
-        let mut params = params(Vec::new(), CA_VALIDITY_MS, wrong_ms.clone())?;
-        params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
-        params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        params.distinguished_name.push(DnType::CommonName, "Resources hub");
+        let params = ca_params(CA_NAME, 0, wrong_ms.clone())?;
         let pem = match stored.filter(|_| wrong_ms.is_none()) {
             Some(pem) => pem,
             None => {
@@ -108,10 +110,18 @@ impl CertificateAuthority {
         Certificate::open(self.dir.join(name))
     }
 
+    /// Whether `certificate` [is due](Certificate::is_due), or lacks the current dashboard CA.
+    pub(crate) fn is_due(&self, certificate: &Certificate) -> Result<bool, Failure> {
+        let dashboard_ca = self.dashboard_ca(certificate)?;
+        Ok(certificate.is_due() || dashboard_ca.is_some_and(|it| !it.is_current(&certificate.pem)))
+    }
+
     /// Issues `certificate` for its present names. An existing key is kept.
     pub(crate) fn renew(&self, certificate: &mut Certificate) -> Result<(), Failure> {
         let dir = &certificate.dir;
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
+        // This comes before the certificate's key, whose absence shows that a hub is new.
+        let dashboard_ca = self.dashboard_ca(certificate)?;
         let key = key(&dir.join(KEY_FILE), 0o640)?;
         let future_ms = certificate.validity_ms.clone().filter(|it| now_ms() < it.start);
         let names = certificate.names.iter().cloned().collect();
@@ -120,13 +130,15 @@ impl CertificateAuthority {
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         params.distinguished_name.push(DnType::CommonName, "Resources");
         let signed = params.signed_by(&key, &self.issuer).map_err(Failure::failed)?;
-        write(&dir.join(CERTIFICATE_FILE), &signed.pem(), 0o644)?;
+        let cross = dashboard_ca.map(|it| self.cross_certificate(&it)).transpose()?;
+        let chain = signed.pem() + &cross.unwrap_or_default();
+        write(&dir.join(CERTIFICATE_FILE), &chain, 0o644)?;
         // Write the file `names` last, so that after an interruption it lists no name that the
         // certificate lacks.
         let names: String = certificate.names.iter().map(|name| format!("{name}\n")).collect();
         write(&dir.join(NAMES_FILE), &names, 0o644)?;
-        certificate.validity_ms = validity_of(&signed.pem());
-        certificate.pem = signed.pem();
+        certificate.validity_ms = validity_of(&chain);
+        certificate.pem = chain;
         self.list_issued()
     }
 
@@ -138,10 +150,11 @@ impl CertificateAuthority {
         update(&file, &all, 0o644).map(drop)
     }
 
-    /// The SHA-256 fingerprint of the CA's certificate, formatted as browsers show it.
+    /// The SHA-256 fingerprint of the certificate that browsers trust, formatted as they show it.
     pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
-        let certificate = CertificateDer::from_pem_slice(self.pem.as_bytes())
-            .map_err(|_| failure!("{} is damaged", self.dir.join(CA_FILE).display()))?;
+        let file = ca_for_browsers(&self.dir);
+        let certificate = CertificateDer::from_pem_file(&file)
+            .map_err(|_| failure!("{} is damaged", file.display()))?;
         let hash = digest(&SHA256, &certificate);
         Ok(hash.as_ref().iter().map(|byte| format!("{byte:02X}")).collect::<Vec<_>>().join(":"))
     }
@@ -167,7 +180,7 @@ impl Certificate {
 
     /// Whether it needs renewal because it is missing, is not yet valid, expires soon or lacks one
     /// of its names. One that was issued for longer than usual is renewed at the usual age.
-    pub(crate) fn is_due(&self) -> bool {
+    fn is_due(&self) -> bool {
         let Range { start, end } = self.validity_ms.clone().unwrap_or_default();
         let end = end.min(start + BACKDATING_MS + VALIDITY_MS);
         !(start..end.saturating_sub(RENEWAL_MARGIN_MS)).contains(&now_ms())
@@ -249,6 +262,19 @@ fn params(
     let random = generate::<[u8; 16]>(&SystemRandom::new());
     let random = random.map_err(|_| failure!("the system provides no random numbers"))?;
     params.serial_number = Some(SerialNumber::from_slice(&random.expose()));
+    Ok(params)
+}
+
+/// The parameters of a CA's certificate, below which `intermediates` more may stand.
+fn ca_params(
+    name: &str,
+    intermediates: u8,
+    other_ms: Option<Range<u64>>,
+) -> Result<CertificateParams, Failure> {
+    let mut params = params(Vec::new(), CA_VALIDITY_MS, other_ms)?;
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(intermediates));
+    params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
+    params.distinguished_name.push(DnType::CommonName, name);
     Ok(params)
 }
 

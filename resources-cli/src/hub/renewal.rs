@@ -11,15 +11,13 @@ use tokio::time::sleep;
 
 use super::address;
 use super::certificate_authority::{
-    BROKER_CERTIFICATE, Certificate, CertificateAuthority, TLS_DIR, certificates,
+    BROKER_CERTIFICATE, Certificate, CertificateAuthority, DASHBOARD_CERTIFICATE, TLS_DIR,
+    certificates,
 };
 use super::credentials::reload_nats;
 use super::files::{cannot_read, create_shared_dir, update};
 use super::record::{OperatorCertificate, Record};
 use super::system::IdTable;
-
-/// The name of the dashboard's certificate.
-pub(crate) const DASHBOARD_CERTIFICATE: &str = "page";
 
 /// The group that can read the dashboard's private key. The web server is a member.
 pub(crate) const DASHBOARD_GROUP: &str = "resources-page";
@@ -52,7 +50,7 @@ pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Fa
         if certificate.name() == BROKER_CERTIFICATE {
             certificate.names.extend(addresses(&record));
         }
-        if which == Renew::All || certificate.is_due() {
+        if which == Renew::All || authority.is_due(&certificate)? {
             authority.renew(&mut certificate)?;
             renewed.push(certificate);
         }
@@ -95,7 +93,7 @@ pub(crate) fn certify_dashboard(
     )?;
     let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
     certificate.names.extend(names);
-    if !certificate.is_due() {
+    if !authority.is_due(&certificate)? {
         return Ok(false);
     }
     authority.renew(&mut certificate).map(|()| true)

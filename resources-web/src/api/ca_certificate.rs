@@ -7,6 +7,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use resources_service::hub_layout::ca_for_browsers;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 
@@ -28,7 +29,7 @@ const MEDIA_TYPE: &str = "application/x-x509-ca-cert";
 fn file(settings: &Settings) -> Option<PathBuf> {
     let certificate = &settings.tls.as_ref()?.certificate;
     let dir = certificate.parent()?.parent()?;
-    let file = dir.join("authority.pem");
+    let file = ca_for_browsers(dir);
     (certificate.ends_with("page/certificate.pem") && file.is_file()).then_some(file)
 }
 

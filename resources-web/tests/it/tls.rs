@@ -139,6 +139,9 @@ async fn only_a_hub_with_its_own_ca_offers_the_ca_certificate() {
             let pem = download.text();
             assert_eq!(CertificateDer::from_pem_slice(pem.as_bytes()).unwrap(), certificate);
             assert!(!pem.contains("KEY"));
+            let constrained = generate_simple_self_signed([]).unwrap().cert;
+            std::fs::write(path("dashboard-authority.pem"), constrained.pem()).unwrap();
+            assert_eq!(get("/resources-ca.crt").await.text(), constrained.pem());
         }
 
         let proxy = [("x-forwarded-for", "192.0.2.7"), ("x-forwarded-proto", "https")];

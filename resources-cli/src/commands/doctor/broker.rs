@@ -98,6 +98,7 @@ pub(super) async fn check(
     certificates::check_broker(config, now_ms(), findings).await;
     certificates::check_files(config, now_ms(), findings);
     certificates::check_hub_file(Path::new(certificates::HUB_CERTIFICATE), now_ms(), findings);
+    certificates::check_dashboard_ca(Path::new(certificates::HUB_CERTIFICATE), findings);
     #[cfg(unix)]
     certificates::check_hub_addresses(findings);
     if let Err(error) = inspect(config, &mut inspector, listeners, watch, findings).await {

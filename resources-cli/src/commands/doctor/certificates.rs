@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{BusConfig, Protocol};
-use resources_service::hub_layout::RENEWAL_OVERDUE;
+use resources_service::hub_layout::{DASHBOARD_CA_FILE, RENEWAL_OVERDUE};
 use resources_service::trust::{validities_ms, validity_ms};
 
 use super::findings::{Findings, format_duration};
@@ -78,6 +78,21 @@ pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) 
         if let Some(wrong_ms) = validity_ms.filter(|it| !it.contains(&now_ms)) {
             check_validity(name, wrong_ms, now_ms, findings);
         }
+    }
+}
+
+/// Checks the CA that browsers trust, if the hub that has `file`, normally [`HUB_CERTIFICATE`], has
+/// issued a certificate for its dashboard.
+pub(super) fn check_dashboard_ca(file: &Path, findings: &mut Findings) {
+    let tls_dir = file.ancestors().nth(2).filter(|it| it.join("page/certificate.pem").exists());
+    match tls_dir.map(|it| it.join(DASHBOARD_CA_FILE)) {
+        Some(file) if file.exists() => drop(read_hub_file(&file, findings)),
+        Some(_) => findings.warning(
+            "certificate",
+            "a device that trusts this hub's CA accepts its certificates for any website",
+            "run `resources certificate constrain`, and remove the old CA certificate from your devices",
+        ),
+        None => {}
     }
 }
 

@@ -117,7 +117,7 @@ impl Provisioner<'_> {
     pub(super) async fn trusted_certificates(&self, hub_address: &str) -> Result<String, Failure> {
         let authority = CertificateAuthority::open(self.tls_dir)?;
         let mut certificate = authority.certificate(BROKER_CERTIFICATE)?;
-        if certificate.names.insert(hub_address.to_owned()) || certificate.is_due() {
+        if certificate.names.insert(hub_address.to_owned()) || authority.is_due(&certificate)? {
             authority.renew(&mut certificate)?;
         }
         // Make the broker reload its certificate even if it was not renewed here, as

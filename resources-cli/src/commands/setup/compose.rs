@@ -50,7 +50,7 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     warn_of_bare_address(&dashboard.address);
     let variables = variables(args, &dashboard, &settings)?;
 
-    let fingerprint = provide_certificate(&dashboard, tls_dir)?;
+    let trust = provide_certificate(&dashboard, tls_dir)?;
     let mut editor = RecordEditor::open(tls_dir)?;
     editor.record.address = Some(dashboard.address.clone());
     editor.store()?;
@@ -61,7 +61,7 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     let advice = hosts::advice(&record, value_in(&before, HUB_URL), &dashboard);
     set_variables(&file, &variables)?;
     say("Saved the settings in .env. They apply from the next `docker compose up -d`.\n");
-    print(&(advice + &summary(&dashboard, &fingerprint, has_new_password)))
+    print(&(advice + &summary(&dashboard, &trust, has_new_password)))
 }
 
 /// Takes each setting from its flag, or else keeps its current value.
@@ -168,7 +168,7 @@ fn prepare_file(file: &Path, project: &Path, gets_password: bool) -> Result<(), 
     Ok(())
 }
 
-fn summary(dashboard: &DashboardAccess, fingerprint: &str, has_new_password: bool) -> String {
+fn summary(dashboard: &DashboardAccess, trust: &str, has_new_password: bool) -> String {
     let password = if has_new_password {
         format!("The broker has a new password: {PASSWORD} in .env.\n")
     } else {
@@ -183,9 +183,7 @@ fn summary(dashboard: &DashboardAccess, fingerprint: &str, has_new_password: boo
         Https::Proxy { .. } => {
             format!("Let the reverse proxy forward to port {port} of this host.")
         }
-        _ => format!(
-            "Browsers warn until they trust the hub's certificate authority: SHA-256 {fingerprint}"
-        ),
+        _ => trust.trim_end().to_owned(),
     };
     format!("{password}Hosts that you add from now on connect to {}.\n{https}\n", dashboard.address)
 }

@@ -4,8 +4,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::Path;
 
 use crate::hub::address::for_url;
+use crate::hub::certificate_authority::DASHBOARD_CERTIFICATE;
 use crate::hub::record::OperatorCertificate;
-use crate::hub::renewal::{DASHBOARD_CERTIFICATE, operator_certificate_dir};
+use crate::hub::renewal::operator_certificate_dir;
 
 /// Listening on a lower port needs a capability.
 const FIRST_FREE_PORT: u16 = 1024;

@@ -16,10 +16,9 @@ use super::{SetupArgs, Source, parse_name, warn_of_bare_address};
 use crate::commands::user::password::Input;
 use crate::commands::user::unusable;
 use crate::hub::address;
-use crate::hub::certificate_authority::TLS_DIR;
+use crate::hub::certificate_authority::{DASHBOARD_CERTIFICATE, TLS_DIR};
 use crate::hub::prepare::PackageBroker;
 use crate::hub::record::{OperatorCertificate, Record};
-use crate::hub::renewal::DASHBOARD_CERTIFICATE;
 
 pub(super) const DEFAULT_LISTEN: SocketAddr =
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8888);

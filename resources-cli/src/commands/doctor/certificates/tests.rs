@@ -76,6 +76,21 @@ fn each_certificate_of_a_hub_that_begins_in_the_future_is_named() {
 }
 
 #[test]
+fn a_hub_whose_ca_can_sign_for_any_website_gets_the_command_to_change_that() {
+    let dir = tempfile::tempdir().unwrap();
+    let findings = || {
+        let mut findings = Findings::default();
+        check_dashboard_ca(&dir.path().join("broker/certificate.pem"), &mut findings);
+        format!("{:?}", findings.all())
+    };
+    assert_eq!(findings(), "[]");
+    let [.., authority] = write_hub_files(dir.path());
+    assert!(findings().contains("resources certificate constrain"));
+    std::fs::copy(authority, dir.path().join(DASHBOARD_CA_FILE)).unwrap();
+    assert_eq!(findings(), "[]");
+}
+
+#[test]
 fn each_reason_of_tls_has_its_advice() {
     let invalid = |cause| format!("TLS: invalid peer certificate: {cause}");
     for (reason, expected) in [
