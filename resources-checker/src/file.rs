@@ -193,7 +193,8 @@ fn build(
     }
     let (route, shown) = (inherited::route(&target, keys, &settings)?, target.shown());
     let tls = certificates::read(keys, settings.authority)?;
-    let client = (target.protocol.read)(Definition { url: target.url, keys, defaults, tls })?;
+    let definition = Definition { url: target.url, keys, defaults, tls, every };
+    let client = (target.protocol.read)(definition)?;
     let certificate_days = settings.certificate_days.flatten();
     let mut check = Check {
         name: name.into(),

@@ -21,6 +21,7 @@ use crate::probe::tls::survey;
 use crate::probe::trace::Trace;
 use crate::protocol::dns::{self, Dns, Reply};
 use crate::protocol::domain::rdap;
+use crate::protocol::domain::record::Record;
 use crate::protocol::http::body::unpack;
 use crate::protocol::http::charset::to_utf8;
 use crate::protocol::http::cookies::Cookies;
@@ -69,6 +70,9 @@ pub fn any_response(bytes: &[u8]) {
     let name = "a.shop.test".try_into().expect("the name is valid");
     let is_for_name = Fields::parse(bytes).is_some_and(|it| it.is_for(&name));
     assert!(!is_for_name || bytes.to_ascii_lowercase().windows(9).any(|it| it == b"shop.test"));
+    assert!(
+        Fields::parse(bytes).and_then(|it| it.end_point_hash()).is_none_or(|it| it.len() >= 32)
+    );
     survey::choice(&mut { bytes }).now_or_never().expect("a slice never blocks");
     response(bytes, lease).now_or_never().expect("a slice never blocks");
     for is_v6 in [false, true] {
@@ -77,7 +81,7 @@ pub fn any_response(bytes: &[u8]) {
     json(bytes, lease);
     cookies(bytes);
     records(bytes);
-    if let Ok(ms) = rdap::expiry_in(bytes) {
+    if let Some(ms) = Record::parse(bytes).and_then(|it| it.registry_ms) {
         let time = humantime::format_rfc3339(std::time::UNIX_EPOCH + Duration::from_millis(ms));
         assert_eq!(time.to_string().len(), 20);
     }
@@ -95,12 +99,16 @@ pub fn database_response(bytes: &[u8]) {
             let trace = &mut Trace::new(Duration::from_secs(60), Lease::detached().into());
             let server = &mut tokio::io::join(bytes, Vec::new());
             let result = if let Some(postgres) = probe.client_as::<Postgres>() {
-                postgres.session(server, trace).await
+                postgres.session(server, None, true, trace).await
             } else if let Some(mysql) = probe.client_as::<Mysql>() {
                 let Ok(handshake) = mysql.read_greeting(server, trace).await else { continue };
                 mysql.session(server, handshake, None, trace).await
             } else {
-                probe.client_as::<Redis>().expect("Redis is left").session(server, trace).await
+                probe
+                    .client_as::<Redis>()
+                    .expect("Redis is left")
+                    .session(server, true, trace)
+                    .await
             };
             let cause = result.err().map(|it| it.to_string()).unwrap_or_default();
             assert!(cause.len() < 200 && cause.is_ascii() && !cause.contains("hunter2"), "{cause}");

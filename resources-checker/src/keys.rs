@@ -3,7 +3,7 @@
 
 pub(crate) mod certificates;
 pub(crate) mod common;
-mod conditions;
+pub(crate) mod conditions;
 pub(crate) mod content;
 pub(crate) mod description;
 

@@ -2,7 +2,7 @@
 //! a table with one row, or *item*, for each check. An item has a state, numeric values, and
 //! *facts*, which are named texts such as the check's target.
 
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use resources_model::checks::{self, Number};
 use resources_model::contract::{Item, ItemState, List};
@@ -57,6 +57,13 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
             Some(code) => item.with_cause(code.as_str(), cause),
             None => item.with_text(cause),
         };
+    }
+    if let (Some(cause), Some(ms)) = (outcome.status.cause(), outcome.next_login_ms) {
+        let time = humantime::format_rfc3339(UNIX_EPOCH + Duration::from_millis(ms)).to_string();
+        item = item.with_text(&format!(
+            "{cause}; to avoid a lockout, the next try is at {:.16} UTC, or after an edit or a test",
+            time.replace('T', " ")
+        ));
     }
     if let Status::Unknown(Cause { command: Some(command), .. }) = &outcome.status {
         item = item.with_investigation(command);
@@ -169,6 +176,17 @@ mod tests {
         let item = item(&check, Some(&confirmed(status)), START_MS);
         assert_eq!(item.investigate.as_deref(), Some("sysctl -p"));
         assert_eq!(item.text.as_deref(), Some("run: sysctl -p"));
+    }
+
+    #[test]
+    fn an_item_says_when_a_refused_password_is_sent_again() {
+        let check = Check::from_url("mysql://u:p@db.test").unwrap();
+        let cause = "the check cannot sign in: the user is unknown, or has neither \
+                     caching_sha2_password nor mysql_native_password";
+        let mut result = confirmed(Status::Unknown(cause.into()));
+        result.outcome.next_login_ms = Some(START_MS);
+        let text = item(&check, Some(&result), START_MS).text.unwrap();
+        assert!(text.ends_with("at 2026-09-21 14:13 UTC, or after an edit or a test"), "{text}");
     }
 
     #[test]

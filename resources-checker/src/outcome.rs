@@ -20,6 +20,8 @@ pub struct Outcome {
     pub certificate: Option<Certificate>,
     /// When the domain of a domain check expires, in milliseconds since 1970.
     pub expires_ms: Option<u64>,
+    /// When a refused password is sent again, in milliseconds since 1970.
+    pub next_login_ms: Option<u64>,
     /// The percentage of pings without a reply.
     pub loss: Option<f64>,
     /// What happened, step by step, for `resources check`. It contains no secret and no part of a
@@ -53,8 +55,12 @@ impl Outcome {
     pub(crate) fn reaches(&self) -> Option<bool> {
         let Phases { connect, response, .. } = self.phases;
         match &self.status {
-            // The date of a domain may have been stored, so it proves no connection.
-            _ if self.expires_ms.is_some() => None,
+            // What is known of a domain may have been stored, so it proves no connection.
+            status
+                if self.expires_ms.is_some() || status.kind() == Some(CauseKind::Registration) =>
+            {
+                None
+            }
             Status::Passed | Status::Degraded(_) => Some(true),
             Status::Failed(cause) => {
                 Some(connect.or(response).is_some() || cause.kind == CauseKind::Refused)
@@ -73,6 +79,7 @@ impl From<Status> for Outcome {
             phases,
             certificate: None,
             expires_ms: None,
+            next_login_ms: None,
             loss: None,
             steps: Vec::new(),
         }
@@ -218,6 +225,12 @@ pub(crate) enum CauseKind {
     HttpStatus(u16),
     /// The response time is above the check's threshold.
     Slow,
+    /// The server has refused a login in a way that may count towards a lockout.
+    Password,
+    /// PostgreSQL has no rule for this user with this use of TLS, and has not asked for a password.
+    NoAccessRule,
+    /// A domain's registry reports a problem other than its date.
+    Registration,
     /// The check cannot run without this key.
     Needs(&'static str),
     Other,

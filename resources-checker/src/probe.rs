@@ -12,6 +12,7 @@ pub(crate) mod http1;
 pub(crate) mod json;
 mod lookup;
 pub(crate) mod route;
+pub(crate) mod shared;
 pub(crate) mod starttls;
 pub(crate) mod tls;
 pub(crate) mod tls_error;

@@ -80,15 +80,20 @@ class ServerTest(unittest.TestCase):
             self.assertLess(time.monotonic(), deadline, self.log()[-3000:])
             time.sleep(0.05)
 
-    def expect(
-        self, url: str, state: str, cause: str = "", keys: str = "", *, count: int = 1, within: Command = ()
-    ) -> dict[str, Any]:
-        """Runs `count` checks, asserts their state and a part of their cause, and returns one result."""
+    def results(self, url: str, keys: str, count: int = 1, within: Command = ()) -> list[dict[str, Any]]:
+        """Runs `count` checks of `url`."""
         tables = (f"[check.c{at}]\nurl = '{url}'\ntimeout = '1m'\n{keys}\n" for at in range(count))
         (self.directory / "checks.toml").write_text("".join(tables))
         run = self.call(*within, TARGET / "debug/resources", "check", "--json", "checks.toml")
         results: list[dict[str, Any]] = [json.loads(line) for line in run.stdout.splitlines()]
         self.assertEqual(len(results), count, run.stderr)
+        return results
+
+    def expect(
+        self, url: str, state: str, cause: str = "", keys: str = "", *, count: int = 1, within: Command = ()
+    ) -> dict[str, Any]:
+        """Runs `count` checks, asserts their state and a part of their cause, and returns one result."""
+        results = self.results(url, keys, count, within)
         for result in results:
             self.assertTrue(result["state"] == state and cause in result.get("text", ""), (url, result))
         return results[0]

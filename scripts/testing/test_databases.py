@@ -3,7 +3,9 @@
 import os
 import signal
 import socket
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from itertools import product
+from urllib.parse import quote
 
 from .databases import UNPRIVILEGED, Command, ServerTest, free_port, program
 
@@ -52,6 +54,33 @@ class Postgres(ServerTest):
         self.expect(self.login.replace(PASSWORD, "wrong"), "unknown", "password is wrong")
         self.expect(self.login + "/missing", "unknown", "does not exist")
 
+    def test_each_tls_mode_agrees_with_psql(self) -> None:
+        rules = "hostnossl all md5 all md5\nhost all md5 all reject\nhost all plain all password\n"
+        (self.directory / "data/pg_hba.conf").write_text(rules + "host all all all md5\n")
+        modes = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"]
+        queries = [f"sslmode={mode}" for mode in modes] + ["sslmode=disable&ssl=true"]
+        queries += [f"sslmode={mode}&channel_binding=require" for mode in ("disable", "require")]
+        for flags in (["--ssl=on", f"--ssl_cert_file={self.certificate}", f"--ssl_key_file={self.key}"], []):
+            self.stop()
+            self.stop = self.serve(*flags)
+            self.until(lambda: self.pg_isready() == 0)
+            for user, host, query in product(["scram", "md5", "plain"], ["localhost", "127.0.0.1"], queries):
+                url = f"postgres://{user}:{quote(PASSWORD, safe='')}@{host}:{self.port}/postgres?{query}"
+                verifies = "verify" in query
+                psql = self.call(program("psql"), url + f"&sslrootcert={self.certificate}" * verifies, "-c;")
+                result = self.results(f'psql "{url}"', self.trusted * verifies)[0]
+                self.assertEqual(result["state"] == "ok", psql.returncode == 0, (url, result, psql.stderr))
+
+    def test_a_standby_is_down_if_the_url_asks_for_a_primary(self) -> None:
+        url = self.login + "?target_session_attrs=read-write"
+        self.expect(url, "ok")
+        self.stop()
+        (self.directory / "data/standby.signal").touch(0o666)
+        self.serve()
+        self.until(lambda: self.pg_isready() == 0)
+        self.expect(self.login, "ok")
+        self.expect(url, "failed", "standby")
+
     def test_full_stopped_and_recovering(self) -> None:
         self.hold_connections(self.psql, 5)
         self.assertEqual(self.pg_isready(), 0, "pg_isready does not notice a full server")
@@ -73,7 +102,7 @@ class Postgres(ServerTest):
         (self.directory / "pool.ini").write_text(
             f"[databases]\nshop = host=127.0.0.1 port={self.port} dbname=postgres\n[pgbouncer]\n"
             f"listen_addr = 127.0.0.1\nlisten_port = {port}\nunix_socket_dir =\nmax_client_conn = 2\n"
-            "auth_type = scram-sha-256\nauth_file = users\nquery_wait_timeout = 5\n"
+            "auth_type = scram-sha-256\nauth_file = users\nstats_users = scram\nquery_wait_timeout = 5\n"
             "client_tls_sslmode = allow\nclient_tls_cert_file = server.crt\nclient_tls_key_file = server.key"
         )
         self.start(*UNPRIVILEGED, program("pgbouncer"), "pool.ini")
@@ -82,6 +111,7 @@ class Postgres(ServerTest):
         self.expect(bare, "ok")
         self.expect(login, "ok", keys=self.trusted)
         self.expect(login.replace(PASSWORD, "wrong"), "unknown", "password is wrong")
+        self.expect(login.replace("/shop", "/pgbouncer"), "ok")
         address = f"host=127.0.0.1 port={port} user=scram password={PASSWORD} dbname=shop"
         stops = self.hold_connections([program("psql"), address], 2)
         self.expect(login, "failed", FULL)
@@ -97,10 +127,18 @@ class MariaDb(ServerTest):
     other_method = (
         "INSTALL SONAME 'auth_ed25519'; CREATE USER other IDENTIFIED VIA ed25519 USING PASSWORD('a')"
     )
+    limit_errors = "SET GLOBAL max_password_errors = 5"
+    tls_flags: Mapping[str, str] = {
+        "DISABLED": "--skip-ssl",
+        "PREFERRED": "--ssl",
+        "VERIFY_CA": "--ssl-ca=server.crt",
+        "VERIFY_IDENTITY": "--ssl-ca=server.crt --ssl-verify-server-cert",
+    }
 
     def install(self) -> list[str]:
         """Creates the data directory, and returns the server's own flags."""
-        flags = ["--innodb-log-file-size=4M"]
+        # A server that starts deletes the temporary tables of any other in its directory.
+        flags = ["--innodb-log-file-size=4M", f"--tmpdir={self.directory}"]
         installer = [program("mariadb-install-db"), "--no-defaults", f"--datadir={self.directory}/data"]
         self.must(
             *UNPRIVILEGED, *installer, "--auth-root-authentication-method=normal", "--skip-test-db", *flags
@@ -159,6 +197,22 @@ class MariaDb(ServerTest):
             self.expect(url, "failed", FULL)
         self.assertIn("Too many connections", self.call(self.admin, *self.local, "ping").stderr)
 
+    def test_each_tls_mode_agrees_with_its_client(self) -> None:
+        self.serve()
+        for host, (mode, flags) in product(["localhost", "127.0.0.1"], self.tls_flags.items()):
+            login = ["--no-defaults", "--protocol=tcp", f"-h{host}", f"-P{self.port}", "-umonitor"]
+            client = self.call(self.client, *login, f"-p{PASSWORD}", *flags.split(), "-eDO 1")
+            url = f"mysql://monitor:{PASSWORD}@{host}:{self.port}?ssl-mode={mode}"
+            result = self.results(url, self.trusted * ("VERIFY" in mode))[0]
+            self.assertEqual(result["state"] == "ok", client.returncode == 0, (url, result, client.stderr))
+
+    def test_checks_with_an_old_password_lock_nobody_out(self) -> None:
+        self.serve()
+        self.sql(self.limit_errors)
+        url = f"mysql://monitor:{PASSWORD}@localhost:{self.port}"
+        self.expect(url.replace(PASSWORD, "old"), "unknown", "password is wrong", count=200)
+        self.expect(url, "ok")
+
     def test_no_check_leaves_a_connection_or_gets_its_host_blocked(self) -> None:
         server_side, remote = self.linked_namespaces()
         # A single unfinished handshake blocks the host.
@@ -181,6 +235,14 @@ class MariaDb(ServerTest):
 class MySql(MariaDb):
     server, client, admin = (f"{os.getenv('RESOURCES_TEST_MYSQL')}/mysql{end}" for end in ("d", "", "admin"))
     other_method = "CREATE USER other IDENTIFIED WITH sha256_password BY 'a'"
+    limit_errors = "ALTER USER monitor FAILED_LOGIN_ATTEMPTS 5 PASSWORD_LOCK_TIME 1"
+    tls_flags: Mapping[str, str] = {
+        "DISABLED": "--ssl-mode=DISABLED --get-server-public-key",
+        "PREFERRED": "",
+        "REQUIRED": "--ssl-mode=REQUIRED",
+        "VERIFY_CA": "--ssl-mode=VERIFY_CA --ssl-ca=server.crt",
+        "VERIFY_IDENTITY": "--ssl-mode=VERIFY_IDENTITY --ssl-ca=server.crt",
+    }
 
     def install(self) -> list[str]:
         if "RESOURCES_TEST_MYSQL" not in os.environ:

@@ -5,6 +5,35 @@ use percent_encoding::{NON_ALPHANUMERIC, percent_decode_str, percent_encode};
 
 const MAX_BYTES: usize = 8 << 10;
 
+/// The URL in a command or an assignment as providers print them, such as `psql '…'` or `NAME="…"`.
+/// `None` if `text` has nothing around its URL. Errors never quote it.
+pub(super) fn unwrapped(text: &str) -> Result<Option<String>, &'static str> {
+    const QUOTES: [char; 2] = ['\'', '"'];
+    const UNKNOWN: &str = "the text around the URL is not understood, and may matter; enter only \
+                           the URL, with any option for TLS as its parameter";
+    let head = text.split_once("://").map_or("", |it| it.0);
+    let Some(at) = head.rfind([' ', '=', '\'', '"']) else { return Ok(None) };
+    let (before, rest) = text.split_at(at + 1);
+    let (url, after) = match before.chars().next_back().filter(|it| QUOTES.contains(it)) {
+        Some(quote) => rest.rsplit_once(quote).ok_or(UNKNOWN)?,
+        None => rest.split_once(' ').unwrap_or((rest, "")),
+    };
+    let before = before.trim_end_matches(QUOTES).trim_start_matches("export ").trim_end();
+    let is_assignment = before.strip_suffix('=').is_some_and(|name| is_word(name.trim_end()));
+    let mut url = url.to_owned();
+    let before = if is_assignment { "" } else { before };
+    for word in before.split_whitespace().chain(after.split_whitespace()) {
+        match (word, url.split_once("://")) {
+            ("--tls", Some(("redis" | "rediss" | "valkey" | "valkeys", rest))) => {
+                url = format!("rediss://{rest}");
+            }
+            ("$" | ";" | "psql" | "-d" | "mysqlsh" | "redis-cli" | "valkey-cli" | "-u", _) => {}
+            _ => return Err(UNKNOWN),
+        }
+    }
+    Ok(Some(url))
+}
+
 /// `rest` is the text after `://`. Errors never quote it.
 pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
     if rest.len() > MAX_BYTES {
@@ -16,7 +45,7 @@ pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
     let (credentials, server) = address.rsplit_once('@').unwrap_or(("", address));
     if server.contains(['=', ';', ',', '(', '#']) {
         return Err("this form of connection string is not supported; write one host, as in \
-                    user:password@host:port/database");
+                    db.example.com:5432/shop");
     }
     let credentials: Vec<_> = credentials.splitn(2, ':').map(encoded).collect();
     let mut url = format!("{scheme}://{}@{server}", credentials.join(":"));

@@ -46,7 +46,8 @@ fn find_scheme(word: &str) -> Result<(&'static ProtocolSpec, &'static str, Port)
 
 impl Target {
     pub(super) fn parse(text: &str) -> Result<Self, String> {
-        let text = text.trim();
+        let unwrapped = connection_string::unwrapped(text.trim())?;
+        let text = unwrapped.as_deref().unwrap_or(text).trim();
         let Some((written, rest)) = text.split_once("://") else {
             return Err(format!("the URL has no scheme; write {}", url_forms()));
         };

@@ -347,3 +347,24 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_check_with_too_many_conditions_is_refused_and_a_stored_one_is_left_out_whole() {
+    for (url, key, one) in [
+        ("https://h", "matches", "'a'"),
+        ("https://h", "json", "{ path = 'a', above = 0 }"),
+        ("dns://h/a.test", "includes", "'192.0.2.1'"),
+    ] {
+        let file = |count| {
+            let list = vec![one; count].join(",");
+            format!("[check.a]\nurl = '{url}'\n{key} = [{list}]\n[check.b]\nurl = 'ping://h'")
+        };
+        ChecksFile.parse("c.toml", &file(256)).unwrap();
+        let error = ChecksFile.parse("c.toml", &file(25_600)).unwrap_err().to_string();
+        assert!(error.contains("limit of 256 conditions"), "{error}");
+        let rest =
+            resources_service::editing::text_within_limits(&ChecksFile, "c.toml", &file(257));
+        let checks = ChecksFile.parse("c.toml", &rest.unwrap()).unwrap();
+        assert_eq!(checks.iter().map(|it| &*it.name).collect::<Vec<_>>(), ["b"]);
+    }
+}

@@ -9,7 +9,7 @@ use rustls::pki_types::ServerName;
 
 use super::description::{Group, Holds, OPTIONS, REQUEST, key};
 use super::{Keys, Value};
-use crate::probe::tls::{CaCertificates, Identity, Tls};
+use crate::probe::tls::{CaCertificates, Identity, Tls, Verification};
 
 #[rustfmt::skip]
 pub(crate) const CERTIFICATES: Group = Group { heading: "Certificates", keys: &[
@@ -39,8 +39,11 @@ pub(crate) fn read(
         ServerName::try_from(value.word())
             .map_err(|_| "write a host name without a port, such as \"example.com\"".to_owned())
     })?;
-    let verify = keys.read("verify", Value::switch)?.unwrap_or(true);
-    Ok(Tls { identity: identity(keys)?, authority, verify, server_name })
+    let verification = match keys.read("verify", Value::switch)? {
+        Some(false) => Verification::None,
+        _ => Verification::Full,
+    };
+    Ok(Tls { identity: identity(keys)?, authority, verification, server_name })
 }
 
 fn identity(keys: &Keys<'_>) -> Result<Option<Arc<Identity>>, SpannedError> {

@@ -4,17 +4,40 @@
 //! an operator's name could also be a field's name. Operators need the list form, which has one
 //! table for each condition.
 
+use resources_model::limit;
 use resources_service::settings_file::SpannedError;
 use serde_json::Number;
 use toml::de::DeValue;
 
-use super::{Keys, Value};
+use super::{Keys, Value, items};
 use crate::probe::expectation::Pattern;
 use crate::probe::json::{Condition, Field, OPERATORS};
 
 const LIST: &str = "a list such as [{ path = \"data.count\", above = 0 }]";
 
+/// The most conditions of one check. Each takes a pass over the response.
+const MAX_CONDITIONS: usize = 256;
+
+/// Refuses a check with too many conditions: the values of its `lists`, and `others`. The error is
+/// at the check's header, so that a stored check is left out whole. Without only its conditions, it
+/// could pass where it must not.
+pub(crate) fn check_count(
+    keys: &Keys<'_>,
+    lists: &[&str],
+    others: usize,
+) -> Result<(), SpannedError> {
+    let listed: usize =
+        lists.iter().filter_map(|key| keys.table.get(*key)).map(|it| items(it).len()).sum();
+    if listed + others <= MAX_CONDITIONS {
+        return Ok(());
+    }
+    let reason =
+        limit::exceeded("the check", MAX_CONDITIONS, "conditions", "split it into several");
+    Err(SpannedError::at(keys.header_at, reason))
+}
+
 pub(super) fn read(keys: &Keys<'_>) -> Result<Box<[Field]>, SpannedError> {
+    check_count(keys, &["json"], 0)?;
     let mut fields = Vec::new();
     match keys.read("json", Ok)? {
         Some(table) if table.toml().is_table() => parse_table("", table, &mut fields)?,

@@ -28,11 +28,13 @@ pub(crate) fn read(keys: &Keys<'_>) -> Result<Arc<Content>, SpannedError> {
         bytes @ 1..=LARGEST_MAX_BODY => Ok(bytes as usize),
         _ => Err("write a size from 1 byte to \"64MiB\"".to_owned()),
     })?;
+    let fields = conditions::read(keys)?;
+    conditions::check_count(keys, &["contains", "lacks", "matches"], fields.len())?;
     Ok(Arc::new(Content {
         contains: texts("contains")?.unwrap_or_default(),
         lacks: texts("lacks")?.unwrap_or_default(),
         matches: keys.read_all("matches", |it| Pattern::new(it.text()?))?.unwrap_or_default(),
-        fields: conditions::read(keys)?,
+        fields,
         max_bytes: max_bytes.unwrap_or(MAX_BODY),
     }))
 }

@@ -6,6 +6,7 @@ mod dns;
 mod http;
 mod isolated;
 mod limits;
+mod openssl;
 mod route;
 mod tls;
 
@@ -19,6 +20,8 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_rustls::TlsAcceptor;
 
+pub(crate) use self::openssl::openssl;
+pub(crate) use self::tls::any_certificate;
 use super::connection::Connection;
 use super::trace::failed;
 use crate::{Check, ChecksFile, Outcome, Status};
@@ -160,7 +163,7 @@ fn a_check_that_waits_for_its_turn_is_small() {
 fn valid_responses() -> Vec<Vec<u8>> {
     vec![
         dns::any_reply(),
-        tls::any_certificate(),
+        any_certificate(),
         http::gzip("a text that is packed"),
         b"a=b; Domain=.shop.test; Path=/x; Max-Age=0\nc=d; domain=test; Secure".to_vec(),
         b"HTTP/1.1 103 A\n\nHTTP/1.1 200 B\r\nTransfer-Encoding:\r\n chunked\r\n\r\n2;a\r\nab\r\n0\r\n".to_vec(),

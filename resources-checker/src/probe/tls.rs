@@ -28,6 +28,7 @@ use self::certificate::Fields;
 pub(crate) use self::chain::CaCertificates;
 pub(crate) use self::renegotiation::Watched;
 use self::survey::{SUPPORTED_CIPHERS, SUPPORTED_GROUPS, TLS_1_2};
+pub(crate) use self::verifier::Verification;
 use self::verifier::{KEY_TYPE, RecordingVerifier};
 use super::route::Route;
 use super::starttls::{self, StartTls};
@@ -79,17 +80,20 @@ pub(crate) struct Tls {
     pub(crate) identity: Option<Arc<Identity>>,
     /// The CAs that are trusted in addition to the system's.
     pub(crate) authority: Option<Arc<CaCertificates>>,
-    pub(crate) verify: bool,
+    pub(crate) verification: Verification,
     /// Replaces the host name, both in SNI and when the certificate is verified.
     pub(crate) server_name: Option<ServerName<'static>>,
 }
 
 impl Tls {
     pub(crate) fn describe(&self) -> String {
-        let expected = match (self.verify, &self.server_name) {
-            (false, _) => "any certificate".to_owned(),
-            (true, None) => "a valid certificate".to_owned(),
-            (true, Some(name)) => format!("a valid certificate for {}", name.to_str()),
+        let expected = match (self.verification, &self.server_name) {
+            (Verification::None | Verification::Key, _) => "any certificate".to_owned(),
+            (Verification::OwnCa, _) if self.authority.is_some() => {
+                "a valid certificate, for any name if it is from `authority`".to_owned()
+            }
+            (_, None) => "a valid certificate".to_owned(),
+            (_, Some(name)) => format!("a valid certificate for {}", name.to_str()),
         };
         if self.identity.is_some() { expected + ", sends a client certificate" } else { expected }
     }
@@ -122,8 +126,8 @@ impl Tls {
         let name = self.name(route)?;
         let handshake = Handshake { tls: self, route, starttls: None, protocol: None, name };
         let deferred_error = Some(OnceLock::new());
-        let verifier =
-            Arc::new(RecordingVerifier { deferred_error, ..handshake.verifier(!self.verify) });
+        let verifier = handshake.verifier(self.verification == Verification::None);
+        let verifier = Arc::new(RecordingVerifier { deferred_error, ..verifier });
         trace.begin(Phase::Tls);
         let stream = Box::pin(handshake.connect(stream, &verifier, trace)).await;
         let stream = stream.map_err(|error| cause::handshake_status(&error, &verifier, trace))?;
@@ -168,7 +172,9 @@ impl Handshake<'_> {
             let error = match (self.connect(stream, &verifier, trace).await, &rejection) {
                 // The retry succeeded although the checker cannot verify rare schemes, so the
                 // server did not need one. The first rejection was therefore the server's fault.
-                (Ok(_), Some(first)) if self.tls.verify => return Err(Status::clone(first)),
+                (Ok(_), Some(first)) if self.tls.verification != Verification::None => {
+                    return Err(Status::clone(first));
+                }
                 (Ok(stream), _) => {
                     trace.end();
                     return Ok(stream);
@@ -195,7 +201,7 @@ impl Handshake<'_> {
     fn verifier(&self, offers_rare_schemes: bool) -> RecordingVerifier {
         RecordingVerifier {
             authority: self.tls.authority.clone(),
-            verifies: self.tls.verify,
+            verification: self.tls.verification,
             identity: self.tls.identity.as_ref().map(|it| Arc::clone(&it.0)),
             offers_rare_schemes,
             ..RecordingVerifier::default()

@@ -4,6 +4,9 @@
 //! A server that refuses a login still takes clients. So a check without a login passes then, and a
 //! check with a login is unknown.
 
+mod lockout;
+mod parameters;
+
 use std::time::Duration;
 
 use percent_encoding::percent_decode_str;
@@ -11,12 +14,14 @@ use resources_service::settings_file::SpannedError;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::timeout;
 
+use self::lockout::LockoutGuard;
+pub(super) use self::parameters::{Parameters, TlsMode};
 use super::spec::Definition;
 use crate::keys::Value;
 use crate::keys::description::{Group, Holds, REQUEST, key};
-use crate::outcome::Status;
+use crate::outcome::{Cause, CauseKind, Status};
 use crate::probe::connection::Connection;
-use crate::probe::tls::Tls;
+use crate::probe::tls::{Tls, Verification};
 use crate::probe::tls_error::connection_status;
 use crate::probe::trace::{Trace, failed, unknown};
 
@@ -49,14 +54,6 @@ pub(super) const MAX_MESSAGE_BYTES: usize = 16 << 10;
 /// How long to wait for the server to close the connection.
 const CLOSING_TIME: Duration = Duration::from_secs(1);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum TlsMode {
-    Off,
-    IfOffered,
-    Required,
-    Verified,
-}
-
 #[derive(PartialEq)]
 pub(super) struct Database {
     /// These three are empty if they are not set.
@@ -65,25 +62,23 @@ pub(super) struct Database {
     pub(super) name: String,
     pub(super) mode: TlsMode,
     pub(super) tls: Tls,
+    lockout: LockoutGuard,
 }
 
 impl Database {
     /// `default_mode` applies if the URL has no parameter for TLS.
     pub(super) fn read(check: Definition<'_>, default_mode: TlsMode) -> Result<Self, SpannedError> {
-        let Definition { url, keys, mut tls, .. } = check;
+        let Definition { url, keys, mut tls, every, .. } = check;
         let parts =
             [url.username(), url.password().unwrap_or_default(), url.path().trim_matches('/')];
         let [mut user, mut password, mut name] =
             parts.map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned());
-        let mut modes = Vec::new();
         for (parameter, value) in url.query_pairs() {
             match &*parameter {
                 "user" => user = value.into(),
                 "password" => password = value.into(),
                 "dbname" | "database" => name = value.into(),
-                _ => {
-                    modes.extend(tls_mode(&parameter, &value).map_err(|it| keys.error("url", it))?);
-                }
+                _ => {}
             }
         }
         for (key, value, written) in [
@@ -98,11 +93,11 @@ impl Database {
         if [&user, &password, &name].iter().any(|it| it.contains('\0')) {
             return Err(keys.error("url", "the login contains a NUL character; remove it"));
         }
-        let is_off = modes.contains(&TlsMode::Off);
         let mode =
-            if is_off { TlsMode::Off } else { modes.into_iter().max().unwrap_or(default_mode) };
-        let verify = keys.read("verify", Value::switch)?.or(keys.has("authority").then_some(true));
-        let mode = match verify {
+            Parameters::of(&url).tls_mode(default_mode).map_err(|it| keys.error("url", it))?;
+        let is_off = mode == TlsMode::Off && default_mode != TlsMode::Off;
+        let needs_name = keys.has("authority") && mode != TlsMode::VerifiedCa;
+        let mode = match keys.read("verify", Value::switch)?.or(needs_name.then_some(true)) {
             Some(true) if is_off => {
                 return Err(keys.error(
                     "url",
@@ -113,8 +108,12 @@ impl Database {
             Some(false) => mode.min(TlsMode::Required),
             _ => mode,
         };
-        tls.verify = mode == TlsMode::Verified;
-        Ok(Self { user, password, name, mode, tls })
+        tls.verification = match mode {
+            TlsMode::Verified => Verification::Full,
+            TlsMode::VerifiedCa => Verification::OwnCa,
+            _ => Verification::None,
+        };
+        Ok(Self { user, password, name, mode, tls, lockout: LockoutGuard::new(every) })
     }
 
     pub(super) const fn has_login(&self) -> bool {
@@ -148,50 +147,13 @@ impl Database {
         }
         Ok(())
     }
-}
 
-/// The mode that a parameter of libpq, MySQL, JDBC, Prisma or a Redis client asks for. Parameters
-/// that concern neither the address nor TLS only tune a driver, and are ignored.
-fn tls_mode(parameter: &str, value: &str) -> Result<Option<TlsMode>, &'static str> {
-    let [parameter, value] =
-        [parameter, value].map(|it| it.to_lowercase().replace(['-', '_', ' '], ""));
-    Ok(Some(match (&*parameter, &*value) {
-        ("sslmode" | "ssl" | "tls" | "usessl" | "requiressl", value) => match value {
-            "disable" | "disabled" | "false" | "0" => TlsMode::Off,
-            "allow" | "prefer" | "preferred" => TlsMode::IfOffered,
-            "true" | "1" if matches!(&*parameter, "ssl" | "tls") => TlsMode::Verified,
-            "require" | "required" | "true" | "1" | "noverify" | "skipverify" => TlsMode::Required,
-            "verifyca" | "verifyfull" | "verifyidentity" => TlsMode::Verified,
-            r#"{"rejectunauthorized":false}"# => TlsMode::Required,
-            r#"{"rejectunauthorized":true}"# => TlsMode::Verified,
-            _ => {
-                return Err(
-                    "the TLS mode is unknown; write sslmode=disable, require or verify-full",
-                );
-            }
-        },
-        ("sslrootcert", "system")
-        | ("sslaccept", "strict")
-        | ("verifyservercertificate", "true")
-        | ("sslcertreqs", "required" | "certrequired") => TlsMode::Verified,
-        ("sslaccept", "acceptinvalidcerts") | ("sslcertreqs", "none" | "certnone") => {
-            TlsMode::Required
-        }
-        ("host" | "hostaddr" | "port" | "socket" | "unixsocket", _) => {
-            return Err(
-                "a parameter names the server; write its host and port before the database",
-            );
-        }
-        ("sslnegotiation" | "sslsni" | "sslcompression" | "tlsversion" | "tlsversions", _) => {
-            return Ok(None);
-        }
-        // Ignoring any other could skip a verification that was asked for.
-        _ if parameter.starts_with("ssl") || parameter.starts_with("tls") => {
-            return Err("a parameter for TLS is not supported; remove it, and name files with \
-                        `authority`, `client_certificate` and `client_key`");
-        }
-        _ => return Ok(None),
-    }))
+    /// Like [`refused`](Self::refused), if the server may count the refusal towards a lockout. The
+    /// result is repeated without a new login, so it does not say that the server is running.
+    pub(super) fn refused_password(&self, reason: &str) -> Result<(), Status> {
+        let text = format!("the check cannot sign in: {reason}");
+        self.refused(reason).map_err(|_| unknown(Cause::new(CauseKind::Password, text)))
+    }
 }
 
 pub(super) async fn send(to: &mut dyn Connection, bytes: &[u8]) -> Result<(), Status> {

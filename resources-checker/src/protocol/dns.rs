@@ -113,6 +113,7 @@ fn read(Definition { url, keys, .. }: Definition<'_>) -> ClientResult {
         }
     };
     let code = keys.read("rcode", |it| it.one_of(&CODES))?.unwrap_or(ResponseCode::NoError);
+    crate::keys::conditions::check_count(keys, &["answers", "includes", "matches"], 0)?;
     let answers = keys.read_all("answers", |it| expected_record(record_type, it.text()?))?;
     let includes = keys.read_all("includes", |it| match it.text()? {
         name if ends_with_name(record_type) && is_dns_name(name) => Ok(normalized(name)),

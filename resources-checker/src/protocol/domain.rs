@@ -1,6 +1,7 @@
 //! Checks when a domain's registration expires. The hub raises the alert from the date.
 
 pub(crate) mod rdap;
+pub(crate) mod record;
 
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -9,7 +10,8 @@ use resources_service::now_ms;
 use tokio::time::timeout;
 use url::{Host, Url};
 
-use self::rdap::{CACHE, Lookup, LookupError, parse_time};
+use self::rdap::{CACHE, Lookup, LookupError};
+use self::record::{Standing, parse_time, web_url};
 use super::spec::{ClientResult, Definition, Port, ProtocolSpec, UrlRest};
 use crate::keys::Value;
 use crate::keys::common::PROXY;
@@ -47,7 +49,7 @@ const IANA_LIST: &str = "https://data.iana.org/rdap/dns.json";
 /// Most attempts only repeat the known date, so this is how often a failed lookup is retried.
 pub(crate) const EVERY: Duration = Duration::from_secs(3_600);
 
-/// Long, because the lookups of all domains take turns.
+/// Long, because the lookups at one registry take turns.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(240);
 
 /// The check is unknown when its last successful lookup is this old.
@@ -65,7 +67,7 @@ pub(crate) struct Domain {
     has_asked: Remembered<bool>,
 }
 
-fn read(Definition { url, keys, defaults, tls }: Definition<'_>) -> ClientResult {
+fn read(Definition { url, keys, defaults, tls, .. }: Definition<'_>) -> ClientResult {
     let name = match Host::parse(url.host_str().unwrap_or_default().trim_end_matches('.')) {
         Ok(Host::Domain(name)) if name.contains('.') => name,
         _ => {
@@ -75,11 +77,11 @@ fn read(Definition { url, keys, defaults, tls }: Definition<'_>) -> ClientResult
         }
     };
     let date = |value: Value<'_>| {
-        let time = Some(value.word()).filter(|it| it.len() == 10).map(|it| it + "T23:59:59Z");
+        let time = Some(value.word()).filter(|it| it.len() == 10);
         time.and_then(|it| parse_time(&it)).ok_or("write a date such as \"2030-05-31\"".to_owned())
     };
     let list = if keys.has("rdap_list") { keys } else { defaults }.read("rdap_list", |value| {
-        rdap::web_url(value.text()?).ok_or(format!("write a URL such as \"{IANA_LIST}\""))
+        web_url(value.text()?).ok_or(format!("write a URL such as \"{IANA_LIST}\""))
     })?;
     Ok(Box::new(Domain {
         name,
@@ -114,23 +116,41 @@ impl Domain {
             Some(_) => Ok(()),
             None => self.refresh(now_ms, route, trace).await,
         };
-        let known_ms =
-            self.typed_ms.or_else(|| Some(CACHE.lock().get(&self.list, &self.name)?.expires_ms));
-        let Some(expires_ms) = known_ms else { return refreshed };
-        let time = humantime::format_rfc3339(UNIX_EPOCH + Duration::from_millis(expires_ms));
-        let date = format!("{:.10}", time.to_string());
-        trace.outcome.expires_ms = known_ms;
-        trace.step(format!("the domain is registered until {date}"));
-        if expires_ms < now_ms {
-            Err(failed(format!("the domain expired on {date}")))
-        } else {
-            refreshed
+        let known = CACHE.lock().get(&self.list, &self.name).filter(|_| self.typed_ms.is_none());
+        let standing = known.map(|it| it.standing).unwrap_or_default();
+        if let Some(expires_ms) = self.typed_ms.or(known.and_then(|it| it.expires_ms)) {
+            let time = humantime::format_rfc3339(UNIX_EPOCH + Duration::from_millis(expires_ms));
+            let date = format!("{:.10}", time.to_string());
+            trace.step(format!("the domain is registered until {date}"));
+            // A date that hides a lapse would end the alert, as if the domain had been renewed.
+            if expires_ms < now_ms || standing == Standing::Good {
+                trace.outcome.expires_ms = Some(expires_ms);
+            }
+            if expires_ms < now_ms {
+                return Err(failed(format!("the domain expired on {date}")));
+            }
+        }
+        let cause = |text| Cause::new(CauseKind::Registration, text);
+        match (standing, refreshed) {
+            (Standing::Lapsed, _) => Err(failed(cause(
+                "the domain has lapsed, and is being deleted; ask its registrar to restore it",
+            ))),
+            (Standing::Suspended, _) => Err(failed(cause(
+                "the domain is on hold, so it is not in the DNS; renew it, or ask its registrar why",
+            ))),
+            (Standing::Unconfirmed, Ok(()) | Err(Status::Degraded(_))) => {
+                Err(Status::Degraded(cause(
+                    "the registry has extended the domain, but its registrar shows no paid date; make \
+                 sure that the renewal was paid",
+                )))
+            }
+            (_, refreshed) => refreshed,
         }
     }
 
     /// Asks the registry, unless it has responded within a day. A failure keeps the known date.
     async fn refresh(&self, now_ms: u64, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-        let known = CACHE.lock().get(&self.list, &self.name).filter(|it| now_ms <= it.expires_ms);
+        let known = CACHE.lock().get(&self.list, &self.name).filter(|it| it.is_in_force(now_ms));
         let is_newer_than =
             |days| known.is_some_and(|it| now_ms.abs_diff(it.asked_ms) < days * DAY_MS);
         if std::mem::replace(&mut *self.has_asked.lock(), true) && is_newer_than(1) {

@@ -10,8 +10,8 @@ mod password;
 
 use self::password::Method;
 use super::database::{
-    CLIENT_NAME, Database, LOGIN, MAX_MESSAGE_BYTES, NO_TLS, OUT_OF_CONNECTIONS, TlsMode,
-    VERIFY_BY_MODE, WRONG_DATABASE, WRONG_PASSWORD, close, other_protocol, receive, send,
+    CLIENT_NAME, Database, LOGIN, MAX_MESSAGE_BYTES, NO_TLS, OUT_OF_CONNECTIONS, Parameters,
+    TlsMode, VERIFY_BY_MODE, WRONG_DATABASE, WRONG_PASSWORD, close, other_protocol, receive, send,
 };
 use super::spec::{Port, ProtocolSpec, UrlRest};
 use crate::keys::certificates::CERTIFICATES;
@@ -29,12 +29,13 @@ pub(super) const SPEC: ProtocolSpec = ProtocolSpec {
     schemes: &[("mysql", Port::Standard(PORT))],
     form: "mysql://host/database",
     example: "mysql://user:password@db.example.com/blog",
-    summary: "Up while MySQL or MariaDB takes clients. The login is optional.",
+    summary: "Up while MySQL or MariaDB takes clients. The login is optional. A check keeps a database awake, which costs money if it is billed by the hour.",
     rest: UrlRest::ConnectionString(&[("mariadb", "mysql"), ("mysql2", "mysql")]),
     groups: &[ATTEMPTS, PROXY, LOGIN, VERIFY_BY_MODE, CERTIFICATES],
     read: |check| {
+        let may_ask_for_key = !Parameters::of(&check.url).has("allowpublickeyretrieval", "false");
         let database = Database::read(check, TlsMode::IfOffered)?;
-        Ok(Box::new(Mysql { database, backoff: Remembered::default() }))
+        Ok(Box::new(Mysql { database, may_ask_for_key, backoff: Remembered::default() }))
     },
 };
 
@@ -61,6 +62,8 @@ const MAX_LOGIN_PACKETS: usize = 8;
 #[derive(PartialEq)]
 pub(crate) struct Mysql {
     database: Database,
+    /// Whether, without TLS, the password may be encrypted with any key that the server sends.
+    may_ask_for_key: bool,
     backoff: Remembered<TlsBackoff>,
 }
 
@@ -98,6 +101,18 @@ impl Client for Mysql {
     }
 
     async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
+        // Without the password there is no attempt, as the server counts every connection that does
+        // not sign in.
+        let attempt = async |may_sign_in: bool, trace: &mut Trace| match may_sign_in {
+            true => self.call(route, trace).await,
+            false => Ok(()),
+        };
+        self.database.avoiding_lockout(route, trace, attempt).await
+    }
+}
+
+impl Mysql {
+    async fn call(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
         let mut tls_failure = None;
         loop {
             let mut stream = route.connect(trace).await?;
@@ -109,8 +124,17 @@ impl Client for Mysql {
                 (handshake.uses_tls, tls_failure) = (false, Some(unknown(cause)));
             }
             if !handshake.uses_tls {
-                let is_required = self.database.mode >= TlsMode::Required;
-                let flaw = is_required.then(|| tls_failure.unwrap_or_else(|| failed(NO_TLS)));
+                let flaw = match tls_failure {
+                    _ if self.database.mode >= TlsMode::Required => {
+                        tls_failure.or_else(|| Some(failed(NO_TLS)))
+                    }
+                    // MySQL's own client does not go on without TLS that was offered.
+                    Some(_) if self.database.has_login() => Some(unknown(
+                        "the server offers TLS that fails, so the login is not sent; enable TLS \
+                         1.2 on it, or add ssl-mode=DISABLED to the URL",
+                    )),
+                    _ => None,
+                };
                 return self.session(&mut stream, handshake, flaw, trace).await;
             }
             write_packet(&mut stream, 1, &login_header(&handshake)).await?;
@@ -123,9 +147,7 @@ impl Client for Mysql {
             }
         }
     }
-}
 
-impl Mysql {
     pub(crate) async fn read_greeting(
         &self,
         server: &mut dyn Connection,
@@ -176,7 +198,7 @@ impl Mysql {
         close(server, if is_signed_in { QUIT } else { b"" }, trace).await;
         match flaw {
             Some(flaw) => Err(flaw),
-            None if !is_signed_in && !method.is_supported() => database.refused(
+            None if !is_signed_in && !method.is_supported() => database.refused_password(
                 "the user is unknown, or has neither caching_sha2_password nor mysql_native_password",
             ),
             None => self.verdict(&reply),
@@ -205,7 +227,9 @@ impl Mysql {
                     handshake.nonce = nonce.iter().copied().take(20).collect();
                     Some(handshake.first_response(password))
                 }
-                [MORE_DATA, data @ ..] | data => handshake.next_response(password, data),
+                [MORE_DATA, data @ ..] | data => {
+                    handshake.next_response(password, data, self.may_ask_for_key)
+                }
             };
             if let Some(response) = response {
                 write_packet(server, sequence.wrapping_add(1), &response).await?;
@@ -227,7 +251,7 @@ impl Mysql {
                 "the server has blocked this host; remove any tcp:// check of it, and flush its host cache",
             )),
             1130 => Err(unknown("the server has no user for this host; create one")),
-            1045 | 1251 | 1524 | 1698 => self.database.refused(WRONG_PASSWORD),
+            1045 | 1251 | 1524 | 1698 => self.database.refused_password(WRONG_PASSWORD),
             1044 | 1049 => self.database.refused(WRONG_DATABASE),
             1226 => self.database.refused("the user has reached its own limit of connections"),
             1820 | 1862 => self.database.refused("the password has expired"),

@@ -37,9 +37,9 @@ fn read(check: Definition<'_>) -> ClientResult {
     let has_one_word =
         !check.url.username().is_empty() && check.url.query_pairs().all(|it| it.0 != "password");
     let mut database = Database::read(check, mode)?;
-    // Redis does not negotiate TLS, so the scheme decides unless a parameter requires it.
-    if database.mode < TlsMode::Required {
-        (database.mode, database.tls.verify) = (mode, true);
+    // Redis does not negotiate TLS.
+    if database.mode == TlsMode::IfOffered {
+        database.mode = TlsMode::Off;
     }
     // As for redis-cli, a single word before the @ is a password.
     if has_one_word && database.password.is_empty() && database.user != "default" {
@@ -49,7 +49,7 @@ fn read(check: Definition<'_>) -> ClientResult {
 }
 
 #[derive(PartialEq)]
-pub(crate) struct Redis(Database);
+pub(crate) struct Redis(pub(super) Database);
 
 impl Client for Redis {
     fn describe(&self) -> Vec<String> {
@@ -57,11 +57,14 @@ impl Client for Redis {
     }
 
     async fn attempt(&self, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-        let mut connection: Box<dyn Connection> = match self.0.mode >= TlsMode::Required {
-            true => Box::new(self.0.tls.connect(route, None, None, trace).await?),
-            false => Box::new(route.connect(trace).await?),
+        let attempt = async |may_sign_in: bool, trace: &mut Trace| {
+            let mut connection: Box<dyn Connection> = match self.0.mode >= TlsMode::Required {
+                true => Box::new(self.0.tls.connect(route, None, None, trace).await?),
+                false => Box::new(route.connect(trace).await?),
+            };
+            self.session(&mut *connection, may_sign_in, trace).await
         };
-        self.session(&mut *connection, trace).await
+        self.0.avoiding_lockout(route, trace, attempt).await
     }
 }
 
@@ -69,11 +72,12 @@ impl Redis {
     pub(crate) async fn session(
         &self,
         server: &mut dyn Connection,
+        may_sign_in: bool,
         trace: &mut Trace,
     ) -> Result<(), Status> {
         let Database { user, password, .. } = &self.0;
         trace.begin(Phase::Response);
-        let login_reply = match (self.0.has_login(), &**user) {
+        let login_reply = match (self.0.has_login() && may_sign_in, &**user) {
             (false, _) => None,
             (true, "") => Some(call(server, &["AUTH", password]).await?),
             (true, user) => Some(call(server, &["AUTH", user, password]).await?),
@@ -95,8 +99,8 @@ impl Redis {
             // This error has no code of its own.
             _ if reply.starts_with("-ERR max number of clients") => Err(failed(OUT_OF_CONNECTIONS)),
             "-DENIED" => Err(unknown("the server is in protected mode; give it a password")),
-            "-NOAUTH" | "-WRONGPASS" => self.0.refused(WRONG_PASSWORD),
-            "-ERR" if is_about_login => self.0.refused(WRONG_PASSWORD),
+            "-NOAUTH" | "-WRONGPASS" => self.0.refused_password(WRONG_PASSWORD),
+            "-ERR" if is_about_login => self.0.refused_password(WRONG_PASSWORD),
             "-NOPERM" => self.0.refused("the user may not send PING"),
             _ if reply.starts_with('-') => Err(failed("the server rejects PING")),
             _ => Err(other_protocol(SPEC.label)),

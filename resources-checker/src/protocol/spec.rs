@@ -1,6 +1,8 @@
 //! Defines the description of a protocol, from which the parser, the dashboard's form, the help of
 //! `resources check` and the reference follow.
 
+use std::time::Duration;
+
 use resources_service::settings_file::SpannedError;
 use url::Url;
 
@@ -59,6 +61,8 @@ pub(crate) struct Definition<'a> {
     /// The table `[default]`, for inherited keys that only this protocol has.
     pub(crate) defaults: &'a Keys<'a>,
     pub(crate) tls: Tls,
+    /// The time between two attempts.
+    pub(crate) every: Duration,
 }
 
 pub(crate) type ClientResult = Result<Box<dyn AnyClient>, SpannedError>;

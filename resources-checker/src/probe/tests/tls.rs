@@ -1,6 +1,7 @@
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, date_time_ymd};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
+use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls::{RootCertStore, ServerConfig};
 use tempfile::NamedTempFile;
 
@@ -14,7 +15,7 @@ const YEAR_3000_MS: u64 = 32_503_680_000_000;
 pub(super) struct Party {
     params: CertificateParams,
     key: KeyPair,
-    certificate: rcgen::Certificate,
+    pub(super) certificate: rcgen::Certificate,
 }
 
 impl Party {
@@ -23,7 +24,7 @@ impl Party {
         Self::changed(name, until_year, issuer, |_| {})
     }
 
-    fn changed(
+    pub(super) fn changed(
         name: &str,
         until_year: i32,
         issuer: Option<&Self>,
@@ -83,9 +84,14 @@ impl Party {
                 .build()
                 .unwrap()
         });
+        // `with_single_cert` would refuse a certificate that webpki cannot parse.
+        let key = CertifiedKey::new(chain, provider.key_provider.load_private_key(key).unwrap());
         let builder =
             ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
-        builder.unwrap().with_client_cert_verifier(clients).with_single_cert(chain, key).unwrap()
+        builder
+            .unwrap()
+            .with_client_cert_verifier(clients)
+            .with_cert_resolver(Arc::new(SingleCertAndKey::from(key)))
     }
 
     pub(super) async fn serve(&self, chain: &[&Self], response: String) -> Server {
@@ -97,11 +103,11 @@ async fn serve(config: ServerConfig, response: String) -> Server {
     Server::start(Some(Arc::new(config).into()), move |_| response.clone()).await
 }
 
-pub(super) fn any_certificate() -> Vec<u8> {
+pub(crate) fn any_certificate() -> Vec<u8> {
     Party::new("127.0.0.1", 3000, None).certificate.der().to_vec()
 }
 
-fn trusting(file: &NamedTempFile) -> String {
+pub(super) fn trusting(file: &NamedTempFile) -> String {
     format!("authority = '{}'\n", file.path().display())
 }
 
@@ -176,7 +182,7 @@ async fn a_home_made_certificate_is_valid_only_for_its_names_and_from_an_issuer_
     assert_eq!(status(&damaged(37), &root).await, failed("certificate is not for servers"));
     for (issuer, is_ca) in [
         (&root, true),
-        (&bare("old", None), true),
+        (&bare("unmarked", None), false),
         (&server, false),
         (&marked, false),
         (&issued, false),

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use resources_service::now_ms;
 use rustls::{AlertDescription as Alert, CertificateError as Flaw, Error};
 
-use super::verifier::{RecordingVerifier, Seen};
+use super::verifier::{RecordingVerifier, Seen, Verification};
 use crate::outcome::{CauseKind, Status};
 use crate::probe::tls_error::{
     CERTIFICATE_REJECTED, CERTIFICATE_REQUIRED, OLD_TLS, connection_status, protocol_status,
@@ -71,7 +71,7 @@ pub(super) fn tls_status(error: &Error, verifier: &RecordingVerifier, trace: &mu
 /// The status for a server with only TLS 1.1 or older. Browsers reject such a server as insecure,
 /// so the check fails. With `verify = false` its state is unknown instead.
 pub(super) fn old_tls_status(verifier: &RecordingVerifier, trace: &mut Trace) -> Status {
-    if !verifier.verifies {
+    if verifier.verification < Verification::OwnCa {
         return unsupported(OLD_TLS, "enable TLS 1.2 on the server");
     }
     trace.step("enable TLS 1.2 on the server, or check the port with tcp://");

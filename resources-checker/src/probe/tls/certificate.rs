@@ -3,7 +3,9 @@
 
 use std::sync::LazyLock;
 
-use rustls::crypto::{WebPkiSupportedAlgorithms, ring};
+use ring::digest::{SHA256, SHA384, SHA512, digest};
+use rustls::crypto::WebPkiSupportedAlgorithms;
+use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{IpAddr, ServerName, SignatureVerificationAlgorithm};
 use x509_cert::der::asn1::{AnyRef, BitStringRef};
 use x509_cert::der::oid::db::{rfc4519, rfc5280, rfc5912};
@@ -18,7 +20,7 @@ use x509_cert::time::{Time, Validity};
 use crate::outcome::Certificate;
 
 pub(super) static ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> =
-    LazyLock::new(|| ring::default_provider().signature_verification_algorithms);
+    LazyLock::new(|| default_provider().signature_verification_algorithms);
 
 /// The encoded size of an 8,192-bit RSA key, which is the largest that ring verifies.
 const MAX_KEY_BYTES: usize = 1040;
@@ -32,9 +34,21 @@ const WEAK: [ObjectIdentifier; 4] = [
     ObjectIdentifier::new_unwrap("1.2.840.10045.4.1"),
 ];
 
+/// The extensions that `Fields` evaluates.
+const EVALUATED: [ObjectIdentifier; 4] =
+    [BasicConstraints::OID, KeyUsage::OID, ExtendedKeyUsage::OID, SubjectAltName::OID];
+
+const POLICIES: [ObjectIdentifier; 4] = [
+    rfc5280::ID_CE_CERTIFICATE_POLICIES,
+    rfc5280::ID_CE_POLICY_CONSTRAINTS,
+    rfc5280::ID_CE_POLICY_MAPPINGS,
+    rfc5280::ID_CE_INHIBIT_ANY_POLICY,
+];
+
 /// The fields of a certificate. Extensions are parsed only on demand, so unusual ones do no harm.
 pub(crate) struct Fields<'a> {
     pub(super) der: &'a [u8],
+    has_version: bool,
     pub(super) validity: Certificate,
     pub(super) issuer: &'a [u8],
     pub(super) subject: &'a [u8],
@@ -66,6 +80,7 @@ impl<'a> Fields<'a> {
         let mut key = inside(key_info)?;
         Some(Self {
             der,
+            has_version,
             validity: Certificate { from_ms: ms(not_before), until_ms: ms(not_after) },
             issuer,
             subject,
@@ -96,9 +111,24 @@ impl<'a> Fields<'a> {
             && algorithm.verify_signature(self.key, message, signature).is_ok()
     }
 
+    fn signature_id(&self) -> Option<ObjectIdentifier> {
+        SliceReader::new(self.signature_algorithm).and_then(|mut it| it.decode()).ok()
+    }
+
     pub(super) fn has_weak_signature(&self) -> bool {
-        let algorithm = SliceReader::new(self.signature_algorithm).and_then(|mut it| it.decode());
-        algorithm.is_ok_and(|it| WEAK.contains(&it))
+        self.signature_id().is_some_and(|it| WEAK.contains(&it))
+    }
+
+    /// The hash that binds a login to a TLS connection with this certificate, as `tls-server-end-point`
+    /// in RFC 5929. `None` if the name of its signature's algorithm does not say which hash that is.
+    pub(crate) fn end_point_hash(&self) -> Option<Vec<u8>> {
+        let algorithm = match self.signature_id()? {
+            rfc5912::SHA_256_WITH_RSA_ENCRYPTION | rfc5912::ECDSA_WITH_SHA_256 => &SHA256,
+            rfc5912::SHA_384_WITH_RSA_ENCRYPTION | rfc5912::ECDSA_WITH_SHA_384 => &SHA384,
+            rfc5912::SHA_512_WITH_RSA_ENCRYPTION | rfc5912::ECDSA_WITH_SHA_512 => &SHA512,
+            _ => self.has_weak_signature().then_some(&SHA256)?,
+        };
+        Some(digest(algorithm, self.der).as_ref().to_vec())
     }
 
     /// Whether `issuer` has signed this certificate; `None` if the checker does not support the
@@ -137,13 +167,20 @@ impl<'a> Fields<'a> {
     /// Whether trust in this certificate extends to those that it has signed. A trusted server
     /// certificate must not vouch for other names.
     pub(super) fn may_issue(&self) -> bool {
-        match (self.extension::<BasicConstraints>(), self.extension::<KeyUsage>()) {
+        let is_issuer = match (self.extension::<BasicConstraints>(), self.extension::<KeyUsage>()) {
             (_, Some(usage)) if !usage.key_cert_sign() => false,
             (Some(constraints), _) => constraints.ca,
             (None, Some(_)) => true,
-            // Old and home-made CAs have neither extension.
-            (None, None) => self.issuer == self.subject && self.alternative_names().is_empty(),
-        }
+            // Old and home-made CAs are of version 1, which has no extensions.
+            (None, None) => self.issuer == self.subject && !self.has_version,
+        };
+        is_issuer && self.allows_servers() && self.is_understood()
+    }
+
+    /// How many intermediate certificates may stand between this one and a server's.
+    pub(super) fn max_intermediates(&self) -> usize {
+        let limit = self.extension::<BasicConstraints>().and_then(|it| it.path_len_constraint);
+        limit.map_or(usize::MAX, usize::from)
     }
 
     pub(super) fn is_ca(&self) -> bool {
@@ -153,31 +190,34 @@ impl<'a> Fields<'a> {
     pub(super) fn is_for_servers(&self) -> bool {
         let signs =
             |it: KeyUsage| it.digital_signature() || it.key_encipherment() || it.key_agreement();
+        self.extension().is_none_or(signs) && self.allows_servers()
+    }
+
+    fn allows_servers(&self) -> bool {
         let serves = |it: ExtendedKeyUsage| it.0.contains(&rfc5280::ID_KP_SERVER_AUTH);
         let is_damaged = self.has_damaged::<KeyUsage>() || self.has_damaged::<ExtendedKeyUsage>();
-        !is_damaged && self.extension().is_none_or(signs) && self.extension().is_none_or(serves)
+        !is_damaged && self.extension().is_none_or(serves)
+    }
+
+    /// Whether the certificate has only critical extensions that TLS libraries know.
+    pub(super) fn is_understood(&self) -> bool {
+        let others = [rfc5280::ID_CE_NAME_CONSTRAINTS, rfc5280::ID_CE_CRL_DISTRIBUTION_POINTS];
+        let is_known = |id| [&EVALUATED[..], &POLICIES, &others].iter().any(|it| it.contains(&id));
+        self.extensions().iter().flatten().all(|it| !it.critical || is_known(it.extn_id))
     }
 
     /// Whether the certificate is free of restrictions that this module cannot evaluate: name
-    /// constraints and unknown critical extensions.
+    /// constraints and other critical extensions.
     pub(super) fn is_unrestricted(&self) -> bool {
-        let known =
-            [BasicConstraints::OID, KeyUsage::OID, ExtendedKeyUsage::OID, SubjectAltName::OID];
         let restricts = |it: &Extension| {
             it.extn_id == rfc5280::ID_CE_NAME_CONSTRAINTS
-                || (it.critical && !known.contains(&it.extn_id))
+                || (it.critical && !EVALUATED.contains(&it.extn_id))
         };
         self.extensions().is_some_and(|all| !all.iter().any(restricts))
     }
 
     pub(super) fn has_critical_policy(&self) -> bool {
-        let policies = [
-            rfc5280::ID_CE_CERTIFICATE_POLICIES,
-            rfc5280::ID_CE_POLICY_CONSTRAINTS,
-            rfc5280::ID_CE_POLICY_MAPPINGS,
-            rfc5280::ID_CE_INHIBIT_ANY_POLICY,
-        ];
-        self.extensions().iter().flatten().any(|it| it.critical && policies.contains(&it.extn_id))
+        self.extensions().iter().flatten().any(|it| it.critical && POLICIES.contains(&it.extn_id))
     }
 
     fn alternative_names(&self) -> Vec<GeneralName> {

@@ -1,8 +1,9 @@
 //! Verifies a certificate chain, and finds out when it expires.
 //!
-//! The standard verifier, webpki, decides first. If it rejects a chain, this module searches for a
-//! path to a trusted certificate itself, to tell a bad chain from one that webpki merely does not
-//! support.
+//! The standard verifier, webpki, decides. It ignores some flaws for which OpenSSL refuses a chain,
+//! so it gets only the issuers without them. If it rejects a chain, this module searches for a path
+//! itself, to tell a bad chain from one that webpki merely does not support. Only
+//! [`is_home_made_and_valid`] accepts what webpki rejects.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -88,116 +89,185 @@ impl CaCertificates {
     }
 
     /// Decides whether a certificate is trusted, including a self-signed one in `authorities`.
+    /// Without `needs_name`, it may be for any name.
     pub(super) fn verify(
         authorities: &[&Self],
         leaf: &Fields<'_>,
         intermediates: &[CertificateDer<'_>],
-        name: &ServerName<'_>,
+        (name, needs_name): (&ServerName<'_>, bool),
         now: UnixTime,
     ) -> Verified {
         let now_ms = now.as_secs() * 1000;
+        let may_issue = |it: &Fields<'_>| it.may_issue() && it.validity.from_ms <= now_ms;
         let sent: Vec<_> = intermediates.iter().filter_map(|it| Fields::parse(it)).collect();
         let related = authorities.iter().flat_map(|it| &it.0).filter(|(subject, der)| {
             **der == *leaf.der || sent.iter().chain([leaf]).any(|it| *it.issuer == **subject)
         });
-        // webpki ignores the purpose and the dates of trusted issuers, but curl checks them. To
-        // match curl, give webpki only the issuers that may issue certificates and have not
-        // expired.
         let trusted = related.filter_map(|(_, der)| Fields::parse(der));
-        let trusted: Vec<_> = trusted.filter(|it| it.der == leaf.der || it.may_issue()).collect();
+        let trusted: Vec<_> = trusted.filter(|it| it.der == leaf.der || may_issue(it)).collect();
+        let sent: Vec<_> = sent.iter().filter(|it| it.is_ca() && it.may_issue()).collect();
         let current = trusted.iter().filter(|it| it.validity.until_ms >= now_ms);
         let trust = Trust::new(current.map(|it| it.der.to_vec().into()).collect());
-        let result =
-            trust.verify_server_cert(&leaf.der.into(), intermediates, name, &[], now).map(drop);
+        let chain: Vec<_> = sent.iter().map(|it| it.der.into()).collect();
+        let result = match trust.verify_server_cert(&leaf.der.into(), &chain, name, &[], now) {
+            // The name is verified last.
+            Err(error) if needs_name || !is_about_name(&error) => Err(error),
+            _ if !leaf.is_for_servers() => Err(CertificateError::InvalidPurpose.into()),
+            _ if !leaf.is_understood() => Err(CertificateError::UnhandledCriticalExtension.into()),
+            _ => Ok(()),
+        };
         let rest_of_leaf = now_ms..leaf.validity.until_ms;
-        let may_expire_earlier =
-            sent.iter().chain(&trusted).any(|it| rest_of_leaf.contains(&it.validity.until_ms));
-        if trusted.iter().any(|it| it.der == leaf.der) {
+        let mut all = sent.iter().copied().chain(&trusted);
+        let may_expire_earlier = all.any(|it| rest_of_leaf.contains(&it.validity.until_ms));
+        // webpki does not limit the length of a path by its trusted certificate.
+        let may_be_too_long = trusted.iter().any(|it| it.max_intermediates() < sent.len());
+        let is_trusted_itself = trusted.iter().any(|it| it.der == leaf.der);
+        if result.is_ok() && (is_trusted_itself || !(may_expire_earlier || may_be_too_long)) {
+            return Verified { result, earlier: None };
+        }
+        let path = if is_trusted_itself {
             let first_to_expire = Link { validity: leaf.validity, is_trusted: true };
-            let path = Path {
+            Some(Path {
                 first_to_expire,
                 is_proven: true,
                 is_direct: true,
                 has_critical_policy: false,
-            };
-            let result = result.or_else(|error| reconsider(error, leaf, Some(path), name, now_ms));
-            return Verified { result, earlier: None };
-        }
-        if result.is_ok() && !may_expire_earlier {
-            return Verified { result, earlier: None };
-        }
-        let issuers = trusted.iter().map(|it| (it, true));
-        let issuers = issuers.chain(sent.iter().filter(|it| it.is_ca()).map(|it| (it, false)));
-        let issuers: Vec<_> = issuers.filter(|(it, _)| it.validity.from_ms <= now_ms).collect();
-        let path = longest_lasting(leaf, &issuers, &mut { MAX_SIGNATURES });
+            })
+        } else {
+            let begun = sent.into_iter().filter(|it| may_issue(it)).map(|it| (it, false));
+            let issuers: Vec<_> = trusted.iter().map(|it| (it, true)).chain(begun).collect();
+            longest_lasting(leaf, &issuers, 0, &mut { MAX_SIGNATURES })
+        };
         let earlier = path.as_ref().map(|it| it.first_to_expire);
+        let name = needs_name.then_some(name);
+        let result = match (result, &path) {
+            (Ok(()), None) if may_be_too_long => Err(CertificateError::UnknownIssuer.into()),
+            (Ok(()), _) => Ok(()),
+            (Err(error), Some(path))
+                if is_home_made_and_valid(&error, leaf, path, name, now_ms) =>
+            {
+                Ok(())
+            }
+            (Err(error), path) => Err(explain(error, leaf, path.as_ref(), name, now_ms)),
+        };
         Verified {
-            result: result.or_else(|error| reconsider(error, leaf, path, name, now_ms)),
+            result,
             earlier: earlier.filter(|it| it.validity.until_ms < leaf.validity.until_ms),
         }
     }
 }
 
+const fn is_about_name(error: &Error) -> bool {
+    use CertificateError::{NotValidForName, NotValidForNameContext};
+    matches!(error, Error::InvalidCertificate(NotValidForName | NotValidForNameContext { .. }))
+}
+
 /// Finds the paths from the certificate `from` to a trusted certificate, and returns the path that
 /// stays valid longest. An expiring cross-signature is harmless if there is another path. `issuers`
-/// has the candidates, each with whether it is trusted. `budget` is the number of signatures that
-/// may still be verified.
+/// has the candidates, each with whether it is trusted. `below` is the number of intermediate
+/// certificates up to `from`, and `budget` that of the signatures that may still be verified.
 fn longest_lasting(
     from: &Fields<'_>,
     issuers: &[(&Fields<'_>, bool)],
+    below: usize,
     budget: &mut u8,
 ) -> Option<Path> {
     let named = issuers.iter().filter(|(it, _)| it.subject == from.issuer && it.der != from.der);
-    let paths = named.filter_map(|&(issuer, is_trusted)| {
-        *budget = budget.checked_sub(1)?;
-        let is_signed = from.is_signed_by(issuer);
-        if is_signed == Some(false) {
-            return None;
-        }
-        let rest = if is_trusted { None } else { Some(longest_lasting(issuer, issuers, budget)?) };
-        let earlier = rest.as_ref().map(|it| it.first_to_expire);
-        let earlier = earlier.filter(|it| it.validity.until_ms < issuer.validity.until_ms);
-        Some(Path {
-            first_to_expire: earlier.unwrap_or(Link { validity: issuer.validity, is_trusted }),
-            is_proven: is_signed.is_some() && rest.as_ref().is_none_or(|it| it.is_proven),
-            is_direct: is_trusted && issuer.is_unrestricted(),
-            has_critical_policy: from.has_critical_policy()
-                || rest.is_some_and(|it| it.has_critical_policy),
-        })
-    });
+    let paths = named.filter(|(it, _)| below <= it.max_intermediates()).filter_map(
+        |&(issuer, is_trusted)| {
+            *budget = budget.checked_sub(1)?;
+            let is_signed = from.is_signed_by(issuer);
+            if is_signed == Some(false) {
+                return None;
+            }
+            // A certificate for a CA's own new key does not count.
+            let below = below + usize::from(issuer.subject != issuer.issuer);
+            let rest = if is_trusted {
+                None
+            } else {
+                Some(longest_lasting(issuer, issuers, below, budget)?)
+            };
+            let earlier = rest.as_ref().map(|it| it.first_to_expire);
+            let earlier = earlier.filter(|it| it.validity.until_ms < issuer.validity.until_ms);
+            Some(Path {
+                first_to_expire: earlier.unwrap_or(Link { validity: issuer.validity, is_trusted }),
+                is_proven: is_signed.is_some() && rest.as_ref().is_none_or(|it| it.is_proven),
+                is_direct: is_trusted && issuer.is_unrestricted(),
+                has_critical_policy: from.has_critical_policy()
+                    || rest.is_some_and(|it| it.has_critical_policy),
+            })
+        },
+    );
     paths.max_by_key(|it| (it.first_to_expire.validity.until_ms, it.is_proven, it.is_direct))
 }
 
+/// Whether `leaf` is valid although webpki has rejected it with `error`: it comes from a short
+/// `openssl` recipe (see `Fields::is_home_made`), and a trusted certificate has signed it directly.
+fn is_home_made_and_valid(
+    error: &Error,
+    leaf: &Fields<'_>,
+    path: &Path,
+    name: Option<&ServerName<'_>>,
+    now_ms: u64,
+) -> bool {
+    // webpki has no variants for a certificate of version 1 or with CA:TRUE.
+    let is_other = matches!(error, Error::InvalidCertificate(CertificateError::Other(_)));
+    (is_about_name(error) || is_other)
+        && leaf.is_home_made()
+        && leaf.is_unrestricted()
+        && path.is_direct
+        && flaw(leaf, path, name, now_ms).is_none()
+}
+
+/// The first reason why `leaf` is not valid on this `path`.
+fn flaw(
+    leaf: &Fields<'_>,
+    path: &Path,
+    name: Option<&ServerName<'_>>,
+    now_ms: u64,
+) -> Option<Error> {
+    let Certificate { from_ms, until_ms } = leaf.validity;
+    Some(if until_ms.min(path.first_to_expire.validity.until_ms) < now_ms {
+        CertificateError::Expired.into()
+    } else if from_ms > now_ms {
+        CertificateError::NotValidYet.into()
+    } else if name.is_some_and(|name| !leaf.is_for(name)) {
+        CertificateError::NotValidForName.into()
+    } else if !leaf.is_for_servers() {
+        CertificateError::InvalidPurpose.into()
+    } else if !path.is_proven {
+        unsupported("a signature in the chain, such as one with P-521 or ECDSA with SHA-512")
+    } else if path.has_critical_policy {
+        unsupported("a critical policy in the chain")
+    } else {
+        return None;
+    })
+}
+
 /// Finds the real cause behind an `error` of webpki, which stops at the first thing that it cannot
-/// parse. In one case it overrules webpki: a home-made certificate (see `Fields::is_home_made`) is
-/// accepted if a trusted certificate has signed it directly.
-fn reconsider(
+/// parse.
+fn explain(
     error: Error,
     leaf: &Fields<'_>,
-    path: Option<Path>,
-    name: &ServerName<'_>,
+    path: Option<&Path>,
+    name: Option<&ServerName<'_>>,
     now_ms: u64,
-) -> Result<(), Error> {
-    let Certificate { from_ms, until_ms } = leaf.validity;
-    let unsupported = |need: &str| Error::General(need.to_owned());
-    Err(match path {
+) -> Error {
+    match path {
         None if leaf.has_weak_signature() => CertificateError::BadSignature.into(),
         None if leaf.is_home_made() || leaf.has_critical_policy() => {
             CertificateError::UnknownIssuer.into()
         }
         None => error,
-        Some(path) if until_ms.min(path.first_to_expire.validity.until_ms) < now_ms => {
-            CertificateError::Expired.into()
-        }
-        _ if from_ms > now_ms => CertificateError::NotValidYet.into(),
-        _ if !leaf.is_for(name) => CertificateError::NotValidForName.into(),
-        _ if !leaf.is_for_servers() => CertificateError::InvalidPurpose.into(),
-        Some(path) if !path.is_proven => {
-            unsupported("a signature in the chain, such as one with P-521 or ECDSA with SHA-512")
-        }
-        Some(path) if path.has_critical_policy => unsupported("a critical policy in the chain"),
-        _ if !leaf.is_home_made() => error,
-        Some(path) if path.is_direct && leaf.is_unrestricted() => return Ok(()),
-        _ => unsupported("a certificate without subjectAltName or with CA:TRUE in this chain"),
-    })
+        Some(path) => flaw(leaf, path, name, now_ms).unwrap_or_else(|| match leaf.is_home_made() {
+            true => {
+                unsupported("a certificate without subjectAltName or with CA:TRUE in this chain")
+            }
+            false => error,
+        }),
+    }
+}
+
+fn unsupported(need: &str) -> Error {
+    Error::General(need.to_owned())
 }

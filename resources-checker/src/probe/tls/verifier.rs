@@ -20,6 +20,19 @@ pub(super) const KEY_TYPE: &str = "the server's key type, such as P-521, Ed448 o
 /// The signature schemes that the checker cannot verify: P-521, Ed448, RSA-PSS keys, and SHA-1.
 const RARE_SCHEMES: [u16; 7] = [0x603, 0x808, 0x809, 0x80a, 0x80b, 0x201, 0x203];
 
+/// How much a server has to prove.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Verification {
+    None,
+    /// That it has the key of the certificate that it sends, whatever that says.
+    Key,
+    /// Like `Full`, but a certificate from the check's own CAs may be for any name. The system's CAs
+    /// sign for anybody, so theirs may not.
+    OwnCa,
+    #[default]
+    Full,
+}
+
 /// The facts about the certificates that the server sent.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Seen {
@@ -35,7 +48,7 @@ pub(super) struct Seen {
 #[derive(Debug, Default)]
 pub(super) struct RecordingVerifier {
     pub(super) authority: Option<Arc<CaCertificates>>,
-    pub(super) verifies: bool,
+    pub(super) verification: Verification,
     pub(super) identity: Option<Arc<CertifiedKey>>,
     /// Whether `RARE_SCHEMES` are offered too. That is done only in a retry, because a server might
     /// prefer a rare scheme to one that we can verify.
@@ -61,7 +74,7 @@ impl RecordingVerifier {
     ) -> Result<HandshakeSignatureValid, Error> {
         // With `verify = false` the signature is not checked. It would prove nothing without a
         // verified certificate, and old devices sign with keys that we reject.
-        if self.verifies {
+        if self.verification != Verification::None {
             let leaf = Fields::parse(certificate).ok_or(CertificateError::BadEncoding)?;
             if !leaf.has_supported_key() {
                 self.reject(Error::General(KEY_TYPE.to_owned()))?;
@@ -88,26 +101,28 @@ impl ServerCertVerifier for RecordingVerifier {
         _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
+        let verifies = self.verification >= Verification::OwnCa;
         let leaf = match Fields::parse(leaf) {
             Some(leaf) => leaf,
-            None if self.verifies => return Err(CertificateError::BadEncoding.into()),
+            None if verifies => return Err(CertificateError::BadEncoding.into()),
             None => return Ok(ServerCertVerified::assertion()),
         };
-        let verify =
-            |all: &[&CaCertificates]| CaCertificates::verify(all, &leaf, intermediates, name, now);
+        let verify = |all: &[&CaCertificates], needs_name| {
+            CaCertificates::verify(all, &leaf, intermediates, (name, needs_name), now)
+        };
         let (configured, mut lacks_authorities) = (self.authority.as_deref(), false);
-        let Verified { result, earlier } = if !self.verifies {
+        let Verified { result, earlier } = if !verifies {
             Verified { result: Ok(()), earlier: None }
         } else {
             // The system's CAs take memory, so they are loaded only if the check's own CAs are not
             // enough.
             configured
-                .map(|configured| verify(&[configured]))
+                .map(|configured| verify(&[configured], self.verification == Verification::Full))
                 .filter(|it| it.result.is_ok())
                 .unwrap_or_else(|| {
                     let system = CaCertificates::system();
                     lacks_authorities = configured.is_none() && system.is_empty();
-                    verify(&configured.into_iter().chain([&*system]).collect::<Vec<_>>())
+                    verify(&configured.into_iter().chain([&*system]).collect::<Vec<_>>(), true)
                 })
         };
         self.seen.get_or_init(|| Seen {

@@ -6,7 +6,11 @@ use proptest::test_runner::{Config, RngSeed};
 use resources_service::editing::Editable as _;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
-use crate::{Check, ChecksFile};
+use crate::probe::budget::Lease;
+use crate::probe::tests::any_certificate;
+use crate::probe::trace::Trace;
+use crate::protocol::postgres::Postgres;
+use crate::{Check, ChecksFile, Status};
 
 fn read(url: &str, keys: &str) -> Result<Check, String> {
     let checks = ChecksFile::parse_checks("c.toml", &format!("[check.a]\nurl = '{url}'\n{keys}"));
@@ -23,6 +27,10 @@ fn a_pasted_connection_string_means_the_same_as_its_keys() {
         ("mariadb://u:@h?ssl-mode=REQUIRED", "mysql://u@h?tls=true", "verify = false"),
         ("redis://u:@h?ssl=false&ssl_cert_reqs=none", "redis://h", "user = 'u'"),
         ("redis+tls://:p@h?sslmode=prefer&sslsni=1", "rediss://h", "password = 'p'"),
+        ("redis-cli --tls -u redis://:p@h", "rediss://h", "password = 'p'"),
+        ("DB_URL=\"mysql://u:a\"b@h/d\"", "mysql://u@h/d", "password = 'a\"b'"),
+        ("export URL=mysql://u:p@h", "mysql://u@h", "password = 'p'"),
+        ("$ psql \"postgres://u:p@h\";", "postgres://u@h", "password = 'p'"),
         ("valkey://secret@h", "redis://h", "password = 'secret'"),
         ("rediss://:p@h?ssl_cert_reqs=none", "rediss://h", "password = 'p'\nverify = false"),
     ] {
@@ -40,6 +48,9 @@ fn an_unclear_connection_string_is_refused_without_being_quoted() {
         ("postgres://h?sslrootcert=/hidden", "name files with `authority`"),
         ("postgres://h?sslmode=hidden", "the TLS mode is unknown"),
         ("postgres://h?host=hidden", "names the server"),
+        ("PGSSLMODE=hidden psql 'postgres://h'", "around the URL"),
+        ("redis-cli -u redis://h --cacert hidden", "around the URL"),
+        ("psql 'postgres://u:hidden@h", "around the URL"),
         ("mysql+ssl://hidden", "the scheme is unknown"),
         ("mysql://hidden%00@h", "NUL"),
         (&format!("redis://:{}@h", "hidden?".repeat(120_000)), "longer than 8 KiB"),
@@ -83,6 +94,67 @@ async fn a_stalled_tls_handshake_of_mysql_is_repeated_ever_more_rarely_until_a_r
         }
     }
     assert_eq!(with_tls, [10, 11, 12, 14, 18, 1]);
+}
+
+/// What PostgreSQL's client makes of a server that sends `messages`, and whether it has sent the
+/// password. The connection counts as TLS.
+async fn session(url: &str, messages: &[(u8, &[u8])]) -> (String, bool) {
+    let framed = |(tag, body): &(u8, &[u8])| {
+        [&[*tag][..], &(body.len() as u32 + 4).to_be_bytes(), body].concat()
+    };
+    let (check, bytes) =
+        (read(url, "").unwrap(), messages.iter().flat_map(framed).collect::<Vec<_>>());
+    let mut server = tokio::io::join(&*bytes, Vec::new());
+    let trace = &mut Trace::new(check.timeout, Lease::detached().into());
+    let (postgres, certificate) = (check.probe.client_as::<Postgres>().unwrap(), any_certificate());
+    let result = postgres.session(&mut server, Some(&certificate), true, trace).await;
+    let has_sent = server.writer().windows(6).any(|it| it == b"hidden");
+    (result.err().unwrap_or(Status::Passed).to_string(), has_sent)
+}
+
+#[tokio::test]
+async fn a_server_cannot_choose_a_weaker_login_than_the_connection_string_allows() {
+    let [plain, scram, bound, signed_in] = [
+        &b"\0\0\0\x03"[..],
+        b"\0\0\0\x0aSCRAM-SHA-256\0\0",
+        b"\0\0\0\x0aSCRAM-SHA-256-PLUS\0\0",
+        b"\0\0\0\0",
+    ];
+    for (query, request, expected) in [
+        ("", plain, "passes"),
+        ("require_auth=!md5", plain, "passes"),
+        ("require_auth=md5,password", plain, "passes"),
+        ("require_auth=scram-sha-256", plain, "require_auth"),
+        ("require_auth=!password", plain, "require_auth"),
+        ("require_auth=!none", signed_in, "require_auth"),
+        ("channel_binding=require", plain, "channel_binding"),
+        ("channelBinding=require", scram, "channel_binding"),
+        ("channel_binding=require", signed_in, "channel_binding"),
+        ("channel_binding=require", bound, "has not proved"),
+    ] {
+        let messages = [(b'R', request), (b'R', signed_in), (b'Z', b"I"), (b'Z', b"I")];
+        let (status, has_sent) =
+            session(&format!("postgres://u:hidden@h?{query}"), &messages).await;
+        assert!(status.contains(expected), "{query}: {status}");
+        assert_eq!(has_sent, expected == "passes", "{query}");
+    }
+}
+
+#[tokio::test]
+async fn a_poolers_refusal_of_a_login_is_no_downtime() {
+    for (login, error, expected) in [
+        ("", "CXX000\0M(ENOIDENTIFIER) no tenant", "passes"),
+        ("u:p@", "CXX000\0M(EAUTHQUERY) user not found", "cannot run"),
+        ("u:p@", "CXX000\0Mpassword authentication failed", "cannot run"),
+        ("u:p@", "CXX000\0M(ECIRCUITBREAKER) open", "cannot run"),
+        ("u:p@", "C08P01\0Mdatabase \"a\" does not exist", "cannot run"),
+        ("u:p@", "CXX000\0M(EMAXCONNSESSION) limit", "fails: the server is out of connections"),
+        ("u:p@", "C42883\0Mfunction does not exist", "fails"),
+    ] {
+        let (status, _) =
+            session(&format!("postgres://{login}h"), &[(b'E', error.as_bytes())]).await;
+        assert!(status.starts_with(expected), "{error}: {status}");
+    }
 }
 
 fn responses() -> Vec<Vec<u8>> {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
-use std::time::{Duration, UNIX_EPOCH};
+use std::time::Duration;
 
 use hyper::Method;
 use hyper::header::{ACCEPT, HeaderValue};
@@ -12,14 +12,16 @@ use resources_model::contract::List;
 use resources_model::millis::DAY_MS;
 use resources_service::atomic_file;
 use serde::{Deserialize, Serialize};
-use tokio::sync::Semaphore;
+use tokio::sync::Mutex;
 use tokio::time::timeout;
 use url::Url;
 
+use super::record::{Record, Standing, web_url};
 use crate::outcome::{CauseKind, Status};
 use crate::probe::client::{Client as _, Remembered};
 use crate::probe::content::Content;
 use crate::probe::route::Route;
+use crate::probe::shared::Shared;
 use crate::probe::tls::Tls;
 use crate::probe::trace::{Trace, failed};
 use crate::protocol::http::Http;
@@ -34,8 +36,13 @@ const MAX_LISTS: usize = 8;
 
 pub(crate) static CACHE: LazyLock<Remembered<Cache>> = LazyLock::new(Remembered::default);
 
-/// Lookups take turns, so that the list is fetched once and no registry gets a burst of requests.
-static TURN: Semaphore = Semaphore::const_new(1);
+/// Requests to one server take turns, so that the list is fetched once and no registry gets a burst
+/// of requests. A server that hangs delays no other.
+static TURNS: Shared<Url, Mutex<()>> = Shared::new();
+
+/// A registry that extends a domain by a year can take that back for 45 days, so a date this many
+/// days ahead may be unpaid.
+const MAY_BE_UNPAID_DAYS: std::ops::RangeInclusive<u64> = 319..=366;
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct Cache {
@@ -49,8 +56,16 @@ pub(crate) struct Cache {
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(super) struct KnownDate {
-    pub(super) expires_ms: u64,
+    pub(super) expires_ms: Option<u64>,
     pub(super) asked_ms: u64,
+    #[serde(default)]
+    pub(super) standing: Standing,
+}
+
+impl KnownDate {
+    pub(super) fn is_in_force(&self, now_ms: u64) -> bool {
+        self.standing < Standing::Suspended && Some(now_ms) <= self.expires_ms
+    }
 }
 
 #[derive(Serialize, Deserialize)]
@@ -125,7 +140,6 @@ pub(super) struct Lookup<'a> {
 impl Lookup<'_> {
     /// Stores the current expiry of `domain` in the [`CACHE`].
     pub(super) async fn run(mut self, domain: &str) -> Result<(), LookupError> {
-        let _turn = TURN.acquire().await;
         let refreshed = self.refresh_list().await;
         // An outdated list is better than none.
         let url = CACHE.lock().lists.get(self.list.as_str()).and_then(|it| it.url_for(domain));
@@ -133,19 +147,61 @@ impl Lookup<'_> {
             refreshed.map_err(|status| failure("the list of RDAP servers", &status))?;
             return Err(LookupError::NoDate);
         };
+        let record = self.record(url).await?;
+        let known = CACHE.lock().get(self.list, domain);
+        let (expires_ms, standing) = self.paid_date(record, known).await;
+        if expires_ms.is_none() && standing < Standing::Suspended {
+            return Err(LookupError::NoDate);
+        }
+        let date = KnownDate { expires_ms, asked_ms: self.now_ms, standing };
+        CACHE.lock().store(self.list, domain, date);
+        Ok(())
+    }
+
+    /// Registries such as that of .com add a year on the last day, paid or not. Only the registrar
+    /// knows which, so it is asked for a date that may come from that.
+    async fn paid_date(
+        &mut self,
+        record: Record,
+        known: Option<KnownDate>,
+    ) -> (Option<u64>, Standing) {
+        let Record { registry_ms, mut paid_ms, mut standing, registrar } = record;
+        let days = registry_ms.unwrap_or(0).saturating_sub(self.now_ms) / DAY_MS;
+        let may_be_unpaid = standing == Standing::Unconfirmed
+            || standing == Standing::Good && MAY_BE_UNPAID_DAYS.contains(&days);
+        if let Some(url) = registrar.filter(|_| may_be_unpaid && paid_ms.is_none()) {
+            let record = self.record(url).await.ok();
+            paid_ms = record.and_then(|it| it.paid_ms.or(it.registry_ms));
+            // A registrar that does not respond has not confirmed a date that is new.
+            if known.is_some_and(|it| it.standing != Standing::Good || it.expires_ms < registry_ms)
+            {
+                standing = Standing::Unconfirmed;
+            }
+        }
+        let is_confirmed = paid_ms.is_some() && standing == Standing::Unconfirmed;
+        let earliest_ms = registry_ms.into_iter().chain(paid_ms).min();
+        (earliest_ms, if is_confirmed { Standing::Good } else { standing })
+    }
+
+    async fn record(&mut self, url: Url) -> Result<Record, LookupError> {
+        let turn = TURNS.get(url.join(".").unwrap_or_else(|_| url.clone()));
+        let _turn = turn.lock().await;
         let body = self.get(url).await.map_err(|status| match status.kind() {
             Some(CauseKind::HttpStatus(404)) => LookupError::NotRegistered,
             _ => failure("the date from the registry", &status),
         })?;
-        CACHE.lock().store(
-            self.list,
-            domain,
-            KnownDate { expires_ms: expiry_in(&body)?, asked_ms: self.now_ms },
-        );
-        Ok(())
+        let invalid =
+            || LookupError::Failed("the registry's response has no valid date".to_owned());
+        Record::parse(&body).ok_or_else(invalid)
     }
 
     async fn refresh_list(&mut self) -> Result<(), Status> {
+        let turn = TURNS.get(self.list.clone());
+        let _turn = match turn.try_lock() {
+            Ok(turn) => turn,
+            Err(_) if CACHE.lock().lists.contains_key(self.list.as_str()) => return Ok(()),
+            Err(_) => turn.lock().await,
+        };
         let asked_ms = CACHE.lock().lists.get(self.list.as_str()).map(|it| it.asked_ms);
         if asked_ms.is_none_or(|ms| self.now_ms.abs_diff(ms) >= LIST_LIFETIME_MS) {
             let list = serde_json::from_slice(&self.get(self.list.clone()).await?);
@@ -183,41 +239,4 @@ impl Lookup<'_> {
 
 fn failure(wanted: &str, status: &Status) -> LookupError {
     LookupError::Failed(format!("cannot get {wanted}: {}", status.cause().unwrap_or_default()))
-}
-
-pub(super) fn web_url(text: &str) -> Option<Url> {
-    Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"))
-}
-
-/// The expiry in a registry's response.
-pub(crate) fn expiry_in(body: &[u8]) -> Result<u64, LookupError> {
-    #[derive(Deserialize)]
-    struct Response {
-        events: Vec<Event>,
-    }
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Event {
-        event_action: String,
-        event_date: Option<String>,
-    }
-    let invalid = || LookupError::Failed("the registry's response has no valid date".to_owned());
-    let Response { events } = serde_json::from_slice(body).map_err(|_| invalid())?;
-    let event =
-        events.iter().find(|it| it.event_action == "expiration").ok_or(LookupError::NoDate)?;
-    event.event_date.as_deref().and_then(parse_time).ok_or_else(invalid)
-}
-
-/// Parses a time of RFC 3339 into milliseconds since 1970. Some registries leave out its offset.
-pub(super) fn parse_time(text: &str) -> Option<u64> {
-    const YEAR_10000_S: u64 = 253_402_300_800;
-    let (local, rest) = text.split_at_checked(19)?;
-    let local = humantime::parse_rfc3339_weak(local).ok()?.duration_since(UNIX_EPOCH).ok()?;
-    let hours_and_minutes =
-        match rest.trim_start_matches(|it: char| it == '.' || it.is_ascii_digit()) {
-            "" | "Z" | "z" => 0,
-            offset => i64::from(offset.replace(':', "").parse::<i16>().ok()?),
-        };
-    let offset_s = hours_and_minutes / 100 * 3_600 + hours_and_minutes % 100 * 60;
-    Some(local.as_secs().checked_add_signed(-offset_s).filter(|it| *it < YEAR_10000_S)? * 1_000)
 }

@@ -69,14 +69,80 @@ async fn a_domain_without_a_published_date_needs_a_typed_one() {
     }
 }
 
+#[tokio::test]
+async fn a_year_that_the_registry_has_added_is_reported_only_once_it_is_paid() {
+    let [response, registrars] = [(); 2].map(|()| Arc::new(Mutex::new(String::new())));
+    let serve = |it: &Arc<Mutex<String>>| {
+        let current = Arc::clone(it);
+        Server::start(None, move |_| current.lock().unwrap().clone())
+    };
+    let (registry, registrar) = (serve(&response).await, serve(&registrars).await);
+    let (_list, keys) = list_of(&registry).await;
+    let check = check("domain://lapsing.test", &keys);
+    let [old, new] = ["2030-01-02", "2031-01-02"];
+    let (unconfirmed, down) = ("passes, but: the registry has extended", "HTTP/1.1 503 No\r\n\r\n");
+    for (day, status, date, paid, expected, reported) in [
+        (0, "client transfer prohibited", old, down, "passes", Some(2)),
+        (2, "auto renew period", new, down, unconfirmed, None),
+        (3, "active", new, down, unconfirmed, None),
+        (4, "active", new, &expiring(old), "fails: the domain expired on 2030-01-02", Some(2)),
+        (5, "active", new, down, unconfirmed, None),
+        (6, "clientHold", new, down, "fails: the domain is on hold", None),
+        (7, "redemption period", new, down, "fails: the domain has lapsed", None),
+        (8, "auto renew period", new, &expiring(new), "passes", Some(367)),
+        (9, "active", new, down, "passes", Some(367)),
+    ] {
+        let href = format!("{}/domain/lapsing.test", registrar.url("http"));
+        let record = serde_json::json!({
+            "status": [status], "links": [{"rel": "related", "href": href}],
+            "events": [{"eventAction": "expiration", "eventDate": date}],
+        });
+        *response.lock().unwrap() = ok(&record.to_string());
+        *registrars.lock().unwrap() = paid.to_owned();
+        let (status, found) = attempt_at(&check, day * 24).await;
+        assert!(
+            status.starts_with(expected) && (status == "passes") == (expected == "passes"),
+            "{day}: {status}"
+        );
+        assert_eq!(found, reported, "{day}");
+    }
+}
+
+#[tokio::test]
+async fn a_hanging_registry_delays_no_other() {
+    let hanging = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let working = Server::saying(expiring("2030-01-09")).await;
+    let services = [
+        ("hangs", format!("http://{}", hanging.local_addr().unwrap())),
+        ("works", working.url("http")),
+    ];
+    let list =
+        serde_json::json!({"services": services.map(|(ending, url)| [[ending.to_owned()], [url]])});
+    let list = Server::saying(ok(&list.to_string())).await;
+    let keys = format!("rdap_list = '{}'", list.url("http"));
+    let [stuck, other] = ["domain://a.hangs", "domain://a.works"].map(|url| check(url, &keys));
+    let meanwhile = async {
+        let _connection = hanging.accept().await;
+        attempt_at(&other, 0).await
+    };
+    tokio::select! {
+        found = attempt_at(&stuck, 0) => panic!("the other waited until {found:?}"),
+        found = meanwhile => assert_eq!(found, ("passes".to_owned(), Some(9))),
+    }
+}
+
 #[test]
 fn a_date_outlasts_a_restart() {
     let (dir, mut before, mut after) =
         (tempfile::tempdir().unwrap(), Cache::default(), Cache::default());
     before.open(dir.path());
     let [list, other] = [IANA_LIST, "http://other.test"].map(|it| it.parse().unwrap());
-    before.store(&list, "a.test", KnownDate { expires_ms: 7, asked_ms: 1 });
+    before.store(
+        &list,
+        "a.test",
+        KnownDate { expires_ms: Some(7), asked_ms: 1, standing: Standing::Good },
+    );
     after.open(dir.path());
     assert!(after.get(&other, "a.test").is_none());
-    assert_eq!(after.get(&list, "a.test").unwrap().expires_ms, 7);
+    assert_eq!(after.get(&list, "a.test").unwrap().expires_ms, Some(7));
 }

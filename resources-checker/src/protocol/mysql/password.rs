@@ -71,12 +71,18 @@ impl Handshake {
     }
 
     /// The response to further `data` from the server, if it expects one.
-    pub(super) fn next_response(&self, password: &[u8], data: &[u8]) -> Option<Vec<u8>> {
+    pub(super) fn next_response(
+        &self,
+        password: &[u8],
+        data: &[u8],
+        may_ask_for_key: bool,
+    ) -> Option<Vec<u8>> {
         let terminated = [password, &[0]].concat();
         Some(match data {
             _ if self.method != Method::CachingSha2 => vec![0],
             [FOUND_IN_CACHE] => return None,
             [NOT_IN_CACHE] if self.uses_tls => terminated,
+            _ if !may_ask_for_key => vec![0],
             [NOT_IN_CACHE] => vec![ASK_FOR_KEY],
             key => encrypt(&xor(&terminated, &self.nonce), key).unwrap_or_else(|| vec![0]),
         })
@@ -113,4 +119,32 @@ fn encrypt(message: &[u8], pem: &[u8]) -> Option<Vec<u8>> {
     let number = BigUint::from_bytes_be;
     let encrypted = number(&encoded).modpow(&number(exponent), &number(modulus)).to_bytes_be();
     Some([vec![0; modulus.len() - encrypted.len()], encrypted].concat())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::probe::tests::openssl;
+
+    #[test]
+    fn openssl_decrypts_what_was_encrypted_and_only_a_fitting_message_is() {
+        let dir = tempfile::tempdir().unwrap();
+        let run = |arguments: &str| openssl(arguments, dir.path()).map(Result::unwrap);
+        let Some(_) = run("genrsa -out key 2048") else { return };
+        let key = run("rsa -in key -pubout").unwrap();
+        // One result in 256 begins with a zero, which must be kept.
+        let mut results = std::iter::repeat_with(|| encrypt(b"a\0", &key).unwrap());
+        let short = results.find(|it| it[0] == 0 || it.len() < 256).unwrap();
+        let messages = [&b""[..], b"\0secret\0", &[0xff; 214]];
+        let all = messages.map(|message| (message, encrypt(message, &key).unwrap()));
+        for (message, encrypted) in all.into_iter().chain([(&b"a\0"[..], short)]) {
+            assert_eq!(encrypted.len(), 256);
+            fs::write(dir.path().join("in"), encrypted).unwrap();
+            let decrypt = "pkeyutl -decrypt -inkey key -in in -pkeyopt rsa_padding_mode:oaep";
+            assert_eq!(run(decrypt).unwrap(), message);
+        }
+        assert_eq!(encrypt(&[0xff; 215], &key), None);
+    }
 }

@@ -19,6 +19,8 @@
   <Badge tone="warning" {isQuiet}>{SLOW}</Badge>
 {:else if vote === 'up' && domain?.needs_renewal}
   <Badge tone="warning">{DOMAINS.renew}</Badge>
+{:else if vote === 'up' && domain && domain.expires_ms === undefined}
+  <Badge tone="warning">{DOMAINS.unconfirmed}</Badge>
 {:else if vote === 'up' && domain}
   <Badge tone="good">{DOMAINS.valid}</Badge>
 {:else}

@@ -37,6 +37,13 @@ it('recognises a pasted connection string, and keeps its password out of the nam
 describe('the form of a check', () => {
   it('takes the scheme from the kind, unless the address has one', () => {
     expect(urlOf({ address: ' shop.test/x ', kind: 'http' })).toBe('https://shop.test/x');
+    for (const address of ["psql 'postgresql://h/d'", 'URL="mysql://h"']) {
+      expect(urlOf({ address, kind: 'http' })).toBe(address);
+    }
+    expect(kindOf('redis-cli --tls -u redis://h')).toBe('redis');
+    expect(urlOf({ address: 'a.test?to=http://b', kind: 'http' })).toBe(
+      'https://a.test?to=http://b',
+    );
     expect(urlOf({ address: 'db:5432', kind: 'tcp' })).toBe('tcp://db:5432');
     expect(urlOf({ address: 'udp://db:53', kind: 'http' })).toBe('udp://db:53');
   });

@@ -10,7 +10,8 @@ import {
 import { conditionsOf, jsonOf, type JsonCondition } from './conditions';
 import { FIELDS, fits, protocolOf, PROTOCOLS, type CheckKind, type FormField } from './fields';
 
-const SCHEME = /^\s*(?:jdbc:)?([a-z][a-z0-9]*)(?:\+\w+)?:\/\//i;
+/** The scheme may follow the start of a command or an assignment, which the checker removes. */
+const SCHEME = /^(?:[^/?]*[\s='"])?(?:jdbc:)?([a-z][a-z0-9]*)(?:\+\w+)?:\/\//i;
 const MAX_NAME_LENGTH = 64;
 
 export interface CheckDraft {

@@ -101,6 +101,7 @@ export function certificateLeft({ days }: Pick<Certificate, 'days'>): string {
 export const DOMAINS = {
   valid: 'Valid',
   renew: 'Renew',
+  unconfirmed: 'Unconfirmed',
   heading: 'Registered until',
   /** The day in UTC, which registries and typed dates use. */
   day: (expiresMs: number) =>

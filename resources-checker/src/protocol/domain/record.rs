@@ -1,0 +1,104 @@
+//! Reads what a registry or a registrar reports about a domain (RFC 9083, with the statuses of
+//! RFC 8056).
+
+use std::time::UNIX_EPOCH;
+
+use serde::{Deserialize, Serialize};
+use url::Url;
+
+/// What is known of a registration besides its date, from good to bad.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Standing {
+    #[default]
+    Good,
+    /// The registry has extended it, which does not mean that it was paid.
+    Unconfirmed,
+    /// It is out of the DNS.
+    Suspended,
+    /// It is being deleted.
+    Lapsed,
+}
+
+pub(crate) struct Record {
+    pub(crate) registry_ms: Option<u64>,
+    /// The expiry as the registrar has it.
+    pub(super) paid_ms: Option<u64>,
+    pub(super) standing: Standing,
+    /// The URL of the registrar's own record.
+    pub(super) registrar: Option<Url>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Response {
+    events: Option<Vec<Event>>,
+    status: Option<Vec<String>>,
+    links: Option<Vec<Link>>,
+    #[serde(rename = "objectClassName")]
+    class: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Event {
+    event_action: String,
+    event_date: Option<String>,
+}
+
+#[derive(Deserialize)]
+struct Link {
+    rel: Option<String>,
+    href: Option<String>,
+}
+
+impl Record {
+    /// `None` if `body` is no record, or has an invalid date.
+    pub(crate) fn parse(body: &[u8]) -> Option<Self> {
+        let Response { events, status, links, class } = serde_json::from_slice(body).ok()?;
+        if events.is_none() && class.is_none() {
+            return None;
+        }
+        let event = |action| events.iter().flatten().find(|it| it.event_action == action);
+        let date = |event: &Event| parse_time(event.event_date.as_deref()?);
+        let registry_ms = match event("expiration") {
+            Some(event) => Some(date(event)?),
+            None => None,
+        };
+        // Some registries use the spelling of EPP, such as `clientHold`.
+        let standing = |text: &String| match &*text.to_lowercase().replace([' ', '_'], "") {
+            "redemptionperiod" | "pendingdelete" => Standing::Lapsed,
+            "clienthold" | "serverhold" => Standing::Suspended,
+            "autorenewperiod" => Standing::Unconfirmed,
+            _ => Standing::Good,
+        };
+        let related = links.iter().flatten().filter(|it| it.rel.as_deref() == Some("related"));
+        let mut related = related.filter_map(|it| web_url(it.href.as_deref()?));
+        Some(Self {
+            registry_ms,
+            paid_ms: event("registrar expiration").and_then(date),
+            standing: status.iter().flatten().map(standing).max().unwrap_or_default(),
+            registrar: related.find(|url| url.path().contains("/domain/")),
+        })
+    }
+}
+
+pub(super) fn web_url(text: &str) -> Option<Url> {
+    Url::parse(text).ok().filter(|url| matches!(url.scheme(), "http" | "https"))
+}
+
+/// Parses a time of RFC 3339 into milliseconds since 1970. Some registries leave out its offset, or
+/// give only the day, which stands for its end.
+pub(super) fn parse_time(text: &str) -> Option<u64> {
+    const YEAR_10000_S: u64 = 253_402_300_800;
+    let text = if text.len() == 10 { format!("{text}T23:59:59Z") } else { text.to_owned() };
+    let (local, rest) = text.split_at_checked(19)?;
+    let local = humantime::parse_rfc3339_weak(local).ok()?.duration_since(UNIX_EPOCH).ok()?;
+    let hours_and_minutes =
+        match rest.trim_start_matches(|it: char| it == '.' || it.is_ascii_digit()) {
+            "" | "Z" | "z" => 0,
+            offset => i64::from(offset.replace(':', "").parse::<i16>().ok()?),
+        };
+    let offset_s = hours_and_minutes / 100 * 3_600 + hours_and_minutes % 100 * 60;
+    Some(local.as_secs().checked_add_signed(-offset_s).filter(|it| *it < YEAR_10000_S)? * 1_000)
+}
