@@ -20,6 +20,9 @@ const MIN_PASSWORD_BYTES: usize = 8;
 /// The shortest run of letters and digits that counts as a token.
 const MIN_TOKEN_BYTES: usize = 20;
 
+/// The characters that end the host of a URL.
+const URL_REST: [char; 3] = ['/', '?', '#'];
+
 const BROKER_SCHEMES: [&str; 4] = ["amqp", "amqps", "nats", "tls"];
 
 /// The value names of flags that may take a URL with credentials.
@@ -50,29 +53,42 @@ impl Secrets {
     pub fn hide(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for secret in &self.0 {
+            // The path and query of a URL have the character before them, which stays. Without it
+            // they could be a part of our own advice.
+            let (start, secret) = secret.split_at(usize::from(secret.starts_with(URL_REST)));
             let escaped = format!("{secret:?}");
             // A short secret could occur by chance inside other words. So replace it only where an
             // `@` follows, as it does after the credentials in a URL.
             let end = if secret.len() < MIN_PASSWORD_BYTES { "@" } else { "" };
             for form in [secret, &escaped[1..escaped.len() - 1]] {
-                text = text.replace(&format!("{form}{end}"), &format!("{MASK}{end}"));
+                text = text.replace(&format!("{start}{form}{end}"), &format!("{start}{MASK}{end}"));
             }
             // Don't mask the user name by itself: it is an ordinary word.
-            let password = secret.split_once(':').map_or(&**secret, |(_, password)| password);
+            let password = secret.split_once(':').map_or(secret, |(_, password)| password);
             let pieces: Vec<&str> =
                 words(password).filter(|piece| piece.len() >= MIN_PIECE_BYTES).collect();
-            let hidden = text.split_inclusive(ends_word).map(|part| {
-                let word = part.trim_end_matches(ends_word);
-                if pieces.iter().any(|piece| piece.eq_ignore_ascii_case(word)) {
-                    part.replacen(word, MASK, 1)
-                } else {
-                    part.to_owned()
-                }
-            });
-            text = hidden.collect();
+            text = text.split_inclusive(' ').map(|run| without_pieces(run, &pieces)).collect();
         }
         text
     }
+}
+
+/// Masks `pieces` in a `run` of text without spaces. A piece of only letters may be a word of our own
+/// advice, such as `disable`. It is masked only where the run looks like a quoted value.
+fn without_pieces(run: &str, pieces: &[&str]) -> String {
+    let marks = run.trim_end_matches([' ', ':']).replace("'s", "");
+    let is_quoted = run.starts_with('\'') || marks.contains(['\'', '"', '@', ':', '?', '&']);
+    let hidden = run.split_inclusive(ends_word).map(|part| {
+        let word = part.trim_end_matches(ends_word);
+        let may_be_prose =
+            word.len() < MIN_TOKEN_BYTES && word.bytes().all(|it| it.is_ascii_alphabetic());
+        if (is_quoted || !may_be_prose) && pieces.iter().any(|it| it.eq_ignore_ascii_case(word)) {
+            part.replacen(word, MASK, 1)
+        } else {
+            part.to_owned()
+        }
+    });
+    hidden.collect()
 }
 
 fn ends_word(character: char) -> bool {
@@ -96,7 +112,7 @@ fn secrets_in(value: &str) -> Vec<&str> {
     if let Some((_, address)) = value.split_once("://") {
         // In a webhook URL, the path and the query act as the password.
         let host_on = address.rsplit('@').next().unwrap_or(address);
-        let rest = host_on.split_once(['/', '?', '#']).map(|(_, rest)| rest);
+        let rest = host_on.find(URL_REST).map(|at| &host_on[at..]);
         secrets.extend(rest.filter(|rest| rest.contains('=') || words(rest).any(is_like_password)));
     }
     let tokens = value.split(|c: char| ends_word(c) && !"-_+".contains(c));

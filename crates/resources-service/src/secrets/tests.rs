@@ -56,6 +56,19 @@ fn a_password_is_hidden_where_an_error_quotes_one_element_of_a_list() {
 }
 
 #[test]
+fn advice_stays_whole_where_a_secret_has_its_words() {
+    let advice = "`url`: the check's TLS mode is unknown; write sslmode=disable, require or \
+                  verify-full, or enter it as `password`";
+    for value in [
+        "postgres://u:password@h/d?sslmode=requir&channel_binding=require",
+        "postgres://h?sslmode=disabl",
+        "mysql://u:check-mode,write@h/url?ssl-mode=VERIFY_FULL",
+    ] {
+        assert_eq!(Secrets::likely([value]).hide(advice), advice);
+    }
+}
+
+#[test]
 fn an_option_with_a_misplaced_secret_is_refused_without_it() {
     for (flag, kind, value) in [
         ("broker-url-file", "FILE", "amqp://hub:swordfish@broker"),
