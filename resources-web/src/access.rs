@@ -24,8 +24,8 @@ use std::time::{Duration, Instant};
 
 use axum::http::header::{AUTHORIZATION, COOKIE, HOST};
 use axum::http::uri::Authority;
-use axum::http::{HeaderMap, HeaderName, StatusCode};
-use resources_accounts::{Digest, Principal, Role, Users, digest};
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode};
+use resources_accounts::{Digest, Principal, Role, Secret, Users, digest};
 use resources_core::service::now_ms;
 use tokio::time::sleep;
 
@@ -107,15 +107,18 @@ pub(crate) struct Access {
 
 impl Credential {
     /// Extracts the credential of a request. A reverse proxy's header takes precedence, then a
-    /// token, then the session cookie.
+    /// token, then the session cookie. A token that cannot be ours comes last, as a login proxy may
+    /// add its own to each request of a browser.
     pub(crate) fn of(headers: &HeaderMap, user_header: Option<&HeaderName>) -> Self {
         if let Some(name) = user_header.and_then(|header| proxy_user(headers, header)) {
             return Self::Proxy(name.into());
         }
-        if let Some(token) = bearer_token(headers) {
-            return Self::Token(digest(token));
+        match (bearer_token(headers), session_cookie(headers)) {
+            (Some(token), None) => Self::Token(digest(token)),
+            (Some(token), _) if Secret::has_form(token) => Self::Token(digest(token)),
+            (_, Some(secret)) => Self::Session(digest(secret)),
+            (None, None) => Self::None,
         }
-        session_cookie(headers).map_or(Self::None, |secret| Self::Session(digest(secret)))
     }
 }
 
@@ -126,9 +129,23 @@ fn proxy_user<'a>(headers: &'a HeaderMap, header: &HeaderName) -> Option<&'a str
     (!name.is_empty()).then_some(name)
 }
 
+/// The bearer token of a request. Of several, one that could be ours is preferred.
 pub(crate) fn bearer_token(headers: &HeaderMap) -> Option<&str> {
-    let (scheme, token) = single_header(headers, &AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
-    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+    let all = list(headers, &AUTHORIZATION, b',').filter_map(|it| it.trim().split_once(' '));
+    let tokens = all.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
+    tokens.map(|(_, token)| token.trim()).min_by_key(|token| !Secret::has_form(token))
+}
+
+/// The elements of all lines of a header. Each is decoded alone, as others may come from other
+/// applications, in any encoding.
+fn list<'a>(
+    headers: &'a HeaderMap,
+    name: &HeaderName,
+    separator: u8,
+) -> impl Iterator<Item = &'a str> + use<'a> {
+    let lines = headers.get_all(name).into_iter().map(HeaderValue::as_bytes);
+    let elements = lines.flat_map(move |line| line.split(move |byte| *byte == separator));
+    elements.filter_map(|it| str::from_utf8(it).ok())
 }
 
 /// The name of the session cookie. It includes the server's port, because browsers send cookies to
@@ -148,8 +165,7 @@ fn session_cookie(headers: &HeaderMap) -> Option<&str> {
 
 /// Returns the value of the cookie named `wanted`.
 pub(crate) fn cookie_value<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&'a str> {
-    let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
-    let mut pairs = cookies.flat_map(|list| list.split(';')).filter_map(|one| one.split_once('='));
+    let mut pairs = list(headers, &COOKIE, b';').filter_map(|one| one.split_once('='));
     pairs.find_map(|(name, value)| (name.trim() == wanted).then(|| value.trim()))
 }
 

@@ -30,6 +30,11 @@ impl Secret {
         Ok(Self(text))
     }
 
+    /// Whether `text` could be a secret that was generated here.
+    pub fn has_form(text: &str) -> bool {
+        text.len() == 2 * BYTES && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+    }
+
     /// The secret itself, for its owner alone.
     pub fn reveal(&self) -> &str {
         &self.0

@@ -30,14 +30,23 @@ fn connection_info(transport: Transport, is_trusted: bool) -> ConnectionInfo {
 fn a_request_presents_a_name_a_token_or_a_session() {
     let user = HeaderName::from_static("x-forwarded-user");
     let cookie = (COOKIE, "theme=dark; resources_session=abc; resources_session_8888=ghi");
-    let token = (AUTHORIZATION, "bearer def");
+    let ours = "0f".repeat(32);
+    let bearer = format!("bearer {ours}");
+    let token = (AUTHORIZATION, &*bearer);
     let name = (user.clone(), " Ada ");
     let of = |pairs: &[(HeaderName, &str)]| Credential::of(&headers(pairs), Some(&user));
     assert_eq!(of(&[]), Credential::None);
     assert_eq!(of(std::slice::from_ref(&cookie)), Credential::Session(digest("abc")));
     let host = (HOST, "dashboard.example.com:8888");
     assert_eq!(of(&[cookie.clone(), host]), Credential::Session(digest("ghi")));
-    assert_eq!(of(&[cookie.clone(), token.clone()]), Credential::Token(digest("def")));
+    assert_eq!(of(&[cookie.clone(), token.clone()]), Credential::Token(digest(&ours)));
+    let foreign = (AUTHORIZATION, "Bearer a.b.c");
+    assert_eq!(of(&[cookie.clone(), foreign.clone()]), Credential::Session(digest("abc")));
+    assert_eq!(of(std::slice::from_ref(&foreign)), Credential::Token(digest("a.b.c")));
+    assert_eq!(of(&[foreign, token.clone()]), Credential::Token(digest(&ours)));
+    let mixed = HeaderValue::from_bytes(b"city=K\xf6ln; \xe4\xb8\xad=1; resources_session=abc");
+    let mixed = HeaderMap::from_iter([(COOKIE, mixed.unwrap())]);
+    assert_eq!(Credential::of(&mixed, None), Credential::Session(digest("abc")));
     assert_eq!(of(&[cookie, token, name.clone()]), Credential::Proxy("Ada".into()));
     assert_eq!(of(&[(AUTHORIZATION, "Basic abc")]), Credential::None);
     assert_eq!(of(&[(user.clone(), " ")]), Credential::None);

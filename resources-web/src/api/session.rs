@@ -20,7 +20,8 @@ use serde::Deserialize;
 use super::ca_certificate;
 use super::request::{Body, PublicContext};
 use crate::access::{
-    AuthError, ConnectionInfo, Credential, Transport, UsersFile, cookie_name, run_hashing,
+    AuthError, ConnectionInfo, Credential, Transport, UsersFile, bearer_token, cookie_name,
+    run_hashing,
 };
 use crate::defaults::SESSION_LENGTH;
 use crate::error::{ApiError, ApiResult};
@@ -143,6 +144,15 @@ pub(super) async fn start(
     proof: SignInProof,
     length: Duration,
 ) -> ApiResult<(String, Principal)> {
+    // Such a token would take precedence over the new session in each later request.
+    if let Some(token) = bearer_token(&cx.headers).filter(|it| Secret::has_form(it))
+        && cx.state.access.visitor(Credential::Token(digest(token)), cx.connection).await.is_err()
+    {
+        return Err(ApiError::bad_request(
+            "this request has an invalid token in the header Authorization; if a reverse proxy adds \
+             it, let the proxy leave that header out",
+        ));
+    }
     let secret = Secret::random().map_err(no_random_bytes)?;
     let session = secret.digest();
     let before = Credential::of(&cx.headers, None);
