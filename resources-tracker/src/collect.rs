@@ -184,7 +184,15 @@ impl HostReader {
                 Services::default()
             },
             #[cfg(target_os = "linux")]
-            sandbox: sandbox::Sandbox::new(settings.processes.is_some()),
+            sandbox: sandbox::Sandbox::new(
+                // sysinfo reads only the tracker's own `/proc`.
+                if settings.backend == BackendKind::Native {
+                    settings.root()
+                } else {
+                    Path::new("/")
+                },
+                settings.processes.is_some(),
+            ),
             system: system::read(backend.names(), settings.host_root.as_deref()),
             backend,
         };

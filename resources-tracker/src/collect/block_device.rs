@@ -35,7 +35,7 @@ pub(super) struct BlockDevices {
 }
 
 impl BlockDevices {
-    pub(super) const fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self {
             file: ProcFile::with_short_lines("/proc/diskstats"),
             before: BTreeMap::new(),

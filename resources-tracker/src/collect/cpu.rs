@@ -3,12 +3,17 @@
 //! sysinfo is not used here, because it caches a reading for 200 ms, which is longer than the
 //! shortest sampling interval, and because it does not notice an added core.
 
+mod guest;
+
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use resources_model::contract::CpuModes;
 
+use self::guest::GuestCpu;
 use super::counter::UNREADABLE;
 use super::proc_file::ProcFile;
+use super::sandbox::View;
 use super::{CpuUse, round, usable};
 
 /// The number of counters that are read from each line: user, nice, system, idle, iowait, irq,
@@ -47,6 +52,7 @@ struct Snapshot {
 #[derive(Debug)]
 pub(super) struct Cpu {
     file: ProcFile,
+    guest: Option<GuestCpu>,
     before: Option<Snapshot>,
     read: Option<Instant>,
     /// The time since the first reading, multiplied by the number of cores. The CPU usage of
@@ -59,14 +65,16 @@ pub(super) struct Cpu {
 }
 
 impl Cpu {
-    pub(super) fn new() -> Self {
-        Self::from_file("/proc/stat")
+    pub(super) fn new(view: &View) -> Self {
+        let guest = view.has_lxcfs().then(|| GuestCpu::open(&view.root.join("sys/fs/cgroup")));
+        Self { guest: guest.flatten(), ..Self::from_file(view.proc().join("stat")) }
     }
 
     /// Reads counters from another file.
-    pub(super) fn from_file(path: &'static str) -> Self {
+    pub(super) fn from_file(path: impl Into<PathBuf>) -> Self {
         Self {
             file: ProcFile::with_short_lines(path),
+            guest: None,
             before: None,
             read: None,
             cores_time: Duration::ZERO,
@@ -85,8 +93,13 @@ impl Cpu {
         let elapsed = self.read.replace(read).map_or(Duration::ZERO, |before| read - before);
         let cores = u32::try_from(self.cores()).unwrap_or(u32::MAX);
         self.cores_time = self.cores_time.saturating_add(elapsed.saturating_mul(cores));
+        let own = self.guest.as_mut().map(|guest| guest.read(elapsed, cores as usize));
         let (before, now) =
             before.zip(self.before.as_ref()).filter(|(before, now)| before != *now)?;
+        if let Some(own) = own {
+            // The modes and the single cores are those of the outer host, so they are left out.
+            return Some(CpuUse { percentage: own.unwrap_or(f64::NAN), ..self.unknown() });
+        }
         let Some(used) = between(&before, now, ticks(elapsed * 2 + LATE)) else {
             if !std::mem::replace(&mut self.odd_logged, true) {
                 tracing::warn!(

@@ -4,6 +4,7 @@ mod huge_pages;
 
 use std::io;
 use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use resources_model::contract::Memory;
@@ -26,9 +27,9 @@ pub(super) struct MemoryReader {
 }
 
 impl MemoryReader {
-    pub(super) const fn new() -> Self {
+    pub(super) fn new(proc: &Path) -> Self {
         Self {
-            file: ProcFile::with_short_lines("/proc/meminfo"),
+            file: ProcFile::with_short_lines(proc.join("meminfo")),
             zfs: ProcFile::new("/proc/spl/kstat/zfs/arcstats"),
             zfs_missed: None,
         }
@@ -210,7 +211,7 @@ HugePages_Total:       0
 
     #[test]
     fn this_host_has_memory_and_uses_some() {
-        let main = MemoryReader::new().read(Instant::now()).main.unwrap();
+        let main = MemoryReader::new(Path::new("/proc")).read(Instant::now()).main.unwrap();
         assert!(main.used_bytes > 0 && main.used_bytes < main.total_bytes, "{main:?}");
         assert!(main.free_bytes < Some(main.total_bytes), "{main:?}");
     }
@@ -236,8 +237,9 @@ HugePages_Total:       0
         let read = |name: &str| {
             let file = tempfile::NamedTempFile::new().unwrap();
             std::fs::write(&file, HOST.replace(name, &format!("{name} -"))).unwrap();
-            let file_of_test = ProcFile::new(file.path().to_str().unwrap().to_owned().leak());
-            MemoryReader { file: file_of_test, ..MemoryReader::new() }.read(Instant::now())
+            let file_of_test = ProcFile::new(file.path());
+            MemoryReader { file: file_of_test, ..MemoryReader::new(Path::new("/proc")) }
+                .read(Instant::now())
         };
         assert_eq!(read("SwapFree:"), MemoryUse { swap: None, ..whole });
         assert_eq!(read("MemTotal:"), MemoryUse { main: None, ..whole });

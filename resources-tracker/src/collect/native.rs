@@ -15,6 +15,7 @@ use super::memory::MemoryReader;
 use super::network::Networks;
 use super::proc_file::ProcFile;
 use super::process::Table;
+use super::sandbox::View;
 use super::system::release_value;
 use super::temperature::Temperatures;
 use super::{CollectSettings, CpuUse, MemoryUse, portable};
@@ -33,16 +34,17 @@ pub(super) struct Native {
 
 impl Native {
     pub(super) fn new(settings: &CollectSettings) -> Self {
+        let view = View::choose(settings.root());
         Self {
-            cpu: Cpu::new(),
-            memory: MemoryReader::new(),
+            cpu: Cpu::new(&view),
+            memory: MemoryReader::new(&view.proc()),
             disks: Disks::new(settings.disks.clone(), settings.host_root.clone())
                 .with_inspector_in(settings.inspector_dir.clone()),
             block_devices: BlockDevices::new(),
             networks: Networks::new(settings.networks.clone()),
             temperatures: Temperatures::new(),
             load: ProcFile::with_short_lines("/proc/loadavg"),
-            uptime: ProcFile::with_short_lines("/proc/uptime"),
+            uptime: ProcFile::with_short_lines(view.proc().join("uptime")),
         }
     }
 

@@ -181,11 +181,22 @@ impl Networks {
     }
 }
 
-/// Adds up the received and transmitted bytes of all interfaces in a `net/dev` file except
-/// loopback. Returns `None` if there is no other interface.
-pub(crate) fn total(text: &str) -> Option<[u64; 2]> {
-    let all = parse(text).filter(|(name, _)| *name != "lo");
-    let all = all.map(|(_, it)| [it.received_bytes, it.transmitted_bytes]);
+/// Adds up the received and transmitted bytes of the interfaces in a `net/dev` file except loopback.
+/// Returns `None` if there is no other interface.
+///
+/// A VPN's bytes also pass a card, so only cards count if there are any. Without privileges, they are
+/// known by their hardware addresses in `net/dev_mcast`, which `multicast` reads, and by their names.
+pub(crate) fn total(text: &str, multicast: impl FnOnce() -> String) -> Option<[u64; 2]> {
+    let mut all: Vec<_> = parse(text).filter(|(name, _)| *name != "lo").collect();
+    let listed = if all.len() > 1 { multicast() } else { String::new() };
+    let is_card = |name: &str| {
+        let is_listed = listed.lines().any(|line| line.split_whitespace().nth(1) == Some(name));
+        is_listed && !name.starts_with("tap") && !name.starts_with("zt")
+    };
+    if all.iter().any(|(name, _)| is_card(name)) {
+        all.retain(|(name, _)| is_card(name));
+    }
+    let all = all.into_iter().map(|(_, it)| [it.received_bytes, it.transmitted_bytes]);
     let all = all.filter(|counters| !counters.contains(&counter::UNREADABLE));
     all.reduce(|sum, next| [0, 1].map(|at| sum[at].saturating_add(next[at])))
 }

@@ -7,6 +7,7 @@ use std::borrow::Cow;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt as _;
+use std::path::PathBuf;
 
 /// How much the buffer grows at a time, in bytes.
 const STEP_BYTES: usize = 4096;
@@ -18,7 +19,7 @@ const SHORT_BYTES: usize = 3072;
 /// One file of `/proc`.
 #[derive(Debug)]
 pub(super) struct ProcFile {
-    path: &'static str,
+    path: PathBuf,
     file: Option<File>,
     buffer: Vec<u8>,
     has_short_lines: bool,
@@ -27,13 +28,19 @@ pub(super) struct ProcFile {
 
 impl ProcFile {
     /// The file at `path`, which is opened at the first reading.
-    pub(super) const fn new(path: &'static str) -> Self {
-        Self { path, file: None, buffer: Vec::new(), has_short_lines: false, missing_logged: false }
+    pub(super) fn new(path: impl Into<PathBuf>) -> Self {
+        Self {
+            path: path.into(),
+            file: None,
+            buffer: Vec::new(),
+            has_short_lines: false,
+            missing_logged: false,
+        }
     }
 
     /// A file that the kernel generates in one piece, or in lines shorter than 1 KiB. One system
     /// call is usually enough to read it.
-    pub(super) const fn with_short_lines(path: &'static str) -> Self {
+    pub(super) fn with_short_lines(path: impl Into<PathBuf>) -> Self {
         let mut file = Self::new(path);
         file.has_short_lines = true;
         file
@@ -43,7 +50,7 @@ impl ProcFile {
     pub(super) fn open(&mut self) -> io::Result<&File> {
         Ok(match &mut self.file {
             Some(file) => file,
-            none => none.insert(File::open(self.path)?),
+            none => none.insert(File::open(&self.path)?),
         })
     }
 
@@ -65,7 +72,7 @@ impl ProcFile {
     fn read(&mut self) -> io::Result<usize> {
         let file = match &mut self.file {
             Some(file) => file,
-            none => none.insert(File::open(self.path)?),
+            none => none.insert(File::open(&self.path)?),
         };
         let mut length = 0;
         // Reading at offset 0 makes the kernel generate new text. In general only an empty read
@@ -104,7 +111,7 @@ impl ProcFile {
         if let Err(error) = &parsed
             && !std::mem::replace(&mut self.missing_logged, true)
         {
-            let path = self.path;
+            let path = &*self.path.to_string_lossy();
             tracing::warn!(path, %error, "samples lack {name} until {path} can be read: {error}");
         }
         parsed.ok()
@@ -129,7 +136,7 @@ mod tests {
     #[test]
     fn a_file_of_short_lines_is_whole_also_when_it_has_several_pages() {
         let file = tempfile::NamedTempFile::new().unwrap();
-        let mut read = ProcFile::with_short_lines(file.path().to_str().unwrap().to_owned().leak());
+        let mut read = ProcFile::with_short_lines(file.path());
         for bytes in [10, SHORT_BYTES, STEP_BYTES, 3 * STEP_BYTES + 1, 10] {
             std::fs::write(file.path(), vec![b'\n'; bytes]).unwrap();
             assert_eq!(read.bytes().unwrap().len(), bytes);

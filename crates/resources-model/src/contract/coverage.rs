@@ -234,8 +234,9 @@ impl UnreadableCode {
             Self::LxcfsHidden => (
                 "CPU and memory",
                 "are those of the outer host: the tracker does not see lxcfs",
-                "use the current unit resources-tracker.service, which has neither \
-                 ProtectKernelTunables= nor ProtectControlGroups=, and run it outside Docker",
+                "install lxcfs on the outer host, and use the current unit resources-tracker.service, \
+                 which has neither ProtectKernelTunables= nor ProtectControlGroups=; in Docker, set \
+                 --host-root",
             ),
             Self::Unknown => (
                 "a source",

@@ -164,7 +164,7 @@ fn a_host_without_counters_is_recognised() {
 
 #[test]
 fn the_first_reading_of_this_host_is_discarded() {
-    let mut cpu = Cpu::new();
+    let mut cpu = Cpu::from_file("/proc/stat");
     assert!(cpu.read().is_none());
 }
 

@@ -63,7 +63,7 @@ fn work() {
 
 /// Some sandboxes have only zeros in `/proc/stat`.
 fn is_cpu_counted() -> bool {
-    let mut cpu = Cpu::new();
+    let mut cpu = Cpu::from_file("/proc/stat");
     cpu.read();
     cpu.is_counted()
 }

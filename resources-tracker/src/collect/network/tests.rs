@@ -127,3 +127,19 @@ fn an_interface_with_another_device_counts_as_new() {
     assert_eq!(rates.update(both(), second(1)).len(), 1);
     assert_eq!(rates.update(both(), second(2)).len(), 2);
 }
+
+#[test]
+fn the_total_counts_a_vpn_only_where_there_is_no_card() {
+    let multicast = || "1 lo 1 0 01\n2 eth0 1 0 01\n3 eth1 1 0 01\n4 tap0 1 0 01\n".to_owned();
+    for (names, expected) in [
+        ("lo eth0 eth1", 2),
+        ("eth0 tun0 wg0", 1),
+        ("eth0 tap0", 1),
+        ("lo tap0", 1),
+        ("wg0 wg1", 2),
+    ] {
+        let text: String =
+            names.split(' ').flat_map(|name| [name, ": 1 0 0 0 0 0 0 0 1\n"]).collect();
+        assert_eq!(total(&text, multicast), Some([expected; 2]), "{names}");
+    }
+}

@@ -188,7 +188,8 @@ impl Run {
             return None;
         }
         networks.push(id);
-        network::total(&host.text(&format!("/proc/{pid}/net/dev")).ok()?)
+        let text = |file| host.text(&format!("/proc/{pid}/net/{file}")).ok();
+        network::total(&text("dev")?, || text("dev_mcast").unwrap_or_default())
     }
 }
 
