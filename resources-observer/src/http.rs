@@ -11,7 +11,7 @@ use resources_service::trust::Trust;
 /// environment variables.
 pub fn client(timeout: Duration) -> ClientBuilder {
     Client::builder()
-        .tls_backend_preconfigured(Trust::of_system().into_client_config())
+        .tls_backend_preconfigured(Trust::shared().builder().with_no_client_auth())
         .redirect(redirect::Policy::none())
         .timeout(timeout)
         .no_proxy()

@@ -2,7 +2,8 @@
 //! the targets of checks.
 
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::time::{Duration, Instant};
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{
@@ -41,6 +42,20 @@ impl Trust {
         Self::new(rustls_native_certs::load_native_certs().certs)
     }
 
+    /// Like [`of_system`](Self::of_system), but shared among clients that are created together, such
+    /// as the channels of one rules file. Later ones see a CA that was installed since.
+    pub fn shared() -> Arc<Self> {
+        const SHARED_FOR: Duration = Duration::from_secs(3);
+        static LAST: Mutex<Option<(Instant, Weak<Trust>)>> = Mutex::new(None);
+        let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
+        let recent = last.as_ref().filter(|(read, _)| read.elapsed() < SHARED_FOR);
+        recent.and_then(|(_, trust)| trust.upgrade()).unwrap_or_else(|| {
+            let trust = Arc::new(Self::of_system());
+            *last = Some((Instant::now(), Arc::downgrade(&trust)));
+            trust
+        })
+    }
+
     /// Trusts `certificates` instead of the system's.
     pub fn new(certificates: Vec<CertificateDer<'static>>) -> Self {
         let mut roots = RootCertStore::empty();
@@ -62,11 +77,16 @@ impl Trust {
 
     /// A TLS configuration builder, to which a client certificate can be added.
     pub fn into_builder(self) -> ConfigBuilder<ClientConfig, WantsClientCert> {
+        Arc::new(self).builder()
+    }
+
+    /// Like [`into_builder`](Self::into_builder), for a verifier that is [shared](Self::shared).
+    pub fn builder(self: Arc<Self>) -> ConfigBuilder<ClientConfig, WantsClientCert> {
         ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
             .with_safe_default_protocol_versions()
             .unwrap_or_else(|_| unreachable!("the provider has the usual versions"))
             .dangerous()
-            .with_custom_certificate_verifier(Arc::new(self))
+            .with_custom_certificate_verifier(self)
     }
 }
 
@@ -183,6 +203,12 @@ mod tests {
     ) -> bool {
         let (trust, name) = (Trust::new(vec![trusted.clone()]), name.try_into().unwrap());
         trust.verify_server_cert(end_entity, &[], &name, &[], UnixTime::now()).is_ok()
+    }
+
+    #[test]
+    fn clients_that_are_created_together_share_the_systems_certificates() {
+        let all = [(); 100].map(|()| Trust::shared());
+        assert!(all.windows(2).filter(|it| !Arc::ptr_eq(&it[0], &it[1])).count() < 10);
     }
 
     #[test]

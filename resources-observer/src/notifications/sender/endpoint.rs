@@ -20,6 +20,7 @@ use serde_json::Value;
 use toml::Spanned;
 use url::Url;
 
+use super::error::KnownErrors;
 use super::{ConnectFailure, FailureKind, MIN_TIMEOUT_MS, Retry, SendError, Sent, one_line};
 use crate::http;
 use crate::notifications::secret::Secrets;
@@ -71,6 +72,13 @@ impl HttpResponse {
     /// The body as JSON; `null` if it is none.
     pub(super) fn json(&self) -> Value {
         serde_json::from_str(&self.body).unwrap_or_default()
+    }
+
+    /// Applies the row of `known` that this response reports to its `error`. A server's own failure
+    /// stays temporary whatever it reports, as services use one code for errors of both sides.
+    pub(super) fn explain(&self, error: SendError, known: KnownErrors) -> SendError {
+        let explained = error.clone().explained(known, |code| self.reports(code));
+        if self.status.is_server_error() && !explained.is_temporary() { error } else { explained }
     }
 
     /// Whether this unsuccessful response has the error `code`. A number is its status or its field

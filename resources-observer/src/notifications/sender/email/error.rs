@@ -15,9 +15,29 @@ const ABOUT_ADDRESS: [u16; 4] = [501, 550, 551, 553];
 const NO_RECIPIENT: KnownErrors =
     &[("5.1.1|5.1.2|5.1.3|5.1.10", Never, "the recipient does not exist; check to")];
 
+/// Postfix reports a refusal of the client, its greeting or the sender only after `RCPT`, with codes
+/// that do not say which. These are parts of its texts, in lower case, and of other servers'.
+const NOT_THE_RECIPIENT: KnownErrors = &[
+    ("greylist", Later, BUSY),
+    (
+        "sender address|sender verify",
+        Later,
+        "it refused the sender; check from, and that its domain exists",
+    ),
+    ("helo command", Later, "it refuses this hub's name; set hello to a full hostname"),
+    (
+        "client host|relay access|relaying|to relay|relay not",
+        Later,
+        "it does not relay mail for this hub; sign in with user and password",
+    ),
+];
+
+const BUSY: &str = "it is busy or greylisting; try again later, and see its log if this lasts";
+
 /// The codes that mean the same at every step, including those of Gmail and Microsoft 365.
 const KNOWN_ERRORS: KnownErrors = &[
     ("5.1.7|5.1.8|5.7.60|5.2.252", Later, "the account may not use this sender; check from"),
+    ("4.1.7|4.1.8", Later, "it cannot verify the sender; check from, and that its domain exists"),
     ("4.2.2|5.2.2", Later, "the mailbox is full"),
     ("5.2.3|5.3.4", WithFewerAlerts, "the message is too large; lower list"),
     ("5.4.5|4.7.28", Later, "the account has sent too many emails; lower rate"),
@@ -29,12 +49,22 @@ const KNOWN_ERRORS: KnownErrors = &[
 
 /// The error for any failed step. `advice` is for a refusal whose code says nothing more.
 fn explained(error: &Error, retry: Retry, advice: &'static str) -> SendError {
+    explained_by_text(error, retry, advice, &[])
+}
+
+/// `texts` apply unless the code says more.
+fn explained_by_text(
+    error: &Error,
+    retry: Retry,
+    advice: &'static str,
+    texts: KnownErrors,
+) -> SendError {
     let failure = SendError::temporary(kind_of(error), causes(error));
     let Some(status) = error.status().map(|code| code.to_string()) else { return failure };
-    let enhanced = enhanced_code(error);
-    let advice =
-        if error.is_permanent() { advice } else { "it is busy or greylisting; try again later" };
+    let (enhanced, text) = (enhanced_code(error), failure.cause.to_lowercase());
+    let advice = if error.is_permanent() { advice } else { BUSY };
     SendError { retry, advice: Some(advice), ..failure }
+        .explained(texts, |words| text.contains(words))
         .explained(KNOWN_ERRORS, |code| code == status || Some(code) == enhanced.as_deref())
 }
 
@@ -78,7 +108,8 @@ pub(super) fn about_recipient(error: Error) -> SendError {
     let may_be_temporary =
         ["5.7.", "5.2.2", "relay", "quota"].iter().any(|word| text.contains(word));
     let retry = if is_about_address && !may_be_temporary { Never } else { Later };
-    explained(&error, retry, "it refused the recipient; check to, and that the account may relay")
+    let advice = "it refused the recipient; check to, and that the account may relay";
+    explained_by_text(&error, retry, advice, NOT_THE_RECIPIENT)
         .explained(NO_RECIPIENT, |code| Some(code) == enhanced_code(&error).as_deref())
 }
 

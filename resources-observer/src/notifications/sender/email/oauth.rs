@@ -119,7 +119,7 @@ impl OAuth {
         }
         if !response.status.is_success() {
             let error = self.endpoint.error_from(&response, response.retry());
-            return Err(error.explained(KNOWN_ERRORS, |code| response.reports(code)));
+            return Err(response.explain(error, KNOWN_ERRORS));
         }
         // The error does not quote this response, as it may hold a token under another name than
         // `access_token`.

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::Arc;
 use std::time::Duration;
 
 use lettre::Address;
@@ -103,7 +104,7 @@ pub(super) struct Server {
     /// as long as the server has its private key, and [`verify`](Self::verify) checks the
     /// certificate before the credentials or the email are sent.
     parameters: TlsParameters,
-    trust: Trust,
+    trust: Arc<Trust>,
     hello: ClientId,
 }
 
@@ -137,7 +138,7 @@ impl Server {
             TlsMode::None => 25,
         });
         let hello = hello.map_or_else(|| strict_id(ClientId::default()), given_id);
-        Ok(Self { name, port, mode, parameters, trust: Trust::of_system(), hello })
+        Ok(Self { name, port, mode, parameters, trust: Trust::shared(), hello })
     }
 
     /// The text to append to an error if the port is usually for another TLS mode.

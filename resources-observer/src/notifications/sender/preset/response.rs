@@ -25,8 +25,9 @@ impl dyn Service {
         if !response.status.is_success() {
             let error = endpoint.error_from(&response, self.retry(&response));
             // A web page comes from a proxy, whose status does not mean what the service's does.
-            let is_from_service = !is_web_page(&response.body);
-            return Err(error.explained(known, |code| is_from_service && response.reports(code)));
+            return Err(
+                response.explain(error, if is_web_page(&response.body) { &[] } else { known })
+            );
         }
         let sent = endpoint.sent(&response);
         if is_web_page(&response.body) {

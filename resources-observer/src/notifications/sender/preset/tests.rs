@@ -249,14 +249,10 @@ fn a_documented_error_gets_its_advice_and_is_not_quoted() {
         ("matrix", 403, r#"{"errcode": "M_FORBIDDEN"}"#, Later, "check room"),
         ("matrix", 429, r#"{"retry_after_ms": 3000}"#, after(3), "try again later"),
         ("matrix", 413, r#"{"errcode": "M_TOO_LARGE"}"#, WithFewerAlerts, "lower list"),
-        (
-            "mattermost",
-            400,
-            r#"{"id": "web.incoming_webhook.general.app_error"}"#,
-            WithFewerAlerts,
-            "URL",
-        ),
+        ("mattermost", 400, r#"{"id": "web.incoming_webhook.general.app_error"}"#, Later, "URL"),
         ("mattermost", 501, r#"{"id": "web.incoming_webhook.general.app_error"}"#, Later, "turn"),
+        ("mattermost", 500, r#"{"id": "web.incoming_webhook.general.app_error"}"#, Later, "store"),
+        ("gotify", 400, r#"{"errorDescription": "appid is required"}"#, Later, "an application's"),
         ("ntfy", 403, r#"{"code": 40301}"#, Later, "protected"),
         ("ntfy", 429, r#"{"code": 42901}"#, after(10), "try again later"),
         ("ntfy", 429, r#"{"code": 42908}"#, after(600), "used up"),
@@ -281,6 +277,18 @@ fn a_documented_error_gets_its_advice_and_is_not_quoted() {
     }
     let echo = response(200, &[], r#"{"ok": true, "result": {"text": "chat not found"}}"#);
     assert!(classified(&preset("telegram", "", ""), echo).is_ok());
+}
+
+#[test]
+fn no_known_error_makes_a_failure_of_the_server_final() {
+    for (name, spec) in services::ALL {
+        for code in spec.known_errors.iter().flat_map(|(codes, ..)| codes.split('|')) {
+            for body in [code.to_owned(), format!(r#"{{"code": {code}}}"#)] {
+                let error = classified(&preset(name, "/t", ""), response(503, &[], &body));
+                assert!(error.unwrap_err().is_temporary(), "{name}: {body}");
+            }
+        }
+    }
 }
 
 #[test]

@@ -9,7 +9,7 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
     stripped_paths: &["message"],
     priorities: Some(Scale { numbers: Some(0..=10), words: &[], allowed: "0 to 10" }),
     known_errors: &[(
-        "401|403",
+        "401|403|appid is required",
         Later,
         "check the token; it must be an application's, not a client's",
     )],

@@ -4,9 +4,7 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::{
-    Later, MaxLength, Request, RequestInput, Service, ServiceSpec, WithFewerAlerts, with_link,
-};
+use super::{Later, MaxLength, Request, RequestInput, Service, ServiceSpec, with_link};
 use crate::notifications::notification::Notification;
 
 /// The length stays below 4,000 characters, at which servers with an old database schema split a
@@ -17,9 +15,13 @@ pub(super) const SPEC: ServiceSpec = ServiceSpec {
         ("disabled.app_error|501", Later, "turn on incoming webhooks in the System Console"),
         ("403", Later, "the webhook's creator may not post in its channel"),
         ("404", Later, "the webhook's channel was deleted, or url is wrong"),
-        ("invalid.app_error", Later, "the webhook may be deleted; copy a new URL"),
-        // This code stands for any error, so the text may be the cause too.
-        ("general.app_error", WithFewerAlerts, "if the webhook was deleted, copy a new URL"),
+        ("500", Later, "it could not store the post; see its log if this lasts"),
+        // With status 400 the webhook was not found, which a failing database causes too.
+        (
+            "invalid.app_error|general.app_error",
+            Later,
+            "the webhook may be deleted; copy a new URL",
+        ),
     ],
     ..ServiceSpec::of::<Mattermost>()
 };
