@@ -61,7 +61,7 @@ pub(crate) fn item(check: &Check, confirmed: Option<&CheckResult>, start_ms: u64
     if let (Some(cause), Some(ms)) = (outcome.status.cause(), outcome.next_login_ms) {
         let time = humantime::format_rfc3339(UNIX_EPOCH + Duration::from_millis(ms)).to_string();
         item = item.with_text(&format!(
-            "{cause}; to avoid a lockout, the next try is at {:.16} UTC, or after an edit or a test",
+            "{cause}; refused logins are repeated rarely, next at {:.16} UTC, or after an edit or a test",
             time.replace('T', " ")
         ));
     }

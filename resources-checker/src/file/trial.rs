@@ -29,7 +29,10 @@ pub(super) async fn run(check: Check) -> CheckTrial {
             Status::Failed(_) => Verdict::Down,
             Status::Unknown(_) => Verdict::Unknown,
         },
-        cause: outcome.status.cause().map(str::to_owned),
+        cause: outcome.status.cause().map(|cause| match outcome.next_login_ms {
+            Some(_) => format!("{cause}; repeated tests can lock the account"),
+            None => cause.to_owned(),
+        }),
         duration_us: duration.as_micros().try_into().unwrap_or(u64::MAX),
         expires_ms: outcome.expires_ms,
         other_scheme: if may_be_scheme { working_scheme(&check).await } else { None },

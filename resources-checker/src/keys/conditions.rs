@@ -15,7 +15,7 @@ use crate::probe::json::{Condition, Field, OPERATORS};
 
 const LIST: &str = "a list such as [{ path = \"data.count\", above = 0 }]";
 
-/// The most conditions of one check. Each takes a pass over the response.
+/// The most conditions of one check. Each searches the whole response.
 const MAX_CONDITIONS: usize = 256;
 
 /// Refuses a check with too many conditions: the values of its `lists`, and `others`. The error is

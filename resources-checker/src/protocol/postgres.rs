@@ -66,9 +66,11 @@ pub(crate) struct Postgres {
 
 fn read(check: Definition<'_>) -> ClientResult {
     const READ_ONLY: &[&[u8]] = &[b"in_hot_standby\0on\0", b"default_transaction_read_only\0on\0"];
+    const PRIMARY: &[&[u8]] = &[b"in_hot_standby\0off\0"];
     let parameters = Parameters::of(&check.url);
     let mut database = Database::read(check, TlsMode::IfOffered)?;
-    let needs_binding = parameters.has("channelbinding", "require");
+    let needs_binding =
+        parameters.values("channelbinding").any(|it| !matches!(it, "disable" | "prefer"));
     if needs_binding {
         // A binding to a certificate proves nothing unless the server has its key.
         database.tls.verification = database.tls.verification.max(Verification::Key);
@@ -77,6 +79,7 @@ fn read(check: Definition<'_>) -> ClientResult {
     let unwanted = match kinds.chain(parameters.values("targetservertype")).last() {
         Some("readwrite" | "master") => READ_ONLY,
         Some("primary") => &READ_ONLY[..1],
+        Some("standby" | "secondary") => PRIMARY,
         _ => &[],
     };
     let methods = parameters.values("requireauth").filter(|it| !it.is_empty());
@@ -209,7 +212,11 @@ impl Postgres {
                 }
                 (b'Z', _) => match (std::mem::replace(&mut is_ready, true), objection) {
                     (_, Some(reason)) => break database.refused(reason),
-                    _ if is_unwanted => break Err(failed("the server is a standby or read-only")),
+                    _ if is_unwanted => {
+                        break Err(failed(
+                            "the server is not the primary or standby that the URL asks for",
+                        ));
+                    }
                     (true, None) => break Ok(()),
                     (false, None) => frontend::query(STATEMENT, &mut out),
                 },

@@ -26,7 +26,7 @@ const MIN_PAUSE: Duration = Duration::from_mins(15);
 const GROWTH: u32 = 4;
 const MAX_PAUSE: Duration = Duration::from_hours(7 * 24);
 
-/// How long the first attempt of a check waits for that of another check with its login.
+/// How long an attempt waits for that of another check with its login.
 const MAX_WAIT: Duration = Duration::from_secs(2);
 
 /// By the way to the server, and by the user, the password and the use of TLS. MariaDB refuses a
@@ -35,7 +35,7 @@ static LOGINS: Shared<(Route, String, String, bool), Login> = Shared::new();
 
 #[derive(Default)]
 struct Login {
-    /// Checks start together, and must not all send a password before its first refusal.
+    /// Checks that run together must not all send a password before its first refusal.
     turn: tokio::sync::Mutex<()>,
     last: Remembered<Option<Try>>,
 }
@@ -75,6 +75,10 @@ impl LockoutGuard {
     }
 
     fn refusal(&self, status: Status, before: Option<Refusal>) -> Refusal {
+        // A test, or an attempt that overlapped the refusal, does not prolong its pause.
+        if let Some(before) = before.as_ref().filter(|it| Instant::now() < it.until) {
+            return Refusal { status, ..*before };
+        }
         let first = MIN_PAUSE.max(self.every * FIRST_PAUSE_INTERVALS);
         let pause = before.map_or(first, |it| (it.pause * GROWTH).min(MAX_PAUSE).max(first));
         let until_ms = now_ms() + pause.as_secs() * 1_000;
@@ -98,10 +102,7 @@ impl Database {
         let key = || (route.clone(), self.user.clone(), self.password.clone(), uses_tls);
         let login = guard.login.get_or_init(|| LOGINS.get(key()));
         let last_try = || login.last.lock().clone().filter(|it| it.at >= guard.created);
-        let _turn = match last_try() {
-            Some(_) => None,
-            None => timeout(MAX_WAIT.min(trace.time_left() / 4), login.turn.lock()).await.ok(),
-        };
+        let _turn = timeout(MAX_WAIT.min(trace.time_left() / 4), login.turn.lock()).await;
         let pausing = last_try().and_then(|it| it.refusal).filter(|it| Instant::now() < it.until);
         let refusal = match (attempt(pausing.is_none(), trace).await, pausing) {
             (Err(status @ Status::Failed(_)), _) => return Err(status),

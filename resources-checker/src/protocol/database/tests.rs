@@ -128,6 +128,7 @@ async fn a_server_cannot_choose_a_weaker_login_than_the_connection_string_allows
         ("require_auth=!password", plain, "require_auth"),
         ("require_auth=!none", signed_in, "require_auth"),
         ("channel_binding=require", plain, "channel_binding"),
+        ("channel_binding=required", plain, "channel_binding"),
         ("channelBinding=require", scram, "channel_binding"),
         ("channel_binding=require", signed_in, "channel_binding"),
         ("channel_binding=require", bound, "has not proved"),

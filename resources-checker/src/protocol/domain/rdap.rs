@@ -151,6 +151,13 @@ impl Lookup<'_> {
         let known = CACHE.lock().get(self.list, domain);
         let (expires_ms, standing) = self.paid_date(record, known).await;
         if expires_ms.is_none() && standing < Standing::Suspended {
+            if let Some(known) = known {
+                CACHE.lock().store(
+                    self.list,
+                    domain,
+                    KnownDate { standing: Standing::Good, ..known },
+                );
+            }
             return Err(LookupError::NoDate);
         }
         let date = KnownDate { expires_ms, asked_ms: self.now_ms, standing };
@@ -171,12 +178,13 @@ impl Lookup<'_> {
             || standing == Standing::Good && MAY_BE_UNPAID_DAYS.contains(&days);
         if let Some(url) = registrar.filter(|_| may_be_unpaid && paid_ms.is_none()) {
             let record = self.record(url).await.ok();
-            paid_ms = record.and_then(|it| it.paid_ms.or(it.registry_ms));
+            paid_ms = record.as_ref().and_then(|it| it.paid_ms.or(it.registry_ms));
             // A registrar that does not respond has not confirmed a date that is new.
             if known.is_some_and(|it| it.standing != Standing::Good || it.expires_ms < registry_ms)
             {
                 standing = Standing::Unconfirmed;
             }
+            standing = standing.max(record.map(|it| it.standing).unwrap_or_default());
         }
         let is_confirmed = paid_ms.is_some() && standing == Standing::Unconfirmed;
         let earliest_ms = registry_ms.into_iter().chain(paid_ms).min();

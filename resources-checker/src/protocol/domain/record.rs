@@ -4,6 +4,7 @@
 use std::time::UNIX_EPOCH;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use url::Url;
 
 /// What is known of a registration besides its date, from good to bad.
@@ -33,8 +34,9 @@ pub(crate) struct Record {
 #[serde(default)]
 struct Response {
     events: Option<Vec<Event>>,
-    status: Option<Vec<String>>,
-    links: Option<Vec<Link>>,
+    /// These two are not typed, so that an odd one does not hide the date.
+    status: Value,
+    links: Value,
     #[serde(rename = "objectClassName")]
     class: Option<String>,
 }
@@ -44,12 +46,6 @@ struct Response {
 struct Event {
     event_action: String,
     event_date: Option<String>,
-}
-
-#[derive(Deserialize)]
-struct Link {
-    rel: Option<String>,
-    href: Option<String>,
 }
 
 impl Record {
@@ -66,21 +62,30 @@ impl Record {
             None => None,
         };
         // Some registries use the spelling of EPP, such as `clientHold`.
-        let standing = |text: &String| match &*text.to_lowercase().replace([' ', '_'], "") {
+        let standing = |text: &str| match &*text.to_lowercase().replace([' ', '_'], "") {
             "redemptionperiod" | "pendingdelete" => Standing::Lapsed,
             "clienthold" | "serverhold" => Standing::Suspended,
             "autorenewperiod" => Standing::Unconfirmed,
             _ => Standing::Good,
         };
-        let related = links.iter().flatten().filter(|it| it.rel.as_deref() == Some("related"));
-        let mut related = related.filter_map(|it| web_url(it.href.as_deref()?));
+        let related = items(&links).filter(|it| it["rel"] == "related");
+        let mut related = related.filter_map(|it| web_url(it["href"].as_str()?));
         Some(Self {
             registry_ms,
             paid_ms: event("registrar expiration").and_then(date),
-            standing: status.iter().flatten().map(standing).max().unwrap_or_default(),
+            standing: items(&status)
+                .filter_map(Value::as_str)
+                .map(standing)
+                .max()
+                .unwrap_or_default(),
             registrar: related.find(|url| url.path().contains("/domain/")),
         })
     }
+}
+
+/// The items of `value` if it is a list, or else `value` itself.
+fn items(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice).iter()
 }
 
 pub(super) fn web_url(text: &str) -> Option<Url> {

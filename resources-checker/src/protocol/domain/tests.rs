@@ -109,6 +109,23 @@ async fn a_year_that_the_registry_has_added_is_reported_only_once_it_is_paid() {
 }
 
 #[tokio::test]
+async fn a_hold_begins_and_ends_without_a_date_and_in_odd_fields() {
+    let response = Arc::new(Mutex::new(""));
+    let current = Arc::clone(&response);
+    let respond = move |_: &str| ok(&format!(r#"{{"events": [], {}}}"#, current.lock().unwrap()));
+    let (_list, keys) = list_of(&Server::start(None, respond).await).await;
+    let check = check("domain://held.test", &keys);
+    for (fields, expected) in [
+        (r#""status": "server hold""#, "fails: the domain is on hold"),
+        (r#""status": [null], "links": {"rel": 1}"#, "cannot run: the registry of .test"),
+    ] {
+        *response.lock().unwrap() = fields;
+        let (status, _) = attempt_at(&check, 0).await;
+        assert!(status.starts_with(expected), "{status}");
+    }
+}
+
+#[tokio::test]
 async fn a_hanging_registry_delays_no_other() {
     let hanging = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let working = Server::saying(expiring("2030-01-09")).await;

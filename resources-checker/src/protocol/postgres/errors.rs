@@ -6,7 +6,7 @@
 pub(super) const SUCCESS: &str = "00000";
 
 /// Parts of messages, each with its code. The first that fits applies.
-const POOLER_ERRORS: [(&str, &str); 20] = [
+const POOLER_ERRORS: [(&str, &str); 21] = [
     ("no more connections", "53300"),
     ("connections exceeded", "53300"),
     ("EMAXCONN", "53300"),
@@ -14,6 +14,7 @@ const POOLER_ERRORS: [(&str, &str); 20] = [
     ("cannot connect to server", "08006"),
     ("server login", "08006"),
     ("authentication failed", "28P01"),
+    ("authentication failures", "28P01"),
     ("no such user", "28000"),
     ("user not found", "28000"),
     ("login rejected", "28000"),

@@ -75,3 +75,19 @@ async fn checks_with_one_login_share_its_refusal_and_a_test_ends_it() {
     assert_eq!(server.attempt(&check(url, "")).await, Ok(()));
     assert_eq!(server.attempt(&checks[0]).await, Ok(()));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_changed_password_is_refused_once_and_tests_do_not_prolong_the_pause() {
+    let (url, server) = ("redis://:old@changed.test", Server::default());
+    let checks: Vec<_> = (0..9).map(|_| check(url, "")).collect();
+    for (accepts, passwords) in [(true, 9), (false, 1)] {
+        server.accepts.set(accepts);
+        join_all(checks.iter().map(|it| server.attempt(it))).await;
+        assert_eq!(server.passwords.take(), passwords);
+    }
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    server.attempt(&check(url, "")).await.unwrap_err();
+    server.accepts.set(true);
+    tokio::time::sleep(MIN_PAUSE).await;
+    assert_eq!(server.attempt(&checks[0]).await, Ok(()));
+}
