@@ -126,8 +126,8 @@ fn constrain(tls_dir: &Path) -> Result<String, Failure> {
     let advice = match before.as_ref() == Some(&fingerprint) {
         true => "Nothing has changed.",
         false => {
-            "Remove the certificate \"Resources hub\" from your devices, as it can sign for any \
-                  website. Then download the new one on the sign-in page, and trust it."
+            "Remove the former certificate, whose name begins with \"Resources\", from your devices. \
+             Then download the new one on the sign-in page, and trust it."
         }
     };
     let names = Vec::from_iter(certificate.names).join(", ");

@@ -124,7 +124,9 @@ impl CertificateAuthority {
         let dashboard_ca = self.dashboard_ca(certificate)?;
         let key = key(&dir.join(KEY_FILE), 0o640)?;
         let future_ms = certificate.validity_ms.clone().filter(|it| now_ms() < it.start);
-        let names = certificate.names.iter().cloned().collect();
+        // A name in a certificate has no final dot.
+        let names =
+            certificate.names.iter().map(|it| it.trim_end_matches('.').to_owned()).collect();
         let mut params = params(names, VALIDITY_MS, future_ms)?;
         params.use_authority_key_identifier_extension = true;
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];

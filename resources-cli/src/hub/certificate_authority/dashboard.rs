@@ -18,7 +18,9 @@ use ring::digest::{SHA256, digest};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 
-use super::{CA_NAME, Certificate, CertificateAuthority, KEY_FILE, ca_params, key, validity_of};
+use super::{
+    CA_NAME, Certificate, CertificateAuthority, KEY_FILE, NAMES_FILE, ca_params, key, validity_of,
+};
 use crate::hub::files::{read_lossy, write};
 
 /// The name of the dashboard's certificate.
@@ -28,7 +30,8 @@ const CA_KEY_FILE: &str = "dashboard-authority-key.pem";
 
 /// What the operator must know when the dashboard CA has been replaced.
 pub(crate) const TRUST_AGAIN: &str = "Devices must trust a new CA certificate, also for the hub's \
-    former names. Remove the old one from them, and download the new one on the sign-in page.";
+    former names. Remove \"Resources dashboard\" from them, and download the new one on the sign-in \
+    page.";
 
 /// The dashboard CA for one set of names.
 pub(super) struct DashboardCa {
@@ -37,6 +40,8 @@ pub(super) struct DashboardCa {
     /// and devices tell it from earlier ones.
     name: String,
     constraints: NameConstraints,
+    /// The names that have another of the names below them.
+    parents: Vec<String>,
     /// The stored certificate, of any names.
     stored: Option<String>,
 }
@@ -64,9 +69,9 @@ impl CertificateAuthority {
         let names: String = certificate.names.iter().flat_map(|name| [name, "\n"]).collect();
         let hash = digest(&SHA256, &[key.public_key_raw(), names.as_bytes()].concat());
         let id = hash.as_ref()[..4].iter().fold(0_u32, |id, byte| id << 8 | u32::from(*byte));
-        let (name, constraints) =
-            (format!("Resources dashboard {id:08X}"), constraints(&certificate.names));
-        Ok(Some(DashboardCa { key, name, constraints, stored }))
+        let name = format!("Resources dashboard {id:08X}");
+        let (constraints, parents) = constraints(&certificate.names);
+        Ok(Some(DashboardCa { key, name, constraints, parents, stored }))
     }
 
     /// Stores the certificate of `ca` unless it is current, and returns the cross-certificate.
@@ -81,6 +86,14 @@ impl CertificateAuthority {
                 write(&self.dir.join(DASHBOARD_CA_FILE), &pem, 0o644)?;
                 if ca.stored.is_some() {
                     tracing::warn!("{TRUST_AGAIN}");
+                }
+                for name in &ca.parents {
+                    tracing::warn!(
+                        "the CA for browsers can sign for all names below {name}, as the hub has one \
+                         of them; to avoid that, remove either name from {}, and run `resources \
+                         certificate renew`",
+                        self.dir.join(DASHBOARD_CERTIFICATE).join(NAMES_FILE).display()
+                    );
                 }
                 pem
             }
@@ -119,15 +132,17 @@ impl DashboardCa {
 
 /// Permits exactly `names`. Constraints restrict only the types of names that they mention, and a
 /// permitted hostname includes all below it, which for a hub called `dev` is a whole top-level domain.
-fn constraints(names: &BTreeSet<String>) -> NameConstraints {
+/// Also returns the names for which that cannot be prevented.
+fn constraints(names: &BTreeSet<String>) -> (NameConstraints, Vec<String>) {
     let addresses: Vec<IpAddr> = names.iter().filter_map(|name| name.parse().ok()).collect();
     let hosts = names.iter().filter(|name| name.parse::<IpAddr>().is_err());
     let mut hosts: Vec<_> = hosts.map(|name| name.trim_end_matches('.').to_owned()).collect();
     if hosts.is_empty() {
         hosts.push("invalid".to_owned());
     }
-    let below = hosts.iter().map(|name| format!(".{name}"));
-    let below = below.filter(|ending| !hosts.iter().any(|name| name.ends_with(ending)));
+    let is_parent = |it: &String| hosts.iter().any(|name| name.ends_with(&format!(".{it}")));
+    let (parents, others): (Vec<_>, Vec<_>) = hosts.iter().cloned().partition(is_parent);
+    let below = others.iter().map(|name| format!(".{name}"));
     let subnet =
         |address, prefix| GeneralSubtree::IpAddress(CidrSubnet::from_addr_prefix(address, prefix));
     let families: [IpAddr; 2] = [Ipv4Addr::UNSPECIFIED.into(), Ipv6Addr::UNSPECIFIED.into()];
@@ -135,13 +150,14 @@ fn constraints(names: &BTreeSet<String>) -> NameConstraints {
         .into_iter()
         .filter(|all| !addresses.iter().any(|it| it.is_ipv4() == all.is_ipv4()));
     let own = addresses.iter().map(|it| subnet(*it, if it.is_ipv4() { 32 } else { 128 }));
-    NameConstraints {
+    let constraints = NameConstraints {
         excluded_subtrees: below
             .map(GeneralSubtree::DnsName)
             .chain(unused.map(|all| subnet(all, 0)))
             .collect(),
         permitted_subtrees: hosts.iter().cloned().map(GeneralSubtree::DnsName).chain(own).collect(),
-    }
+    };
+    (constraints, parents)
 }
 
 #[cfg(test)]

@@ -94,7 +94,7 @@ fn devices_need_a_new_certificate_only_for_a_new_name_or_after_a_loss() {
     fs::remove_file(dir.join("page/certificate.pem")).unwrap();
     assert!(is_accepted(&first, &certify(dir, &[]), "hub.lan") && root() == first);
 
-    let chain = certify(dir, &["192.0.2.1"]);
+    let chain = certify(dir, &["192.0.2.1", "dotted.lan."]);
     assert!(!is_accepted(&first, &chain, "192.0.2.1") && is_accepted(&root(), &chain, "192.0.2.1"));
     for lost in [CA_KEY_FILE, DASHBOARD_CA_FILE] {
         fs::remove_file(dir.join(lost)).unwrap();
