@@ -67,28 +67,32 @@ impl Secrets {
             let password = secret.split_once(':').map_or(secret, |(_, password)| password);
             let pieces: Vec<&str> =
                 words(password).filter(|piece| piece.len() >= MIN_PIECE_BYTES).collect();
-            text = text.split_inclusive(' ').map(|run| without_pieces(run, &pieces)).collect();
+            text = without_pieces(&text, &pieces);
         }
         text
     }
 }
 
-/// Masks `pieces` in a `run` of text without spaces. A piece of only letters may be a word of our own
-/// advice, such as `disable`. It is masked only where the run looks like a quoted value.
-fn without_pieces(run: &str, pieces: &[&str]) -> String {
-    let marks = run.trim_end_matches([' ', ':']).replace("'s", "");
-    let is_quoted = run.starts_with('\'') || marks.contains(['\'', '"', '@', ':', '?', '&']);
-    let hidden = run.split_inclusive(ends_word).map(|part| {
-        let word = part.trim_end_matches(ends_word);
-        let may_be_prose =
+/// Masks `pieces` in `text`. A piece of only letters may be a word of our own advice, such as
+/// `disable`. It is masked only within quotes, or where it stands as a password does in a URL.
+fn without_pieces(text: &str, pieces: &[&str]) -> String {
+    let (mut hidden, mut quote) = (String::new(), None);
+    for part in text.split_inclusive(ends_word) {
+        let (word, end) = part.split_at(part.trim_end_matches(ends_word).len());
+        let is_letters =
             word.len() < MIN_TOKEN_BYTES && word.bytes().all(|it| it.is_ascii_alphabetic());
-        if (is_quoted || !may_be_prose) && pieces.iter().any(|it| it.eq_ignore_ascii_case(word)) {
-            part.replacen(word, MASK, 1)
-        } else {
-            part.to_owned()
-        }
-    });
-    hidden.collect()
+        let is_quoted = quote.is_some() || hidden.ends_with(':') || end == "@";
+        let is_piece = pieces.iter().any(|it| it.eq_ignore_ascii_case(word));
+        let is_escaped = word.is_empty() && hidden.ends_with('\\');
+        hidden.extend([if is_piece && (is_quoted || !is_letters) { MASK } else { word }, end]);
+        quote = match (quote, end) {
+            (Some(open), _) => Some(open).filter(|_| end != open || is_escaped),
+            // After a word, this is an apostrophe.
+            (None, "'" | "\"") if word.is_empty() => Some(end),
+            (None, _) => None,
+        };
+    }
+    hidden
 }
 
 fn ends_word(character: char) -> bool {

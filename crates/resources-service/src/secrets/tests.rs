@@ -53,15 +53,22 @@ fn ordinary_values_are_shown() {
 fn a_password_is_hidden_where_an_error_quotes_one_element_of_a_list() {
     let secrets = Secrets::certain(["amqp://hub:first,second@broker"]);
     assert_eq!(secrets.hide("'amqp://hub:first' is no name"), "'amqp://hub:***' is no name");
+    let secrets = Secrets::certain(["hub:alpha,bravo charlie delta,echo@h:5672"]);
+    assert_eq!(
+        secrets.hide("the hub's \"bravo charlie delta\" is"),
+        "the hub's \"*** *** ***\" is"
+    );
 }
 
 #[test]
 fn advice_stays_whole_where_a_secret_has_its_words() {
     let advice = "`url`: the check's TLS mode is unknown; write sslmode=disable, require or \
-                  verify-full, or enter it as `password`";
+                  verify-full, or enter it as `password`; did you mean postgres://db.example.com:1?";
     for value in [
         "postgres://u:password@h/d?sslmode=requir&channel_binding=require",
         "postgres://h?sslmode=disabl",
+        "postgre://postgres:postgres@h",
+        "postgres://u:example@a,b",
         "mysql://u:check-mode,write@h/url?ssl-mode=VERIFY_FULL",
     ] {
         assert_eq!(Secrets::likely([value]).hide(advice), advice);
