@@ -26,8 +26,8 @@ use crate::access::Peer;
 use crate::defaults::{CONNECTION_LIFETIME, HEAD_TIMEOUT, MAX_CONNECTIONS};
 use crate::security::TLS_HANDSHAKE;
 
-/// The maximum size of a request's head.
-const MAX_HEAD_BYTES: usize = 16 * 1024;
+/// The maximum size of a request's head. It has room for other applications' cookies.
+const MAX_HEAD_BYTES: usize = 64 * 1024;
 
 /// The maximum number of headers in a request.
 const MAX_HEADERS: usize = 64;
@@ -120,6 +120,7 @@ pub(super) async fn serve(
     http.timer(TokioTimer::new())
         .header_read_timeout(HEAD_TIMEOUT)
         .max_buf_size(MAX_HEAD_BYTES)
+        .max_header_size(MAX_HEAD_BYTES)
         .max_headers(MAX_HEADERS);
     let router = TowerToHyperService::new(router);
     let service = service_fn(move |mut request: hyper::Request<Incoming>| {

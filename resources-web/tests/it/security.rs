@@ -108,7 +108,8 @@ async fn a_browser_under_an_unknown_name_gets_a_page_with_the_name_as_text() {
 #[tokio::test]
 async fn a_head_that_is_too_large_gets_431() {
     let dashboard = Dashboard::start(&[]).await;
-    let long = "x".repeat(20_000);
+    let long = "x".repeat(70_000);
+    assert_eq!(dashboard.request("GET", "/", &[("cookie", &long[..30_000])]).await.status, 200);
     assert_eq!(dashboard.request("GET", "/", &[("a", &long)]).await.status, 431);
     let many: Vec<(&str, &str)> = std::iter::repeat_n(("a", "b"), 100).collect();
     assert_eq!(dashboard.request("GET", "/", &many).await.status, 431);
