@@ -150,7 +150,7 @@ impl Domain {
 
     /// Asks the registry, unless it has responded within a day. A failure keeps the known date.
     async fn refresh(&self, now_ms: u64, route: &Route, trace: &mut Trace) -> Result<(), Status> {
-        let known = CACHE.lock().get(&self.list, &self.name).filter(|it| it.is_in_force(now_ms));
+        let known = CACHE.lock().get(&self.list, &self.name).filter(|it| it.is_active(now_ms));
         let is_newer_than =
             |days| known.is_some_and(|it| now_ms.abs_diff(it.asked_ms) < days * DAY_MS);
         if std::mem::replace(&mut *self.has_asked.lock(), true) && is_newer_than(1) {

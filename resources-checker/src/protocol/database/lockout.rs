@@ -44,13 +44,13 @@ struct Login {
 #[derive(Clone)]
 struct Try {
     at: Instant,
-    refusal: Option<Refusal>,
+    pause: Option<Pause>,
 }
 
 #[derive(Clone)]
-struct Refusal {
+struct Pause {
     status: Status,
-    pause: Duration,
+    length: Duration,
     until: Instant,
     until_ms: u64,
 }
@@ -74,15 +74,15 @@ impl LockoutGuard {
         Self { every, created: Instant::now(), login: OnceLock::new() }
     }
 
-    fn refusal(&self, status: Status, before: Option<Refusal>) -> Refusal {
+    fn pause_after(&self, status: Status, before: Option<Pause>) -> Pause {
         // A test, or an attempt that overlapped the refusal, does not prolong its pause.
         if let Some(before) = before.as_ref().filter(|it| Instant::now() < it.until) {
-            return Refusal { status, ..*before };
+            return Pause { status, ..*before };
         }
         let first = MIN_PAUSE.max(self.every * FIRST_PAUSE_INTERVALS);
-        let pause = before.map_or(first, |it| (it.pause * GROWTH).min(MAX_PAUSE).max(first));
-        let until_ms = now_ms() + pause.as_secs() * 1_000;
-        Refusal { status, pause, until: Instant::now() + pause, until_ms }
+        let length = before.map_or(first, |it| (it.length * GROWTH).min(MAX_PAUSE).max(first));
+        let until_ms = now_ms() + length.as_secs() * 1_000;
+        Pause { status, length, until: Instant::now() + length, until_ms }
     }
 }
 
@@ -103,26 +103,26 @@ impl Database {
         let login = guard.login.get_or_init(|| LOGINS.get(key()));
         let last_try = || login.last.lock().clone().filter(|it| it.at >= guard.created);
         let _turn = timeout(MAX_WAIT.min(trace.time_left() / 4), login.turn.lock()).await;
-        let pausing = last_try().and_then(|it| it.refusal).filter(|it| Instant::now() < it.until);
-        let refusal = match (attempt(pausing.is_none(), trace).await, pausing) {
+        let pausing = last_try().and_then(|it| it.pause).filter(|it| Instant::now() < it.until);
+        let pause = match (attempt(pausing.is_none(), trace).await, pausing) {
             (Err(status @ Status::Failed(_)), _) => return Err(status),
-            (_, Some(refusal)) => refusal,
+            (_, Some(pause)) => pause,
             (Err(status), None) if status.kind() == Some(CauseKind::Password) => {
                 let mut last = login.last.lock();
-                let refusal = guard.refusal(status, last.take().and_then(|it| it.refusal));
-                *last = Some(Try { at: Instant::now(), refusal: Some(refusal.clone()) });
-                refusal
+                let pause = guard.pause_after(status, last.take().and_then(|it| it.pause));
+                *last = Some(Try { at: Instant::now(), pause: Some(pause.clone()) });
+                pause
             }
             (result, None) => {
                 // Only a success shows that the password is right, so the next pause still grows.
                 let (mut last, at) = (login.last.lock(), Instant::now());
-                let before = last.take().and_then(|it| it.refusal).filter(|_| result.is_err());
-                *last = Some(Try { at, refusal: before.map(|it| Refusal { until: at, ..it }) });
+                let before = last.take().and_then(|it| it.pause).filter(|_| result.is_err());
+                *last = Some(Try { at, pause: before.map(|it| Pause { until: at, ..it }) });
                 return result;
             }
         };
-        trace.outcome.next_login_ms = Some(refusal.until_ms);
-        Err(refusal.status)
+        trace.outcome.next_login_ms = Some(pause.until_ms);
+        Err(pause.status)
     }
 }
 

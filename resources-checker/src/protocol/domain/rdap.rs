@@ -63,7 +63,7 @@ pub(super) struct KnownDate {
 }
 
 impl KnownDate {
-    pub(super) fn is_in_force(&self, now_ms: u64) -> bool {
+    pub(super) fn is_active(&self, now_ms: u64) -> bool {
         self.standing < Standing::Suspended && Some(now_ms) <= self.expires_ms
     }
 }
