@@ -14,9 +14,12 @@ const DAY_MS = 86_400_000;
 /** A website, IANA's list and the registry of .test in one. */
 const server = createServer(({ url }, response) => {
   const eventDate = new Date(Date.now() + 10.5 * DAY_MS);
+  const nextYear = { eventAction: 'expiration', eventDate: new Date(Date.now() + 360 * DAY_MS) };
   const bodies = {
     '/dns.json': { services: [[['test'], [`http://${target}/`]]] },
     '/domain/shop.test': { events: [{ eventAction: 'expiration', eventDate }] },
+    '/domain/unpaid.test': { events: [nextYear], status: ['auto renew period'] },
+    '/domain/lapsed.test': { events: [nextYear], status: ['redemption period'] },
   };
   response.end(JSON.stringify(bodies[url] ?? 'Welcome'));
 });
@@ -104,5 +107,29 @@ describe('testing a check before it is saved', () => {
     await hub.open('admin', '#/checks');
     await stage.page.locator('[data-check="shop.example"]').getByText('Valid').waitFor();
     await stage.picture('domains');
+  });
+
+  it('shows no domain as valid that has lapsed, or may not be paid', async () => {
+    for (const [name, cause] of [
+      ['unpaid.test', 'make sure that the renewal was paid'],
+      ['lapsed.test', 'the domain has lapsed'],
+    ]) {
+      await begin(`domain://${name}`);
+      await button('Save').click();
+      if (name === 'lapsed.test') await button('Save anyway').click();
+      await shows(cause);
+      await stage.picture(name);
+    }
+    await hub.open('admin', '#/checks');
+    const row = (name) => stage.page.locator(`[data-check="${name}"]`);
+    await row('unpaid.test').getByText('Unconfirmed', { exact: true }).waitFor();
+    await row('lapsed.test').getByText('Down', { exact: true }).waitFor();
+    await stage.picture('domains-at-risk');
+  });
+
+  it('warns that a check keeps a pasted database awake', async () => {
+    await begin("psql 'postgresql://app:hunter2@127.0.0.1:1/shop?channel_binding=require'");
+    await shows('billed by the hour');
+    await stage.picture('database-form');
   });
 });
