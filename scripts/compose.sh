@@ -63,9 +63,6 @@ refused() { ! "$@" >"$output" 2>&1 || fail "this succeeds: $*"; }
 # expect PATTERN: the output of the last quiet or refused command has it.
 expect() { printed "$1" || fail "this output lacks: $1"$'\n'"$(tail -n 30 "$output")"; }
 
-# printed_after PATTERN: the rest of the last line of that output that has it.
-printed_after() { sed -n "s/.*$1//p" "$output" | tail -n 1 | grep .; }
-
 printed_code() { printed_after 'Create the first admin.* with the code '; }
 
 # code_blocks FILE LANGUAGE: their lines, in a page of the clone.

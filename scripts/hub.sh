@@ -58,6 +58,20 @@ signs_in() {
     "$2/api/v1/session" | jq -e '.name == "anna" and .role == "admin"'
 }
 
+# download_ca MACHINE URL FINGERPRINT: saves the CA certificate for browsers there, as downloaded.pem.
+download_ca() {
+  wait_for 60 on "$1" curl -fsS --insecure -o downloaded.pem "${2%/}/resources-ca.crt"
+  quiet openssl x509 -noout -fingerprint -sha256 -ext nameConstraints -in "$machines/$1/root/downloaded.pem"
+  printed "=$3\$" || fail 'the printed fingerprint is not that of the downloaded certificate'
+  printed 'Name Constraints: critical' || fail 'the downloaded certificate has no constraints'
+}
+
+# A job for a rules file.
+job=$'[job.nightly]\ntoken = "token-of-the-tests"\nevery = "1d"'
+
+# pings MACHINE URL: reports a run of that job, and trusts only downloaded.pem.
+pings() { on "$1" curl -fsS --max-time 20 --cacert downloaded.pem "${2%/}/ping/token-of-the-tests"; }
+
 lacks() { answers hosts "all(.hosts[]; .host != \"$1\")"; }
 
 # wait_until_live HOST…: waits for samples that are taken from now on.

@@ -35,6 +35,9 @@ quiet() { "$@" >"$output" 2>&1 || fail "$*"$'\n'"$(tail -n 30 "$output")"; }
 # printed PATTERN: whether the output of the last quiet command has it.
 printed() { grep -q -- "$1" "$output"; }
 
+# printed_after PATTERN: the rest of the last line of that output that has it.
+printed_after() { sed -n "s/.*$1//p" "$output" | tail -n 1 | grep .; }
+
 # wait_for SECONDS COMMAND…
 wait_for() {
   local end=$((SECONDS + $1))

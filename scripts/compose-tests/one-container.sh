@@ -22,10 +22,27 @@ check_out HEAD "${PROGRAMS-}"
 follow docs/docker.md 'docker compose build'
 follow docs/docker.md 'docker run'
 wait_for 120 is_ready
+fingerprint=$(printed_after 'SHA-256 ')
 quiet phone create-admin $url "$(printed_code)"
 add_host web-01 $url
 [ "$(on hub docker inspect --format '{{index .HostConfig.LogConfig.Config "max-size"}}' resources)" ] ||
   fail 'the log has no limit'
+
+step 'a ping URL, a backup, the loss of the volume, and a restore'
+download_ca web-01 $url "$fingerprint"
+quiet anna 'docker exec -i resources tee -a /etc/resources/rules.toml' <<<"$job"
+wait_for 60 pings web-01 $url
+token=$(anna 'docker exec resources resources user token tests' 2>/dev/null)
+follow docs/backup.md '(umask 077; docker exec'
+quiet anna 'docker rm --force resources && docker volume rm resources'
+follow docs/docker.md 'docker run'
+wait_for 120 is_ready
+follow docs/backup.md 'docker exec -i resources resources restore'
+follow docs/backup.md 'docker restart'
+wait_for 120 pings web-01 $url
+cp "$machines/web-01/root/downloaded.pem" "$machines/hub/root/"
+echo 'cacert = downloaded.pem' >"$machines/hub/root/.curlrc"
+page=${url%/} wait_until_live hub web-01
 
 step 'a reverse proxy with a private certificate'
 apt_install hub nginx-light

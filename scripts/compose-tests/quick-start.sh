@@ -142,12 +142,24 @@ wait_for 180 phone_has 'certificate needs renewal'
 quiet anna 'docker compose exec -T rabbitmq resources certificate renew'
 wait_for 180 phone_has 'certificate no longer needs renewal'
 
+step 'the relay, and a ping URL'
+quiet anna "./open-hub.sh $hub_name --relay"
+boot db-01 192.0.2.5
+anna "docker compose exec -T rabbitmq resources host add db-01 --via $url --print" >"$machines/installer"
+quiet on db-01 sh <"$machines/installer"
+wait_until_live db-01
+download_ca db-01 "$url" "$fingerprint"
+echo "$job" >>"$clone/deploy/rules.toml"
+changes=$(anna 'git status --porcelain')
+wait_for 60 pings db-01 "$url"
+
 step 'a backup, the loss of all volumes, and a restore'
 follow docs/backup.md '(umask 077; docker compose run'
 quiet anna 'docker compose down --volumes && docker compose up -d --wait && docker compose down'
 follow docs/backup.md 'docker compose run --rm -T hub restore'
 follow docs/backup.md 'docker compose up'
-wait_until_live hub web-01
+wait_until_live hub web-01 db-01
+wait_for 60 pings db-01 "$url"
 quiet on_phone curl -fsS --cacert "$machines/authority.pem" "$url"
 [ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'
 

@@ -14,6 +14,7 @@ make_token
 anna 'docker compose exec -T rabbitmq resources host add web-01 --print' >"$machines/installer"
 quiet on web-01 sh <"$machines/installer"
 wait_until_live hub web-01
+[ ! -e "$clone/open-hub.sh" ] || quiet anna "./open-hub.sh $hub_name"
 
 step 'samples wait in the spool of the old tracker'
 quiet anna 'docker compose stop rabbitmq'
@@ -38,18 +39,14 @@ quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
 wait_for_all_samples web-01 1
 
 step 'changing to a CA for this hub alone'
-download() { on web-01 curl -fsS --cacert authority.pem -o downloaded.pem "https://$hub_name:8888/resources-ca.crt"; }
-download
+quiet on web-01 curl -fsS --cacert authority.pem -o downloaded.pem "https://$hub_name:8888/resources-ca.crt"
 if cmp -s "$machines"/web-01/root/{authority,downloaded}.pem; then
   quiet anna 'docker compose exec -T rabbitmq resources doctor || true'
   expect 'resources certificate constrain'
+  step 'doctor names the command'
 fi
 quiet anna 'docker compose run --rm -T hub certificate constrain'
-fingerprint=$(printed_after 'SHA-256 ')
-download
-quiet openssl x509 -noout -fingerprint -sha256 -ext nameConstraints -in "$machines/web-01/root/downloaded.pem"
-expect "=$fingerprint\$"
-expect 'Name Constraints: critical'
+download_ca web-01 "https://$hub_name:8888" "$(printed_after 'SHA-256 ')"
 wait_for 30 signs_in web-01 "https://$hub_name:8888" --cacert downloaded.pem
 quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
 wait_for_all_samples web-01 1

@@ -102,10 +102,8 @@ step "opening it with a certificate of the hub's authority"
 quiet on hub resources setup --certificate hub --port 8888 </dev/null
 page=https://$hub_name:8888
 printed "$page/" || fail 'the setup does not print the URL'
-fingerprint=$(on hub openssl x509 -noout -fingerprint -sha256 -in $authority)
-printed "${fingerprint#*=}" || fail 'the setup does not print the fingerprint'
-cp "$machines/hub$authority" "$machines/web-01/root/"
-quiet signs_in web-01 "$page" --cacert authority.pem
+download_ca web-01 "$page" "$(printed_after 'SHA-256 ')"
+quiet signs_in web-01 "$page" --cacert downloaded.pem
 echo "cacert = $authority" >"$machines/hub/root/.curlrc"
 ! get /api/v1/hosts 2>/dev/null || fail 'the page needs no login'
 make_token
