@@ -98,7 +98,8 @@ fn xor(bytes: &[u8], mask: &[u8]) -> Vec<u8> {
     bytes.iter().zip(mask.iter().cycle()).map(|(byte, mask)| byte ^ mask).collect()
 }
 
-/// RSAES-OAEP with SHA-1, from RFC 8017, section 7.1.1. `ring` has no RSA encryption.
+/// RSAES-OAEP with SHA-1, from RFC 8017, section 7.1.1. `ring` has no RSA encryption, and
+/// `cargo deny` refuses the crate `rsa` while RUSTSEC-2023-0071 names no patched version.
 fn encrypt(message: &[u8], pem: &[u8]) -> Option<Vec<u8>> {
     let der = SubjectPublicKeyInfoDer::from_pem_slice(pem).ok()?;
     let key = SubjectPublicKeyInfoRef::from_der(&der).ok()?.subject_public_key;
