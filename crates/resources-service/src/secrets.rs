@@ -65,17 +65,16 @@ impl Secrets {
             }
             // Don't mask the user name by itself: it is an ordinary word.
             let password = secret.split_once(':').map_or(secret, |(_, password)| password);
-            let pieces: Vec<&str> =
-                words(password).filter(|piece| piece.len() >= MIN_PIECE_BYTES).collect();
-            text = without_pieces(&text, &pieces);
+            text = without_pieces(&text, password);
         }
         text
     }
 }
 
-/// Masks `pieces` in `text`. A piece of only letters may be a word of our own advice, such as
-/// `disable`. It is masked only within quotes, or where it stands as a password does in a URL.
-fn without_pieces(text: &str, pieces: &[&str]) -> String {
+/// Masks the words of `secret` in `text`. One of only letters may be a word of our own advice, such
+/// as `disable`. It is masked only within quotes, or where it stands as a password does in a URL.
+fn without_pieces(text: &str, secret: &str) -> String {
+    let pieces: Vec<&str> = words(secret).filter(|piece| piece.len() >= MIN_PIECE_BYTES).collect();
     let (mut hidden, mut quote) = (String::new(), None);
     for part in text.split_inclusive(ends_word) {
         let (word, end) = part.split_at(part.trim_end_matches(ends_word).len());
@@ -83,10 +82,10 @@ fn without_pieces(text: &str, pieces: &[&str]) -> String {
             word.len() < MIN_TOKEN_BYTES && word.bytes().all(|it| it.is_ascii_alphabetic());
         let is_quoted = quote.is_some() || hidden.ends_with(':') || end == "@";
         let is_piece = pieces.iter().any(|it| it.eq_ignore_ascii_case(word));
-        let is_escaped = word.is_empty() && hidden.ends_with('\\');
         hidden.extend([if is_piece && (is_quoted || !is_letters) { MASK } else { word }, end]);
         quote = match (quote, end) {
-            (Some(open), _) => Some(open).filter(|_| end != open || is_escaped),
+            // A quote that the secret has too may not be the closing one.
+            (Some(open), _) => Some(open).filter(|_| end != open || secret.contains(open)),
             // After a word, this is an apostrophe.
             (None, "'" | "\"") if word.is_empty() => Some(end),
             (None, _) => None,

@@ -46,7 +46,8 @@ impl SettingsFileError {
         let written = text.lines().nth(line - 1).unwrap_or_default();
         // The reason may quote the line, and any string on that line may be a secret that was
         // written under the wrong key. So hide those that look like secrets.
-        let secrets = Secrets::likely(written.split(['"', '\'']).skip(1).step_by(2));
+        let strings = written.split(['"', '\'']).skip(1).step_by(2);
+        let secrets = Secrets::likely(strings.chain(whole_strings(written)));
         let mut detail = secrets.hide(&error.reason);
         // Suggest another table header only if there is no `subject`. A subject shows that the
         // entry was recognised, so its header is not the cause.
@@ -78,6 +79,23 @@ impl SettingsFileError {
     pub(crate) fn detail(&self) -> Option<&str> {
         self.subject.is_some().then_some(&*self.detail)
     }
+}
+
+/// The strings on a `line` of TOML as they are written, with any quotes within them.
+fn whole_strings(mut line: &str) -> Vec<&str> {
+    let mut strings = Vec::new();
+    while let Some(at) = line.find(['"', '\'']) {
+        let (quote, rest) = (line.as_bytes()[at], &line[at + 1..]);
+        let mut is_escaped = false;
+        let end = rest.bytes().position(|byte| {
+            let ends = byte == quote && !is_escaped;
+            is_escaped = quote == b'"' && byte == b'\\' && !is_escaped;
+            ends
+        });
+        strings.push(&rest[..end.unwrap_or(rest.len())]);
+        line = end.map_or("", |end| &rest[end + 1..]);
+    }
+    strings
 }
 
 /// An error in the text of a settings file, before its position is converted to a line.

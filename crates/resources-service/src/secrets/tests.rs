@@ -58,6 +58,11 @@ fn a_password_is_hidden_where_an_error_quotes_one_element_of_a_list() {
         secrets.hide("the hub's \"bravo charlie delta\" is"),
         "the hub's \"*** *** ***\" is"
     );
+    for piece in ["bravo's charlie", "bravo' charlie", "'bravo' charlie", "bravo\" charlie"] {
+        let secrets = Secrets::certain([&*format!("hub:alpha,{piece},echo@h:5672")]);
+        let shown = secrets.hide(&format!("'{piece}' or {piece:?} is no name"));
+        assert!(!shown.contains("bravo") && !shown.contains("charlie"), "{shown}");
+    }
 }
 
 #[test]
