@@ -152,11 +152,9 @@ impl Lookup<'_> {
         let (expires_ms, standing) = self.paid_date(record, known).await;
         if expires_ms.is_none() && standing < Standing::Suspended {
             if let Some(known) = known {
-                CACHE.lock().store(
-                    self.list,
-                    domain,
-                    KnownDate { standing: Standing::Good, ..known },
-                );
+                // A hold is over, but a date that was in doubt still is.
+                let standing = known.standing.min(Standing::Unconfirmed);
+                CACHE.lock().store(self.list, domain, KnownDate { standing, ..known });
             }
             return Err(LookupError::NoDate);
         }

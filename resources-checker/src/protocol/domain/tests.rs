@@ -84,18 +84,21 @@ async fn a_year_that_the_registry_has_added_is_reported_only_once_it_is_paid() {
     for (day, status, date, paid, expected, reported) in [
         (0, "client transfer prohibited", old, down, "passes", Some(2)),
         (2, "auto renew period", new, down, unconfirmed, None),
+        (3, "auto renew period", "", down, "cannot run", None),
         (3, "active", new, down, unconfirmed, None),
         (4, "active", new, &expiring(old), "fails: the domain expired on 2030-01-02", Some(2)),
         (5, "active", new, down, unconfirmed, None),
         (6, "clientHold", new, down, "fails: the domain is on hold", None),
+        (6, "active", "", down, "cannot run", None),
         (7, "redemption period", new, down, "fails: the domain has lapsed", None),
         (8, "auto renew period", new, &expiring(new), "passes", Some(367)),
         (9, "active", new, down, "passes", Some(367)),
     ] {
         let href = format!("{}/domain/lapsing.test", registrar.url("http"));
+        let action = if date.is_empty() { "last changed" } else { "expiration" };
         let record = serde_json::json!({
             "status": [status], "links": [{"rel": "related", "href": href}],
-            "events": [{"eventAction": "expiration", "eventDate": date}],
+            "events": [{"eventAction": action, "eventDate": date}],
         });
         *response.lock().unwrap() = ok(&record.to_string());
         *registrars.lock().unwrap() = paid.to_owned();
