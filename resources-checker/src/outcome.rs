@@ -227,6 +227,8 @@ pub(crate) enum CauseKind {
     Slow,
     /// The server has refused a login in a way that may count towards a lockout.
     Password,
+    /// A pooler has refused a database, and stalls logins to it that follow soon.
+    PooledDatabase,
     /// PostgreSQL has no rule for this user with this use of TLS, and has not asked for a password.
     NoAccessRule,
     /// A domain's registry reports a problem other than its date.

@@ -15,7 +15,10 @@ pub(super) fn unwrapped(text: &str) -> Result<Option<String>, &'static str> {
     let Some(at) = head.rfind([' ', '=', '\'', '"']) else { return Ok(None) };
     let (before, rest) = text.split_at(at + 1);
     let (url, after) = match before.chars().next_back().filter(|it| QUOTES.contains(it)) {
-        Some(quote) => rest.rsplit_once(quote).ok_or(UNKNOWN)?,
+        // A password may contain the quote, but one that a space follows ends the URL.
+        Some(quote) => {
+            rest.split_once(&format!("{quote} ")).or(rest.rsplit_once(quote)).ok_or(UNKNOWN)?
+        }
         None => rest.split_once(' ').unwrap_or((rest, "")),
     };
     let before = before.trim_end_matches(QUOTES).trim_start_matches("export ").trim_end();
@@ -45,7 +48,7 @@ pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
     let (credentials, server) = address.rsplit_once('@').unwrap_or(("", address));
     if server.contains(['=', ';', ',', '(', '#']) {
         return Err("this form of connection string is not supported; write one host, as in \
-                    db.example.com:5432/shop");
+                    db.example.com/shop");
     }
     let credentials: Vec<_> = credentials.splitn(2, ':').map(encoded).collect();
     let mut url = format!("{scheme}://{}@{server}", credentials.join(":"));
@@ -59,9 +62,18 @@ pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
         let (name, value) = parameter.split_once('=').filter(is_clear).ok_or(
             "it is unclear where the password ends; %-encode it, or enter it as `password`",
         )?;
+        if value.split([';', '?', ' ']).skip(1).any(may_protect) {
+            return Err("a parameter has become part of another one; separate them with `&`");
+        }
         url += &format!("{}{name}={}", if index == 0 { '?' } else { '&' }, encoded(value));
     }
     Ok(url)
+}
+
+/// Whether `text` looks like a parameter for TLS or for the method of the login.
+fn may_protect(text: &str) -> bool {
+    let name = text.split_once('=').map_or(String::new(), |it| it.0.to_lowercase());
+    ["ssl", "tls", "gss", "cert", "binding", "auth"].iter().any(|part| name.contains(part))
 }
 
 fn is_word(text: &str) -> bool {

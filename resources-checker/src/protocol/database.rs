@@ -151,8 +151,17 @@ impl Database {
     /// Like [`refused`](Self::refused), if the server may count the refusal towards a lockout. The
     /// result is repeated without a new login, so it does not say that the server is running.
     pub(super) fn refused_password(&self, reason: &str) -> Result<(), Status> {
+        self.refused_as(CauseKind::Password, reason)
+    }
+
+    /// Like [`refused_password`](Self::refused_password), if a pooler refuses only the database.
+    pub(super) fn refused_by_pooler(&self) -> Result<(), Status> {
+        self.refused_as(CauseKind::PooledDatabase, WRONG_DATABASE)
+    }
+
+    fn refused_as(&self, kind: CauseKind, reason: &str) -> Result<(), Status> {
         let text = format!("the check cannot sign in: {reason}");
-        self.refused(reason).map_err(|_| unknown(Cause::new(CauseKind::Password, text)))
+        self.refused(reason).map_err(|_| unknown(Cause::new(kind, text)))
     }
 }
 

@@ -60,13 +60,15 @@ pub(crate) struct Postgres {
     needs_binding: bool,
     /// The lists of `require_auth`.
     methods: Vec<String>,
-    /// The server's reports of its settings with which the connection string rejects it.
-    unwanted: &'static [&'static [u8]],
+    /// The connection string rejects a server that reports all settings of one of these lists.
+    unwanted: &'static [&'static [&'static [u8]]],
 }
 
 fn read(check: Definition<'_>) -> ClientResult {
-    const READ_ONLY: &[&[u8]] = &[b"in_hot_standby\0on\0", b"default_transaction_read_only\0on\0"];
-    const PRIMARY: &[&[u8]] = &[b"in_hot_standby\0off\0"];
+    const STANDBY: &[u8] = b"in_hot_standby\0on\0";
+    const PRIMARY: &[u8] = b"in_hot_standby\0off\0";
+    const READ_ONLY: &[u8] = b"default_transaction_read_only\0on\0";
+    const WRITABLE: &[u8] = b"default_transaction_read_only\0off\0";
     let parameters = Parameters::of(&check.url);
     let mut database = Database::read(check, TlsMode::IfOffered)?;
     let needs_binding =
@@ -76,10 +78,11 @@ fn read(check: Definition<'_>) -> ClientResult {
         database.tls.verification = database.tls.verification.max(Verification::Key);
     }
     let kinds = parameters.values("targetsessionattrs");
-    let unwanted = match kinds.chain(parameters.values("targetservertype")).last() {
-        Some("readwrite" | "master") => READ_ONLY,
-        Some("primary") => &READ_ONLY[..1],
-        Some("standby" | "secondary") => PRIMARY,
+    let unwanted: &[&[_]] = match kinds.chain(parameters.values("targetservertype")).last() {
+        Some("readwrite" | "master") => &[&[STANDBY], &[READ_ONLY]],
+        Some("readonly") => &[&[PRIMARY, WRITABLE]],
+        Some("primary") => &[&[STANDBY]],
+        Some("standby" | "secondary") => &[&[PRIMARY]],
         _ => &[],
     };
     let methods = parameters.values("requireauth").filter(|it| !it.is_empty());
@@ -180,7 +183,8 @@ impl Postgres {
         let binding = certificate.filter(|_| self.needs_binding);
         let binding = binding.and_then(|it| Fields::parse(it)?.end_point_hash());
         let mut scram = ScramSha256::new(password, ChannelBinding::unsupported());
-        let (mut has_sent, mut is_ready, mut is_unwanted) = (false, false, false);
+        let (mut has_sent, mut is_ready) = (false, false);
+        let mut unreported: Vec<_> = self.unwanted.iter().map(|it| it.to_vec()).collect();
         // Why the session must not begin now, as the server could skip a login or the end of one.
         let mut objection = self.forbids("none", false);
         trace.begin(Phase::Response);
@@ -207,12 +211,14 @@ impl Postgres {
                     break self.verdict(&ServerError::parse(fields), has_sent, is_ready);
                 }
                 (b'S', setting) => {
-                    is_unwanted |= self.unwanted.contains(&setting);
+                    for list in &mut unreported {
+                        list.retain(|it| *it != setting);
+                    }
                     Ok(())
                 }
                 (b'Z', _) => match (std::mem::replace(&mut is_ready, true), objection) {
                     (_, Some(reason)) => break database.refused(reason),
-                    _ if is_unwanted => {
+                    _ if unreported.iter().any(Vec::is_empty) => {
                         break Err(failed(
                             "the server is not the primary or standby that the URL asks for",
                         ));
@@ -273,10 +279,7 @@ impl Postgres {
             "28000" => database.refused(NO_ACCESS).map_err(|status| {
                 unknown(Cause::new(CauseKind::NoAccessRule, status.cause().unwrap_or_default()))
             }),
-            // PgBouncer stalls a login that follows soon after this error.
-            "3D000" if has_sent && error.is_from_pooler => {
-                database.refused_password(WRONG_DATABASE)
-            }
+            "3D000" | "42501" if has_sent && error.is_from_pooler => database.refused_by_pooler(),
             "3D000" | "42501" => database.refused(WRONG_DATABASE),
             "XX000" if !is_ready => Err(unknown(
                 "the server or its pooler rejects the check with SQLSTATE XX000, which can mean a \

@@ -3,7 +3,8 @@
 //!
 //! All checks with one login share its refusals, as the server counts them together. A check that was
 //! read after the last refusal, as for an edit or a test, sends the password at once. If that works,
-//! the others do so at their next attempt.
+//! the others do so at their next attempt. A pooler's refusal of a database pauses only the checks of
+//! that database.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -16,7 +17,7 @@ use crate::outcome::{CauseKind, Status};
 use crate::probe::client::Remembered;
 use crate::probe::route::Route;
 use crate::probe::shared::Shared;
-use crate::probe::trace::Trace;
+use crate::probe::trace::{Trace, failed};
 
 /// The first pause lasts this many intervals, but at least `MIN_PAUSE`.
 const FIRST_PAUSE_INTERVALS: u32 = 30;
@@ -26,24 +27,29 @@ const MIN_PAUSE: Duration = Duration::from_mins(15);
 const GROWTH: u32 = 4;
 const MAX_PAUSE: Duration = Duration::from_hours(7 * 24);
 
-/// How long an attempt waits for that of another check with its login.
-const MAX_WAIT: Duration = Duration::from_secs(2);
+/// The way to the server, the user, the password and the use of TLS. MariaDB refuses a login that
+/// lacks TLS like a wrong password.
+type LoginKey = (Route, String, String, bool);
 
-/// By the way to the server, and by the user, the password and the use of TLS. MariaDB refuses a
-/// login that lacks TLS like a wrong password.
-static LOGINS: Shared<(Route, String, String, bool), Login> = Shared::new();
+static LOGINS: Shared<LoginKey, Login> = Shared::new();
+
+/// By the login and the name of the database.
+static DATABASES: Shared<(LoginKey, String), LastTry> = Shared::new();
 
 #[derive(Default)]
 struct Login {
     /// Checks that run together must not all send a password before its first refusal.
     turn: tokio::sync::Mutex<()>,
-    last: Remembered<Option<Try>>,
+    last: LastTry,
 }
+
+type LastTry = Remembered<Option<Try>>;
 
 /// An attempt that was allowed to send the password.
 #[derive(Clone)]
 struct Try {
     at: Instant,
+    took: Duration,
     pause: Option<Pause>,
 }
 
@@ -58,7 +64,7 @@ struct Pause {
 pub(super) struct LockoutGuard {
     every: Duration,
     created: Instant,
-    login: OnceLock<Arc<Login>>,
+    shared: OnceLock<(Arc<Login>, Arc<LastTry>)>,
 }
 
 /// The guard is no setting, so it does not count in comparisons.
@@ -71,7 +77,33 @@ impl PartialEq for LockoutGuard {
 impl LockoutGuard {
     /// `every` is the interval of the check.
     pub(super) fn new(every: Duration) -> Self {
-        Self { every, created: Instant::now(), login: OnceLock::new() }
+        Self { every, created: Instant::now(), shared: OnceLock::new() }
+    }
+
+    /// The pause that this check has to keep now.
+    fn pause(&self, last: &LastTry) -> Option<Pause> {
+        let last = last.lock().clone().filter(|it| it.at >= self.created)?;
+        last.pause.filter(|it| Instant::now() < it.until)
+    }
+
+    /// Makes an attempt the `last` one. Returns its pause if it is a refusal of this `kind`.
+    fn record(
+        &self,
+        last: &LastTry,
+        kind: CauseKind,
+        result: &Result<(), Status>,
+        took: Duration,
+    ) -> Option<Pause> {
+        let (mut last, at) = (last.lock(), Instant::now());
+        let before = last.take().and_then(|it| it.pause);
+        let pause = match result {
+            Ok(()) => None,
+            Err(it) if it.kind() == Some(kind) => Some(self.pause_after(it.clone(), before)),
+            // Only a success shows that the login is right, so the next pause still grows.
+            Err(_) => before.map(|it| Pause { until: at, ..it }),
+        };
+        *last = Some(Try { at, took, pause: pause.clone() });
+        pause.filter(|it| at < it.until)
     }
 
     fn pause_after(&self, status: Status, before: Option<Pause>) -> Pause {
@@ -100,25 +132,37 @@ impl Database {
         }
         let (guard, uses_tls) = (&self.lockout, self.mode != super::TlsMode::Off);
         let key = || (route.clone(), self.user.clone(), self.password.clone(), uses_tls);
-        let login = guard.login.get_or_init(|| LOGINS.get(key()));
-        let last_try = || login.last.lock().clone().filter(|it| it.at >= guard.created);
-        let _turn = timeout(MAX_WAIT.min(trace.time_left() / 4), login.turn.lock()).await;
-        let pausing = last_try().and_then(|it| it.pause).filter(|it| Instant::now() < it.until);
+        let (login, database) = guard
+            .shared
+            .get_or_init(|| (LOGINS.get(key()), DATABASES.get((key(), self.name.clone()))));
+        let current_pause = || guard.pause(&login.last).or_else(|| guard.pause(database));
+        let accepted = || login.last.lock().clone().filter(|it| it.pause.is_none());
+        let (mut pausing, mut _turn) = (current_pause(), None);
+        if pausing.is_none() {
+            // The turn is held that long only by an attempt that gets no response.
+            trace.timeout_status = Some(failed("timed out"));
+            _turn = match accepted() {
+                // The password is probably still right, so wait only for the time that is to spare.
+                Some(last) => {
+                    let spare = trace.time_left().saturating_sub(last.took * 2) / 4;
+                    timeout(spare, login.turn.lock()).await.ok()
+                }
+                // One response is enough for all who wait.
+                None => Some(login.turn.lock().await)
+                    .filter(|_| accepted().is_none() && current_pause().is_none()),
+            };
+            pausing = current_pause();
+        }
+        let began = Instant::now();
         let pause = match (attempt(pausing.is_none(), trace).await, pausing) {
             (Err(status @ Status::Failed(_)), _) => return Err(status),
             (_, Some(pause)) => pause,
-            (Err(status), None) if status.kind() == Some(CauseKind::Password) => {
-                let mut last = login.last.lock();
-                let pause = guard.pause_after(status, last.take().and_then(|it| it.pause));
-                *last = Some(Try { at: Instant::now(), pause: Some(pause.clone()) });
-                pause
-            }
             (result, None) => {
-                // Only a success shows that the password is right, so the next pause still grows.
-                let (mut last, at) = (login.last.lock(), Instant::now());
-                let before = last.take().and_then(|it| it.pause).filter(|_| result.is_err());
-                *last = Some(Try { at, pause: before.map(|it| Pause { until: at, ..it }) });
-                return result;
+                let record = |last, kind| guard.record(last, kind, &result, began.elapsed());
+                let of_login = record(&login.last, CauseKind::Password);
+                let of_database = record(database, CauseKind::PooledDatabase);
+                let Some(pause) = of_login.or(of_database) else { return result };
+                pause
             }
         };
         trace.outcome.next_login_ms = Some(pause.until_ms);

@@ -64,7 +64,11 @@ impl Parameters {
                 | ("sslaccept", "strict")
                 | ("sslcertreqs", "required" | "certrequired") => floor = Some(Verified),
                 ("verifyservercertificate", "true") => floor = floor.max(Some(VerifiedCa)),
-                ("gssencmode", "require") => switches.push(Required),
+                // Kerberos proves who the server is. Without it, a certificate has to.
+                ("gssencmode", "require") => {
+                    switches.push(Required);
+                    floor = Some(Verified);
+                }
                 ("sslaccept", "acceptinvalidcerts") | ("sslcertreqs", "none" | "certnone") => {
                     (floor, accepts_any) = (floor.max(Some(Required)), true);
                 }
@@ -119,7 +123,8 @@ mod tests {
             ("sslmode=disable&sslmode=require", IfOffered, Required),
             ("sslmode=require&sslaccept=strict", IfOffered, Verified),
             ("ssl-mode=VERIFY_CA", IfOffered, VerifiedCa),
-            ("gssencmode=require", IfOffered, Required),
+            ("gssencmode=require", IfOffered, Verified),
+            ("gssencmode=require&sslmode=disable", IfOffered, Verified),
             ("password=trust", Verified, Verified),
             ("sslmode=require", Verified, Verified),
             ("ssl=false", Verified, Verified),

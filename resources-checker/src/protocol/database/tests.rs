@@ -51,6 +51,10 @@ fn an_unclear_connection_string_is_refused_without_being_quoted() {
         ("PGSSLMODE=hidden psql 'postgres://h'", "around the URL"),
         ("redis-cli -u redis://h --cacert hidden", "around the URL"),
         ("psql 'postgres://u:hidden@h", "around the URL"),
+        ("psql 'postgres://h/d' -c 'hidden'", "around the URL"),
+        ("postgres://h?application_name=hidden;sslmode=require", "with `&`"),
+        ("postgres://h?password=hidden channel_binding=require", "with `&`"),
+        ("mysql://h?charset=hidden?useSSL=true", "with `&`"),
         ("mysql+ssl://hidden", "the scheme is unknown"),
         ("mysql://hidden%00@h", "NUL"),
         (&format!("redis://:{}@h", "hidden?".repeat(120_000)), "longer than 8 KiB"),
@@ -149,12 +153,39 @@ async fn a_poolers_refusal_of_a_login_is_no_downtime() {
         ("u:p@", "CXX000\0Mpassword authentication failed", "cannot run"),
         ("u:p@", "CXX000\0M(ECIRCUITBREAKER) open", "cannot run"),
         ("u:p@", "C08P01\0Mdatabase \"a\" does not exist", "cannot run"),
+        ("u:p@", "C08P01\0Mrole \"u\" is not permitted to log in", "cannot run"),
+        ("u:p@", "C08P01\0Mnot allowed", "cannot run"),
+        ("u:p@", "C08P01\0Mno pg_hba.conf entry for host", "cannot run"),
+        ("u:p@", "C08P01\0Mserver login failed: permission denied for database", "cannot run"),
+        ("u:p@", "C08P01\0Mserver login has been failing", "fails: the pooler gets no"),
         ("u:p@", "CXX000\0M(EMAXCONNSESSION) limit", "fails: the server is out of connections"),
         ("u:p@", "C42883\0Mfunction does not exist", "fails"),
     ] {
         let (status, _) =
             session(&format!("postgres://{login}h"), &[(b'E', error.as_bytes())]).await;
         assert!(status.starts_with(expected), "{error}: {status}");
+    }
+}
+
+#[tokio::test]
+async fn a_server_in_another_role_than_the_connection_string_asks_for_is_down() {
+    for (role, expected) in [
+        ("any", [true, true, true]),
+        ("read-write", [true, false, false]),
+        ("primary", [true, true, false]),
+        ("read-only", [false, true, true]),
+        ("standby", [false, false, true]),
+    ] {
+        let servers = [("off", "off"), ("off", "on"), ("on", "off")];
+        for ((standby, read_only), expected) in servers.into_iter().zip(expected) {
+            let standby = format!("in_hot_standby\0{standby}\0");
+            let read_only = format!("default_transaction_read_only\0{read_only}\0");
+            let ready = (b'Z', &b"I"[..]);
+            let messages = [(b'S', standby.as_bytes()), (b'S', read_only.as_bytes()), ready, ready];
+            let url = format!("postgres://u@h?target_session_attrs={role}");
+            let (status, _) = session(&url, &messages).await;
+            assert_eq!(status == "passes", expected, "{role}, {standby}, {read_only}: {status}");
+        }
     }
 }
 

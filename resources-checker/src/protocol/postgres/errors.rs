@@ -6,18 +6,18 @@
 pub(super) const SUCCESS: &str = "00000";
 
 /// Parts of messages, each with its code. The first that fits applies.
-const POOLER_ERRORS: [(&str, &str); 21] = [
+const POOLER_ERRORS: [(&str, &str); 24] = [
     ("no more connections", "53300"),
     ("connections exceeded", "53300"),
     ("EMAXCONN", "53300"),
     ("query_wait_timeout", "08006"),
     ("cannot connect to server", "08006"),
-    ("server login", "08006"),
     ("authentication failed", "28P01"),
     ("authentication failures", "28P01"),
     ("no such user", "28000"),
     ("user not found", "28000"),
     ("login rejected", "28000"),
+    ("not permitted to log in", "28000"),
     ("no authentication method", "28000"),
     ("SSL required", "28000"),
     ("connection is insecure", "28000"),
@@ -27,6 +27,10 @@ const POOLER_ERRORS: [(&str, &str); 21] = [
     ("no such database", "3D000"),
     ("does not exist", "3D000"),
     ("permission denied for database", "42501"),
+    ("no pg_hba.conf entry", "42501"),
+    ("not allowed", "42501"),
+    // This may quote the database's error, which then decides.
+    ("server login", "08006"),
     ("use SHOW HELP", SUCCESS),
 ];
 

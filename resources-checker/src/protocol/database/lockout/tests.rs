@@ -6,32 +6,40 @@ use super::*;
 use crate::Check;
 use crate::probe::budget::Lease;
 use crate::probe::tests::check;
-use crate::probe::trace::failed;
 use crate::protocol::database::WRONG_PASSWORD;
 use crate::protocol::redis::Redis;
 
-/// A server that counts the passwords that it gets.
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+/// A server that counts the passwords that it gets. It is a pooler without the database `typo`.
 #[derive(Default)]
 struct Server {
     passwords: Cell<u32>,
     accepts: Cell<bool>,
     is_down: Cell<bool>,
+    delay: Cell<Duration>,
 }
 
 impl Server {
     async fn attempt(&self, check: &Check) -> Result<(), Status> {
         let database = &check.probe.client_as::<Redis>().unwrap().0;
-        let trace = &mut Trace::new(Duration::from_secs(10), Lease::detached().into());
+        let trace = &mut Trace::new(TIMEOUT, Lease::detached().into());
         let attempt = async |may_sign_in: bool, _: &mut Trace| {
-            tokio::time::sleep(Duration::from_millis(10)).await;
+            tokio::time::sleep(Duration::from_millis(10) + self.delay.get()).await;
             if self.is_down.get() {
                 return Err(failed("refused"));
             }
             self.passwords.set(self.passwords.get() + u32::from(may_sign_in));
             let is_refused = may_sign_in && !self.accepts.get();
-            if is_refused { database.refused_password(WRONG_PASSWORD) } else { Ok(()) }
+            match &*database.name {
+                _ if is_refused => database.refused_password(WRONG_PASSWORD),
+                "typo" if may_sign_in => database.refused_by_pooler(),
+                _ => Ok(()),
+            }
         };
-        let result = database.avoiding_lockout(&check.probe.route, trace, attempt).await;
+        let result =
+            timeout(TIMEOUT, database.avoiding_lockout(&check.probe.route, trace, attempt));
+        let result = result.await.unwrap_or_else(|_| Err(trace.timed_out()));
         let is_refused = matches!(result, Err(Status::Unknown(_)));
         assert_eq!(trace.outcome.next_login_ms.is_some(), is_refused);
         result
@@ -90,4 +98,47 @@ async fn a_changed_password_is_refused_once_and_tests_do_not_prolong_the_pause()
     server.accepts.set(true);
     tokio::time::sleep(MIN_PAUSE).await;
     assert_eq!(server.attempt(&checks[0]).await, Ok(()));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_slow_server_gets_a_wrong_password_once() {
+    let server = Server { delay: Duration::from_secs(3).into(), ..Server::default() };
+    let checks: Vec<_> = (0..9).map(|_| check("redis://:old@slow-refusal.test", "")).collect();
+    for _ in 0..2 {
+        for result in join_all(checks.iter().map(|it| server.attempt(it))).await {
+            assert_eq!(result.unwrap_err().kind(), Some(CauseKind::Password));
+        }
+    }
+    assert_eq!(server.passwords.take(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn waiting_for_other_checks_does_not_make_a_slow_server_down() {
+    let server = Server { accepts: true.into(), ..Server::default() };
+    let checks: Vec<_> = (0..9).map(|_| check("redis://:right@slow.test", "")).collect();
+    for seconds in [4, 4, 8, 9, 9] {
+        server.delay.set(Duration::from_secs(seconds));
+        let results = join_all(checks.iter().map(|it| server.attempt(it))).await;
+        assert!(results.iter().all(Result::is_ok), "{seconds}: {results:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_server_that_hangs_from_the_start_is_down_for_all_checks() {
+    let server = Server { delay: TIMEOUT.into(), ..Server::default() };
+    let checks: Vec<_> = (0..3).map(|_| check("redis://:p@hanging.test", "")).collect();
+    for result in join_all(checks.iter().map(|it| server.attempt(it))).await {
+        assert!(matches!(result, Err(Status::Failed(_))), "{result:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_refused_database_pauses_only_its_own_checks() {
+    let server = Server { accepts: true.into(), ..Server::default() };
+    let [typo, shop] = ["typo", "shop"].map(|it| check(&format!("redis://:p@pool.test/{it}"), ""));
+    for passwords in [2, 1, 1] {
+        assert!(server.attempt(&typo).await.is_err());
+        assert_eq!(server.attempt(&shop).await, Ok(()));
+        assert_eq!(server.passwords.take(), passwords);
+    }
 }
