@@ -125,6 +125,9 @@ pub struct AlertDelivery {
     /// is the route's `after` setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unacknowledged_ms: Option<u64>,
+    /// If the problem recurs, when the episode began that the message was about.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub episode_ms: Option<u64>,
     /// Whether the message cleared the alert.
     #[serde(default, skip_serializing_if = "is_false")]
     #[cfg_attr(feature = "typescript", ts(as = "Option<_>", optional))]
@@ -141,6 +144,15 @@ impl AlertDelivery {
     pub fn new(alert: &super::Alert, channel: &str, at_ms: u64, failed: bool) -> Self {
         let (repeat, cleared) = (alert.repeat.unwrap_or(0), alert.state == AlertState::Cleared);
         let (id, channel) = (alert.id.clone(), channel.into());
-        Self { id, channel, at_ms, repeat, unacknowledged_ms: None, cleared, failed }
+        Self {
+            id,
+            channel,
+            at_ms,
+            repeat,
+            unacknowledged_ms: None,
+            episode_ms: None,
+            cleared,
+            failed,
+        }
     }
 }

@@ -111,6 +111,7 @@ impl Heartbeat {
         }
         for delivery in &self.deliveries {
             time(delivery.at_ms, "sign_of_life.deliveries.at_ms")?;
+            integer(delivery.episode_ms.unwrap_or(0), "sign_of_life.deliveries.episode_ms")?;
             integer(delivery.repeat, "sign_of_life.deliveries.repeat")?;
             let waited_ms = delivery.unacknowledged_ms.unwrap_or(0);
             integer(waited_ms, "sign_of_life.deliveries.unacknowledged_ms")?;

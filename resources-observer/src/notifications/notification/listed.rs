@@ -68,6 +68,7 @@ impl ListedAlert {
     pub(crate) fn delivery(&self, channel: &str, at_ms: u64, has_failed: bool) -> AlertDelivery {
         let mut delivery = AlertDelivery::new(&self.alert, channel, at_ms, has_failed);
         delivery.unacknowledged_ms = self.unacknowledged_ms;
+        delivery.episode_ms = self.alert.progress().recurrence.map(|it| it.latest_ms);
         delivery
     }
 

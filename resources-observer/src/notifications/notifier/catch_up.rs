@@ -105,16 +105,26 @@ fn is_known(id: &str, episodes: &Episodes) -> bool {
 /// Takes the delivered message out of its channel's outboxes, and records that it was sent.
 fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &PublishQueue) {
     let AlertDelivery { id, channel, at_ms, .. } = delivery;
-    let is_delivered = |listed: &ListedAlert| listed.delivery(channel, *at_ms, false) == *delivery;
+    let is_delivered = |listed: &ListedAlert| {
+        let mut own = listed.delivery(channel, *at_ms, false);
+        own.episode_ms = delivery.episode_ms.map(|_| listed.alert.episode_ms());
+        own == *delivery
+    };
+    // Messages about earlier episodes were delivered, or dropped because the receiver had refused
+    // their beginning. An end among them would now read as an all-clear.
+    let is_outdated = |listed: &ListedAlert| {
+        listed.alert.id == *id && Some(listed.alert.episode_ms()) < delivery.episode_ms
+    };
     for receiver in router.receivers.indexes_of(channel) {
         let outbox = &router.receivers[receiver].outbox;
-        let position = outbox.listed().filter(|it| it.alert.id == *id).position(is_delivered);
+        let messages = || outbox.listed().filter(|it| it.alert.id == *id);
+        let outdated = messages().take_while(|it| is_outdated(it)).count();
         // The alert's earlier messages were sent before this one, even if their record is lost.
-        router.receivers.drop_messages(receiver, id, position.map_or(0, |at| at + 1));
+        let count = messages().position(is_delivered).map_or(outdated, |at| at + 1);
+        router.receivers.drop_messages(receiver, id, count);
+        let refused_ends = &mut router.receivers[receiver].outbox.refused_ends;
+        refused_ends.retain(|it| !is_delivered(it) && !is_outdated(it));
         if delivery.cleared {
-            let state = &mut router.receivers[receiver];
-            state.has_changes |=
-                state.outbox.refused_ends.extract_if(.., |it| is_delivered(it)).count() > 0;
             continue;
         }
         match router.triage.episodes.get(id).map(|episode| episode.current().clone()) {

@@ -26,6 +26,10 @@ repeat: number,
  */
 unacknowledged_ms?: number, 
 /**
+ * If the problem recurs, when the episode began that the message was about.
+ */
+episode_ms?: number, 
+/**
  * Whether the message cleared the alert.
  */
 cleared?: boolean, 

@@ -876,3 +876,17 @@ fn peaks_during_a_longer_hold_count_as_flapping_once_that_is_undone() {
     );
     assert!(transcript.to_string().contains("CPU on gw"), "{transcript}");
 }
+
+#[test]
+fn a_restore_sends_no_all_clear_for_an_outage_that_a_channel_has_refused() {
+    let transcript = assert_holds(
+        "day 1 20:57:00 for 251 s: check 1 fails
+         day 1 20:58:24 for 1733 s: the channel phone refuses
+         day 1 21:09:24 for 251 s: check 1 fails
+         day 1 21:20:12 for 1214 s: a backup is made, and then restored
+         day 1 21:22:26 for 251 s: check 1 fails
+         day 1 21:34:33 for 500 s: check 1 fails",
+    );
+    let late = transcript.of(Channel::Phone).filter(|it| it.body.contains("down for 4 min"));
+    assert_eq!(late.count(), 0, "{transcript}");
+}
