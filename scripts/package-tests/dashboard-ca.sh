@@ -15,7 +15,7 @@ trust_download() {
 boot hub 192.0.2.1
 boot web-01 192.0.2.2
 resolve $hub_name 192.0.2.1
-install_hub
+install_hub "$PACKAGES"
 quiet on hub resources setup --address $hub_name --admin anna --certificate hub --relay <<<"$password"
 download_ca web-01 "$page" "$(printed_after 'SHA-256 ')"
 trust_download
@@ -35,7 +35,7 @@ mv "$machines/hub/root/last.backup" "$machines/"
 destroy hub
 hub=successor
 boot $hub 192.0.2.4
-install_hub
+install_hub "$PACKAGES"
 mv "$machines/last.backup" "$machines/$hub/root/"
 quiet on $hub resources restore last.backup
 resolve $hub_name 192.0.2.4
@@ -45,7 +45,7 @@ wait_for 60 pings web-01 "$page"
 
 step 'a new address'
 quiet on $hub resources setup --address 192.0.2.4 </dev/null
-printed 'must trust a new CA certificate' || fail "the setup does not say so: $(cat "$output")"
+printed 'must trust a new CA certificate' || fail 'the setup does not say that devices need a new certificate'
 fingerprint=$(printed_after 'SHA-256 ')
 ! pings web-01 https://192.0.2.4:8888 2>/dev/null || fail 'the former CA vouches for the new address'
 download_ca web-01 "$page" "$fingerprint"
