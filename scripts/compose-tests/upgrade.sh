@@ -14,7 +14,13 @@ make_token
 anna 'docker compose exec -T rabbitmq resources host add web-01 --print' >"$machines/installer"
 quiet on web-01 sh <"$machines/installer"
 wait_until_live hub web-01
-[ ! -e "$clone/open-hub.sh" ] || quiet anna "./open-hub.sh $hub_name"
+runs=1
+if [ -e "$clone/open-hub.sh" ]; then
+  # The new password restarts the hub's tracker.
+  quiet anna "./open-hub.sh $hub_name"
+  runs=2
+  wait_for_all_samples hub $runs
+fi
 
 step 'samples wait in the spool of the old tracker'
 quiet anna 'docker compose stop rabbitmq'
@@ -25,7 +31,7 @@ step upgrading
 check_out HEAD "${PROGRAMS-}"
 quiet anna 'docker compose up --build -d --wait'
 wait_for 120 anna "docker compose exec -T rabbitmq rabbitmqctl list_queues name type | grep 'measures.classic'"
-wait_for_all_samples hub 2
+wait_for_all_samples hub $((runs + 1))
 wait_for_all_samples web-01 1
 fail_unit hub nightly-backup
 wait_for 120 alert_id hub nightly-backup
