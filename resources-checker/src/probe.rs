@@ -80,12 +80,16 @@ impl Probe {
 
     async fn call(&self, mut trace: Trace) -> Outcome {
         trace.certificate_days = self.certificate_days;
-        let status = match timeout_at(trace.deadline, self.client.start(&self.route, &mut trace))
-            .await
-        {
-            Ok(Ok(())) => self.warning().map_or(Status::Passed, |it| Status::Degraded(it.into())),
-            Ok(Err(status)) => status,
-            Err(_) => trace.timed_out(),
+        let timeout = trace.time_left();
+        let status = loop {
+            match timeout_at(trace.deadline, self.client.start(&self.route, &mut trace)).await {
+                Ok(Ok(())) => {
+                    break self.warning().map_or(Status::Passed, |it| Status::Degraded(it.into()));
+                }
+                Ok(Err(status)) => break status,
+                Err(_) if trace.start_over(timeout) => {}
+                Err(_) => break trace.timed_out(),
+            }
         };
         let called = std::mem::take(&mut trace.called);
         uplink::blame_lost_uplink(trace.finish(status), &called)

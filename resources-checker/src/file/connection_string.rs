@@ -62,7 +62,8 @@ pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
         let (name, value) = parameter.split_once('=').filter(is_clear).ok_or(
             "it is unclear where the password ends; %-encode it, or enter it as `password`",
         )?;
-        if value.split([';', '?', ' ']).skip(1).any(may_protect) {
+        let joined = value.replace("%26", ";").replace(" =", "=");
+        if joined.split([';', '?', ' ', ',', '#']).skip(1).any(may_protect) {
             return Err("a parameter has become part of another one; separate them with `&`");
         }
         url += &format!("{}{name}={}", if index == 0 { '?' } else { '&' }, encoded(value));
@@ -70,10 +71,12 @@ pub(super) fn to_url(scheme: &str, rest: &str) -> Result<String, &'static str> {
     Ok(url)
 }
 
-/// Whether `text` looks like a parameter for TLS or for the method of the login.
+/// Whether `text` looks like a parameter or a flag for TLS, for the method of the login, or for the
+/// kind of server.
 fn may_protect(text: &str) -> bool {
-    let name = text.split_once('=').map_or(String::new(), |it| it.0.to_lowercase());
-    ["ssl", "tls", "gss", "cert", "binding", "auth"].iter().any(|part| name.contains(part))
+    let name = text.split_once('=').map(|it| it.0).or(text.strip_prefix("--"));
+    let name = name.unwrap_or_default().to_lowercase();
+    ["ssl", "tls", "gss", "cert", "binding", "auth", "target"].iter().any(|it| name.contains(it))
 }
 
 fn is_word(text: &str) -> bool {

@@ -25,6 +25,15 @@ pub(crate) enum Phase {
     Transfer,
 }
 
+/// Whether an attempt has spent some of its time waiting for that of another check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Wait {
+    No,
+    Waited,
+    /// It timed out after waiting, and has begun again.
+    StartedOver,
+}
+
 pub(crate) struct Trace {
     pub(crate) deadline: Instant,
     pub(crate) outcome: Outcome,
@@ -38,6 +47,7 @@ pub(crate) struct Trace {
     pub(crate) is_stalled: Option<Arc<AtomicBool>>,
     /// If this is set, an HTTP attempt leaves the body of its response here.
     pub(crate) download: Option<Vec<u8>>,
+    pub(crate) wait: Wait,
     phase: Phase,
     phase_began: Instant,
 }
@@ -55,6 +65,7 @@ impl Trace {
             called: Vec::new(),
             is_stalled: None,
             download: None,
+            wait: Wait::No,
             phase,
             phase_began: now,
         }
@@ -64,6 +75,18 @@ impl Trace {
     /// not count.
     pub(crate) fn detached(&self) -> Self {
         Self::new(self.time_left(), Arc::clone(&self.lease))
+    }
+
+    /// After a timeout: gives an attempt that has waited its whole `timeout` again, once. Returns
+    /// whether it did.
+    pub(crate) fn start_over(&mut self, timeout: Duration) -> bool {
+        let has_waited = self.wait == Wait::Waited;
+        if has_waited {
+            let (new, certificate_days) =
+                (Self::new(timeout, Arc::clone(&self.lease)), self.certificate_days);
+            *self = Self { wait: Wait::StartedOver, certificate_days, ..new };
+        }
+        has_waited
     }
 
     pub(crate) fn begin(&mut self, phase: Phase) {

@@ -17,7 +17,7 @@ use crate::outcome::{CauseKind, Status};
 use crate::probe::client::Remembered;
 use crate::probe::route::Route;
 use crate::probe::shared::Shared;
-use crate::probe::trace::{Trace, failed};
+use crate::probe::trace::{Trace, Wait};
 
 /// The first pause lasts this many intervals, but at least `MIN_PAUSE`.
 const FIRST_PAUSE_INTERVALS: u32 = 30;
@@ -86,7 +86,7 @@ impl LockoutGuard {
         last.pause.filter(|it| Instant::now() < it.until)
     }
 
-    /// Makes an attempt the `last` one. Returns its pause if it is a refusal of this `kind`.
+    /// Makes a success, or a refusal of this `kind`, the `last` attempt. Returns a refusal's pause.
     fn record(
         &self,
         last: &LastTry,
@@ -94,16 +94,16 @@ impl LockoutGuard {
         result: &Result<(), Status>,
         took: Duration,
     ) -> Option<Pause> {
-        let (mut last, at) = (last.lock(), Instant::now());
-        let before = last.take().and_then(|it| it.pause);
+        let mut last = last.lock();
+        let before = last.as_ref().and_then(|it| it.pause.clone());
         let pause = match result {
             Ok(()) => None,
             Err(it) if it.kind() == Some(kind) => Some(self.pause_after(it.clone(), before)),
-            // Only a success shows that the login is right, so the next pause still grows.
-            Err(_) => before.map(|it| Pause { until: at, ..it }),
+            // The password may not even have been sent.
+            Err(_) => return None,
         };
-        *last = Some(Try { at, took, pause: pause.clone() });
-        pause.filter(|it| at < it.until)
+        *last = Some(Try { at: Instant::now(), took, pause: pause.clone() });
+        pause
     }
 
     fn pause_after(&self, status: Status, before: Option<Pause>) -> Pause {
@@ -139,17 +139,23 @@ impl Database {
         let accepted = || login.last.lock().clone().filter(|it| it.pause.is_none());
         let (mut pausing, mut _turn) = (current_pause(), None);
         if pausing.is_none() {
-            // The turn is held that long only by an attempt that gets no response.
-            trace.timeout_status = Some(failed("timed out"));
             _turn = match accepted() {
                 // The password is probably still right, so wait only for the time that is to spare.
                 Some(last) => {
                     let spare = trace.time_left().saturating_sub(last.took * 2) / 4;
                     timeout(spare, login.turn.lock()).await.ok()
                 }
-                // One response is enough for all who wait.
-                None => Some(login.turn.lock().await)
-                    .filter(|_| accepted().is_none() && current_pause().is_none()),
+                None => match login.turn.try_lock() {
+                    Ok(turn) => Some(turn),
+                    // A whole timeout has passed without a refusal.
+                    Err(_) if trace.wait == Wait::StartedOver => None,
+                    Err(_) => {
+                        trace.wait = Wait::Waited;
+                        // One response is enough for all who wait.
+                        Some(login.turn.lock().await)
+                            .filter(|_| accepted().is_none() && current_pause().is_none())
+                    }
+                },
             };
             pausing = current_pause();
         }

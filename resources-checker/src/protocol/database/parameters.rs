@@ -69,6 +69,16 @@ impl Parameters {
                     switches.push(Required);
                     floor = Some(Verified);
                 }
+                ("gssencmode", "disable" | "prefer" | "allow") => continue,
+                ("gssencmode", _) => return Err("gssencmode is disable, prefer or require"),
+                (
+                    "targetsessionattrs",
+                    "any" | "readwrite" | "readonly" | "primary" | "standby" | "preferstandby",
+                ) => continue,
+                ("targetsessionattrs", _) => {
+                    return Err("target_session_attrs is any, read-write, read-only, primary, \
+                                standby or prefer-standby");
+                }
                 ("sslaccept", "acceptinvalidcerts") | ("sslcertreqs", "none" | "certnone") => {
                     (floor, accepts_any) = (floor.max(Some(Required)), true);
                 }
@@ -93,8 +103,7 @@ impl Parameters {
         let switched = if switches.contains(&Off) { Some(Off) } else { switches.into_iter().max() };
         // `sslmode` wins over the older switches, but in libpq `ssl=true` can still require TLS.
         let is_required = self.has("ssl", "true") || self.has("gssencmode", "require");
-        let named = named.map(|it| if is_required { it.max(Required) } else { it });
-        Ok(match named.or(switched) {
+        Ok(match named.or(switched).map(|it| if is_required { it.max(Required) } else { it }) {
             _ if default == Verified && !accepts_any => Verified,
             Some(Off) if default != Verified => Off,
             asked => asked.max(floor).unwrap_or(default),
@@ -125,6 +134,7 @@ mod tests {
             ("ssl-mode=VERIFY_CA", IfOffered, VerifiedCa),
             ("gssencmode=require", IfOffered, Verified),
             ("gssencmode=require&sslmode=disable", IfOffered, Verified),
+            ("ssl=false&gssEncMode=require", IfOffered, Verified),
             ("password=trust", Verified, Verified),
             ("sslmode=require", Verified, Verified),
             ("ssl=false", Verified, Verified),

@@ -6,12 +6,14 @@ use super::*;
 use crate::Check;
 use crate::probe::budget::Lease;
 use crate::probe::tests::check;
+use crate::probe::trace::failed;
 use crate::protocol::database::WRONG_PASSWORD;
 use crate::protocol::redis::Redis;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A server that counts the passwords that it gets. It is a pooler without the database `typo`.
+/// A server that counts the passwords that it gets. It is a pooler without the database `typo`,
+/// whose database `hangs` never responds. A check of `unbound` gives up before its password.
 #[derive(Default)]
 struct Server {
     passwords: Cell<u32>,
@@ -23,9 +25,15 @@ struct Server {
 impl Server {
     async fn attempt(&self, check: &Check) -> Result<(), Status> {
         let database = &check.probe.client_as::<Redis>().unwrap().0;
-        let trace = &mut Trace::new(TIMEOUT, Lease::detached().into());
+        let mut trace = Trace::new(TIMEOUT, Lease::detached().into());
         let attempt = async |may_sign_in: bool, _: &mut Trace| {
             tokio::time::sleep(Duration::from_millis(10) + self.delay.get()).await;
+            if database.name == "hangs" {
+                std::future::pending::<()>().await;
+            }
+            if database.name == "unbound" {
+                return database.refused("no channel binding");
+            }
             if self.is_down.get() {
                 return Err(failed("refused"));
             }
@@ -37,10 +45,15 @@ impl Server {
                 _ => Ok(()),
             }
         };
-        let result =
-            timeout(TIMEOUT, database.avoiding_lockout(&check.probe.route, trace, attempt));
-        let result = result.await.unwrap_or_else(|_| Err(trace.timed_out()));
-        let is_refused = matches!(result, Err(Status::Unknown(_)));
+        let result = loop {
+            let run = database.avoiding_lockout(&check.probe.route, &mut trace, attempt);
+            match timeout(TIMEOUT, run).await {
+                Ok(result) => break result,
+                Err(_) if trace.start_over(TIMEOUT) => {}
+                Err(_) => break Err(trace.timed_out()),
+            }
+        };
+        let is_refused = matches!(result, Err(Status::Unknown(_))) && database.name != "unbound";
         assert_eq!(trace.outcome.next_login_ms.is_some(), is_refused);
         result
     }
@@ -116,7 +129,7 @@ async fn a_slow_server_gets_a_wrong_password_once() {
 async fn waiting_for_other_checks_does_not_make_a_slow_server_down() {
     let server = Server { accepts: true.into(), ..Server::default() };
     let checks: Vec<_> = (0..9).map(|_| check("redis://:right@slow.test", "")).collect();
-    for seconds in [4, 4, 8, 9, 9] {
+    for seconds in [6, 4, 8, 9, 9] {
         server.delay.set(Duration::from_secs(seconds));
         let results = join_all(checks.iter().map(|it| server.attempt(it))).await;
         assert!(results.iter().all(Result::is_ok), "{seconds}: {results:?}");
@@ -141,4 +154,24 @@ async fn a_refused_database_pauses_only_its_own_checks() {
         assert_eq!(server.attempt(&shop).await, Ok(()));
         assert_eq!(server.passwords.take(), passwords);
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_database_that_hangs_does_not_make_another_with_its_login_down() {
+    let server = Server { accepts: true.into(), ..Server::default() };
+    let checks = ["hangs", "shop"].map(|it| check(&format!("redis://:p@half.test/{it}"), ""));
+    let results = join_all(checks.iter().map(|it| server.attempt(it))).await;
+    assert!(matches!(*results, [Err(Status::Failed(_)), Ok(())]), "{results:?}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_attempt_that_sent_no_password_does_not_vouch_for_it() {
+    let server = Server { delay: Duration::from_secs(3).into(), ..Server::default() };
+    let new = |name| check(&format!("redis://:old@untried.test/{name}"), "");
+    let checks = ["unbound", "a", "b", "c"].map(new);
+    join_all(checks.iter().map(|it| server.attempt(it))).await;
+    assert_eq!(server.passwords.take(), 1);
+    server.attempt(&new("unbound")).await.unwrap_err();
+    server.attempt(&checks[1]).await.unwrap_err();
+    assert_eq!(server.passwords.take(), 0);
 }
