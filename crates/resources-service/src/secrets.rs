@@ -118,6 +118,11 @@ fn secrets_in(value: &str) -> Vec<&str> {
         let rest = host_on.find(URL_REST).map(|at| &host_on[at..]);
         secrets.extend(rest.filter(|rest| rest.contains('=') || words(rest).any(is_like_password)));
     }
+    // A connection string may also be a list of keys and values.
+    let pairs = value.split([' ', ';']).filter_map(|pair| pair.split_once('='));
+    let passwords =
+        pairs.filter(|(key, it)| key.eq_ignore_ascii_case("password") && !it.is_empty());
+    secrets.extend(passwords.map(|(_, password)| password));
     let tokens = value.split(|c: char| ends_word(c) && !"-_+".contains(c));
     secrets.extend(tokens.filter(|word| is_like_token(word)));
     secrets

@@ -47,7 +47,9 @@ impl SettingsFileError {
         // The reason may quote the line, and any string on that line may be a secret that was
         // written under the wrong key. So hide those that look like secrets.
         let strings = written.split(['"', '\'']).skip(1).step_by(2);
-        let secrets = Secrets::likely(strings.chain(whole_strings(written)));
+        let quoted = quoted_values(text, &error.reason);
+        let quoted = quoted.iter().map(String::as_str);
+        let secrets = Secrets::likely(strings.chain(whole_strings(written)).chain(quoted));
         let mut detail = secrets.hide(&error.reason);
         // Suggest another table header only if there is no `subject`. A subject shows that the
         // entry was recognised, so its header is not the cause.
@@ -79,6 +81,26 @@ impl SettingsFileError {
     pub(crate) fn detail(&self) -> Option<&str> {
         self.subject.is_some().then_some(&*self.detail)
     }
+}
+
+/// The strings of the TOML `text` that `reason` quotes. They may span several lines.
+fn quoted_values(text: &str, reason: &str) -> Vec<String> {
+    let table = nesting::check(text).ok().and_then(|()| text.parse::<toml::Table>().ok());
+    let mut values: Vec<toml::Value> = table.into_iter().map(Into::into).collect();
+    let mut quoted = Vec::new();
+    while let Some(value) = values.pop() {
+        match value {
+            toml::Value::Table(table) => values.extend(table.into_iter().map(|it| it.1)),
+            toml::Value::Array(list) => values.extend(list),
+            toml::Value::String(it)
+                if reason.contains(&it) || reason.contains(&format!("{it:?}")) =>
+            {
+                quoted.push(it);
+            }
+            _ => {}
+        }
+    }
+    quoted
 }
 
 /// The strings on a `line` of TOML as they are written, with any quotes within them.

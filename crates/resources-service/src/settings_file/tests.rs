@@ -28,8 +28,14 @@ fn a_secret_under_the_wrong_key_is_not_shown() {
     let text = "hosts = 'https://chat.example.com/hooks/x9Kq2LmPz'";
     let error = parse("s.toml", text, read).unwrap_err().to_string();
     assert!(error.contains("chat.example.com/***") && !error.contains("x9Kq"), "{error}");
-    for value in [r#""db://u:it's hidden@h""#, r#"'db://u:a"b hidden@h'"#, r#""db://u:\"hidden@h""#]
-    {
+    for value in [
+        r#""db://u:it's hidden@h""#,
+        r#"'db://u:a"b hidden@h'"#,
+        r#""db://u:\"hidden@h""#,
+        "'''db://u:it's hidden@h'''",
+        "\"\"\"\ndb://u:hidden@h\"\"\"",
+        "'host=db:// password=hidden9x'",
+    ] {
         let error = parse("s.toml", &format!("hosts = {value}"), read).unwrap_err().to_string();
         assert!(error.contains("db://") && !error.contains("hidden"), "{error}");
     }
