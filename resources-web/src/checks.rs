@@ -178,16 +178,18 @@ impl Locations {
         for item in items.filter(|item| item.state != Some(ItemState::Failed)) {
             *awaited.entry(&item.name).or_default() += 1;
         }
-        let check = |(name, (locations, items)): (&str, (_, Vec<&Item>))| {
+        let check = |(name, (locations, items)): (&str, (Vec<CheckLocation>, Vec<&Item>))| {
             let awaited = awaited.get(name).copied().unwrap_or_default();
             let fact = |fact: &str| {
                 let mut texts = items.iter().filter_map(|item| item.facts.get(fact));
                 texts.find(|text| DisplayName::new(text).is_ok()).cloned()
             };
+            let seen = items.iter().zip(&locations).filter_map(|(item, location)| {
+                Some((Registration::of(item)?, location.vote != Vote::Unknown))
+            });
+            let latest = Registration::agreed(seen);
             let check = joined(name, locations, awaited, self.quorums.needed(name));
             let every_ms = items.iter().filter_map(|it| it.facts.get(EVERY_MS)?.parse().ok()).min();
-            let latest =
-                items.iter().copied().filter_map(Registration::of).max_by_key(|it| it.expires_ms);
             let domain = latest.map(|it| CheckDomain {
                 expires_ms: it.expires_ms,
                 needs_renewal: it.needs_renewal(self.now_ms),

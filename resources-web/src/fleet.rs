@@ -39,7 +39,7 @@ use resources_model::contract::{
 };
 
 use crate::protocol::{
-    Changes, Detail, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker,
+    Changes, Detail, HostFacts, Info, LatestCustomMetric, RawAnalysis, Row, Series, Tracker,
 };
 pub(crate) use arrival::{Applied, ReceiveTime};
 pub(crate) use cached_list::CachedList;
@@ -584,6 +584,23 @@ impl Fleet {
         let entry = marked.and_then(|_| self.table.get(host.as_str()));
         entry.map(Entry::latest).is_some_and(|latest| {
             now_ms.saturating_sub(latest.received_ms) > lateness_allowance_ms(latest.interval_ms)
+        })
+    }
+
+    /// What the samples and the settings say about each host.
+    pub(crate) fn facts(&self, now_ms: u64) -> impl Iterator<Item = (&HostName, HostFacts)> {
+        self.hosts().map(move |latest| {
+            let (settings, items) =
+                (self.settings.get(&latest.host), self.lists.counts(latest.host.as_str()));
+            let facts = HostFacts {
+                level: latest.level,
+                is_paused: settings.is_some_and(|it| it.paused),
+                is_late: latest.last_sample().late_ms < now_ms,
+                is_often_off: settings.is_some_and(|it| it.expected_offline),
+                has_item_problem: items.failed + items.warning > 0,
+                ..HostFacts::default()
+            };
+            (&latest.host, facts)
         })
     }
 

@@ -30,6 +30,8 @@ pub(crate) async fn send_to_observer(state: &AppState) {
         let begun = Instant::now();
         // Without history there are no forecasts, and history reports its own errors.
         if let Ok(mut soon) = read(state, None).await {
+            // A full disk has the alert of its threshold.
+            soon.retain(|it| !it.is_full());
             soon.truncate(
                 soon.partition_point(|it| it.full_in_ms <= WARNING_STAYS_MS).min(MAX_FORECASTS),
             );
@@ -42,8 +44,14 @@ pub(crate) async fn send_to_observer(state: &AppState) {
 /// The forecasts for the disks of `host`, or else of all hosts, soonest first.
 pub(crate) async fn read(state: &AppState, host: Option<&str>) -> ApiResult<Vec<DiskForecast>> {
     let (reader, now_ms) = (history_reader(&state.history)?, now_ms());
-    let hosts = state.live.fleet(|fleet| fleet.disks(host));
+    let mut hosts = state.live.fleet(|fleet| fleet.disks(host));
     let mut forecasts = Vec::new();
+    for (host, disks) in &mut hosts {
+        disks.retain(|(mount_point, percentage)| {
+            let full = DiskForecast::of_full(host, mount_point, *percentage);
+            full.map(|full| forecasts.push(full)).is_none()
+        });
+    }
     for hosts in hosts.chunks(HOSTS_READ).map(<[_]>::to_vec) {
         let found = reader.read_values(move |view| {
             let each = hosts.into_iter();

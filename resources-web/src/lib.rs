@@ -40,6 +40,7 @@ mod error;
 mod feed;
 mod fleet;
 mod forecasts;
+mod group_silences;
 pub mod health;
 mod live;
 #[cfg(test)]

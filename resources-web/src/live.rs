@@ -42,8 +42,8 @@ use crate::checks::{LatestResults, Locations, ReportedJobs};
 use crate::defaults::MAX_SEARCHES;
 use crate::fleet::{Applied, Fleet, HostSnapshot, HostWithStatus, Hosts, ReceiveTime};
 use crate::protocol::{
-    AlertingState, Detail, LatestCustomMetric, Message, PROTOCOL, Pipeline, PipelineState,
-    RawAnalysis, Resumed, SERVER_VERSION, Snapshot,
+    AlertingState, Detail, HostFacts, HostState, LatestCustomMetric, Message, PROTOCOL, Pipeline,
+    PipelineState, RawAnalysis, Resumed, SERVER_VERSION, Snapshot,
 };
 pub(crate) use columns::column_values;
 use journal::Next;
@@ -225,6 +225,15 @@ impl Live {
         Arc::clone(&self.searches).acquire_owned().await.expect("it is never closed")
     }
 
+    /// The status of each host.
+    pub(crate) fn host_states(&self, now_ms: u64) -> Vec<HostState> {
+        let (is_blocked, state) = (self.blocked_reason().is_some(), self.state());
+        let facts = state.fleet.facts(now_ms);
+        facts
+            .map(|(host, it)| state.alerts.add_facts(host, HostFacts { is_blocked, ..it }).state())
+            .collect()
+    }
+
     /// Calls `each` with every host, sorted by name, without delaying the live view.
     pub(crate) async fn each_host(&self, mut each: impl FnMut(HostSnapshot)) {
         let mut after = None;
@@ -235,6 +244,7 @@ impl Live {
             let can_receive = self.blocked_reason().is_none();
             for mut host in hosts {
                 host.is_off = can_receive && self.fleet(|it| it.is_off(&host.host, now_ms()));
+                host.display_name = self.fleet(|it| it.display_name(&host.host).map(Into::into));
                 each(host);
             }
             if after.is_none() {
@@ -360,6 +370,11 @@ impl Live {
             linked_ms: linked_ms.unwrap_or_default(),
             now_ms,
         }
+    }
+
+    /// A number that changes with the checks, their groups and their votes.
+    pub(crate) fn checks_revision(&self) -> u64 {
+        self.state().checks.revision
     }
 
     pub(crate) fn results(&self) -> MutexGuard<'_, LatestResults> {

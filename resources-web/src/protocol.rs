@@ -43,6 +43,7 @@
 
 mod alerting;
 mod alerts;
+mod counts;
 mod diagnosis;
 mod enrollment;
 mod forecasts;
@@ -56,6 +57,7 @@ mod look;
 mod metrics;
 mod people;
 mod replay;
+mod routing;
 mod row;
 mod second_factor;
 mod settings;
@@ -79,6 +81,7 @@ pub use alerts::{
     AlertList, Alerts, AlertsStatus, MAX_ACTIVE, NewAcknowledgement, NewLabelSilence, NewSilence,
     Silence, Silences,
 };
+pub(crate) use counts::{AlertsByState, ChecksByState, Counts, HostsByState};
 pub use diagnosis::{AlertReport, HostChanges};
 pub use enrollment::{
     EnrolledHost, EnrolledHosts, EnrollmentChange, EnrollmentChanges, InstallCommand,
@@ -88,6 +91,7 @@ pub use forecasts::Forecasts;
 pub use host_metrics::{Field, HostMetrics};
 pub use host_requests::{HostMove, HostRequest, HostRequestError};
 pub use host_status::HostStatus;
+pub(crate) use host_status::{HostFacts, HostState};
 pub use jobs::{CheckJob, JobRuns, NextRuns};
 pub use lists::{
     FleetItem, FleetItems, HostList, ItemCounts, ItemGroup, KindCounts, UnknownList, UnknownReason,
@@ -103,6 +107,7 @@ pub use resources_history::{
 };
 pub use resources_history::{HostSeries, SkippedValues, StoredSeries};
 pub use resources_model::uptime::{Period, PeriodUptime, Times};
+pub(crate) use routing::{CheckChannel, CheckChannels, Matches};
 pub use row::{DEFAULT_INTERVAL_MS, Row};
 pub(crate) use second_factor::{NewTotpKey, RecoveryCodes, SecondFactorStatus};
 pub use settings::{

@@ -312,6 +312,9 @@ fn spawn_alert_tasks(tasks: &mut Tasks, state: &AppState, alerts_feed: AlertsFee
     let AppState { live, bus, closing, .. } = state;
     tasks.spawn(alerts_feed.run(bus.clone(), Arc::clone(live), closing.clone()));
     tasks.spawn(publish_for_board(bus.clone(), Arc::clone(live), closing.clone()).map(Ok));
+    let (publisher, shared) = (bus.clone(), Arc::clone(live));
+    let groups = async move { crate::group_silences::run(publisher, &shared).await };
+    tasks.spawn(closing.clone().run_until_cancelled_owned(groups).map(|_| Ok(())));
     tasks.spawn(watch_heartbeats(bus.clone(), Arc::clone(live), closing.clone()));
 }
 

@@ -6,6 +6,15 @@
 
 use crate::contract::{Alert, AlertKind, AlertMessage, HostName, Level};
 
+/// The `resource` prefix of the silence of a group of checks. It covers no alert itself: the web
+/// server copies it for each check in the group.
+pub const GROUP_RESOURCE: &str = "group:";
+
+/// The group of checks that the silence of `host` and `resource` is about, if any.
+pub fn silenced_group<'a>(host: &HostName, resource: Option<&'a str>) -> Option<&'a str> {
+    resource?.strip_prefix(GROUP_RESOURCE).filter(|_| host.as_str() == Alert::CHECKS)
+}
+
 /// The owner of an alert or a silence, as encoded in its `host` field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AlertOwner {
@@ -120,7 +129,7 @@ impl<'a> AlertSubject<'a> {
         match (AlertOwner::of(host), parts) {
             (AlertOwner::Checks, (AlertMessage::CERTIFICATE, check)) => Self::Certificate(check),
             (AlertOwner::Checks, (AlertMessage::DOMAIN, check)) => Self::Domain(check),
-            (AlertOwner::Checks, (_, check)) => Self::Check(check),
+            (AlertOwner::Checks, (prefix, check)) if prefix != GROUP_RESOURCE => Self::Check(check),
             (AlertOwner::Hub, (AlertMessage::FAILING_CHANNEL, name)) => Self::Channel(name),
             (_, ("", AlertMessage::HUB_DISK)) => Self::HubDisk,
             (_, ("", AlertMessage::HUB_DATABASE)) => Self::HubDatabase,

@@ -8,8 +8,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::names::{QUANTITY_NAMES, item_name, owner_name};
 use self::names::{capitalized, name_of};
-pub use self::names::{item_name, owner_name};
 use self::title::{all_clear, headline, subject_with_host};
 pub use self::title::{recurring_title, title};
 use crate::alert_subject::{AlertSubject as Subject, is_forecast};

@@ -6,11 +6,12 @@
 //! which are called *facts*. A location's *vote* is its result for one check. The observer's alerts
 //! and the web server's uptime both come from [`agree`], so they cannot contradict each other.
 
+use std::collections::BTreeMap;
 use std::num::NonZeroU16;
 
 use serde::{Deserialize, Serialize};
 
-use crate::contract::{CheckRule, Column, Item, ItemState, List};
+use crate::contract::{CheckRule, Column, Item, ItemState, Labels, List};
 use crate::glob::Glob;
 use crate::millis::DAY_MS;
 
@@ -74,6 +75,12 @@ impl Registration {
         })
     }
 
+    /// The one that counts among those of several locations, each with whether its location has a
+    /// vote. That is the latest, as some locations may not have seen a renewal yet.
+    pub fn agreed(seen: impl IntoIterator<Item = (Self, bool)>) -> Option<Self> {
+        seen.into_iter().max_by_key(|(it, has_vote)| (*has_vote, it.expires_ms)).map(|(it, _)| it)
+    }
+
     /// The remaining days; negative after expiry.
     #[must_use]
     pub fn days_left(&self, now_ms: u64) -> Option<f64> {
@@ -85,6 +92,13 @@ impl Registration {
     pub fn needs_renewal(&self, now_ms: u64) -> bool {
         self.days_left(now_ms).is_some_and(|days| days < self.renew_days.into())
     }
+}
+
+/// The labels of the alerts about a check or a job in `group`, by which routes select the group.
+#[must_use]
+pub fn group_labels(group: Option<&str>) -> Labels {
+    let label = group.map(|group| (GROUP.into(), group.into()));
+    Labels::try_from(label.into_iter().collect::<BTreeMap<_, _>>()).unwrap_or_default()
 }
 
 /// The checks in `list` that connect to their target, which domain checks do not.

@@ -28,6 +28,8 @@ const MIN_WEEKLY_RISE: f64 = 0.1;
 const MIN_GROWTH_DAYS: usize = 6;
 /// Usage is erratic unless a week's rise is this many times the irregular change of a day.
 const MIN_RISE_TO_NOISE: f64 = 3.0;
+/// From this usage on, which is shown as 100.0 %, a disk is full.
+const FULL_PERCENTAGE: f64 = 99.95;
 /// Five weeks say nothing about a later time.
 const MAX_DAYS: f64 = 3.0 * 365.0;
 
@@ -42,13 +44,32 @@ pub struct DiskForecast {
     pub mount_point: Box<str>,
     /// The current usage, 0–100.
     pub percentage: f64,
-    /// The estimated time until the disk is full. It is far less precise than its digits.
+    /// The estimated time until the disk is full. It is far less precise than its digits, and
+    /// 0 for a disk that is full.
     pub full_in_ms: u64,
-    /// That time in round words, such as `about 5 months`.
+    /// That time in round words, such as `about 5 months`; `no time` for a disk that is full.
     pub full_in: Box<str>,
 }
 
 impl DiskForecast {
+    /// The forecast for a disk that is full already; `None` for any other.
+    #[must_use]
+    pub fn of_full(host: &HostName, mount_point: &str, percentage: f64) -> Option<Self> {
+        (percentage >= FULL_PERCENTAGE).then(|| Self {
+            host: host.clone(),
+            mount_point: mount_point.into(),
+            percentage,
+            full_in_ms: 0,
+            full_in: "no time".into(),
+        })
+    }
+
+    /// Whether the disk is full already.
+    #[must_use]
+    pub const fn is_full(&self) -> bool {
+        self.full_in_ms == 0
+    }
+
     /// The forecast for a disk that is now `percentage` full. `hours` has the start of each hour of
     /// the last [`SPAN_MS`] with the highest usage in it. Returns `None` without a week of history,
     /// and if the usage is flat, falling or erratic.

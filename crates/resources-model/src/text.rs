@@ -12,7 +12,8 @@ pub use show::{
     escape_direction_marks, is_direction_mark, number, plain_line, without_direction_marks,
 };
 pub use values::{
-    parse_duration, parse_listen_address, parse_percentage, parse_size, parse_switch, parse_traffic,
+    OFF_WORDS, parse_duration, parse_listen_address, parse_percentage, parse_size, parse_switch,
+    parse_traffic,
 };
 
 pub use crate::serde_error::without_types;

@@ -127,9 +127,15 @@ impl HostRules {
     /// Like [`of`](Self::of), but without the tables' entries for metrics, states and lists, of
     /// which there may be thousands.
     pub(super) fn without_entries(tables: [&Table; 2]) -> Self {
+        let rules = Self::unpaused(tables);
+        if rules.paused { rules.turned_off() } else { rules }
+    }
+
+    /// Like [`without_entries`](Self::without_entries), as they would be if the host were not paused.
+    pub(super) fn unpaused<'a>(tables: impl IntoIterator<Item = &'a Table>) -> Self {
         let mut rules = Self::default();
         tables.into_iter().for_each(|table| rules.apply(table));
-        if rules.paused { rules.turned_off() } else { rules }
+        rules
     }
 
     /// Pauses a host ("Pause alerts") by disabling every rule, so that open alerts end as they do

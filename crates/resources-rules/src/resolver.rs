@@ -9,6 +9,7 @@
 //! `Setting` is an entry together with its target and its keys as they are written.
 
 mod index;
+mod offline;
 mod settings;
 mod types;
 
@@ -20,6 +21,7 @@ use resources_service::editing::{Edit, EditError, Part};
 use serde_json::{Value, json};
 
 use self::index::Index;
+pub use self::offline::{OfflineAlerts, OfflineSettings};
 use self::settings::{Setting, sets_threshold};
 pub use self::types::{
     EffectiveThreshold, SettingSource, ThresholdDetail, ThresholdTarget, Values,
@@ -27,6 +29,7 @@ pub use self::types::{
 use crate::Rules;
 use crate::file::METRIC_ALIASES;
 use crate::levels::LevelRules;
+use crate::routes::Route;
 use crate::scope::{Hosts, Scope};
 use crate::selector::{Selector, is_pattern};
 use crate::threshold_table::BOUNDS;
@@ -43,6 +46,11 @@ impl Tables {
     /// The rules that the observer reads from the two files.
     pub fn rules(&self) -> Result<Rules, EditError> {
         Ok(settings::read_rules(&self.operator, &self.dashboard)?.0)
+    }
+
+    /// The routes that the observer reads from the two files.
+    pub fn routes(&self) -> Result<Vec<Route>, EditError> {
+        settings::read_routes(&self.operator, &self.dashboard)
     }
 
     /// The levels that the analyzer reads from the two files.

@@ -15,6 +15,11 @@ const FILES: [(&str, &str); 4] = [
     ("es", include_str!("language/es.toml")),
 ];
 
+/// The code of each language. The first is the default.
+pub fn language_codes() -> [&'static str; FILES.len()] {
+    FILES.map(|(code, _)| code)
+}
+
 static ALL: LazyLock<[Language; FILES.len()]> = LazyLock::new(|| {
     FILES.map(|(code, text)| Language {
         code,
@@ -37,10 +42,7 @@ impl Default for Language {
 impl Language {
     pub(crate) fn named(code: &str) -> Result<Self, String> {
         ALL.iter().find(|it| it.code.eq_ignore_ascii_case(code.trim())).cloned().ok_or_else(|| {
-            format!(
-                "this language is not available; write one of {}",
-                FILES.map(|it| it.0).join(", ")
-            )
+            format!("this language is not available; write one of {}", language_codes().join(", "))
         })
     }
 

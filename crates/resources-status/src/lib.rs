@@ -27,9 +27,10 @@ mod settings_format;
 
 pub use cache::{Cache, Document, Rendered};
 pub use file::{EntrySource, StatusFile, logo_files, slug};
+pub use language::language_codes;
 pub use model::StatusPage;
 pub use model::{MaintenanceWindow, Observed, ResultFlow};
-pub use pages::Pages;
+pub use pages::{PageAddress, Pages, page_path};
 pub use past_settings::{
     CheckSettings, HostMove, HostMoves, Members, PastPage, PastSettings, ReportMonth, ShownHost,
 };

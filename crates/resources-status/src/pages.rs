@@ -5,9 +5,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use resources_service::settings_file::{self, SettingsFileError, SpannedError};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::defaults::{MAIN_PAGE, MAX_PAGES};
 use crate::file::{EntrySource, Key, RawFile, StatusFile};
+use crate::privacy;
 
 /// The pages that have an entry.
 #[derive(Debug, Default)]
@@ -15,12 +18,35 @@ pub struct Pages {
     all: Vec<Arc<StatusFile>>,
     /// The names of the further pages, also of those without an entry.
     names: BTreeSet<String>,
+    /// The names of the private pages, also of those without an entry.
+    private: BTreeSet<String>,
     by_key: HashMap<Key, Arc<StatusFile>>,
     /// The name of each domain's page. A page without entries keeps its domains, so that they do
     /// not show the main page.
     domains: BTreeMap<String, String>,
     /// See [`notice_page`](Self::notice_page).
     notice_pages: BTreeMap<EntrySource, String>,
+}
+
+/// Where a status page is served.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(ts_rs::TS, schemars::JsonSchema))]
+pub struct PageAddress {
+    /// Whether only people with its secret link can open the page.
+    pub is_private: bool,
+    /// Its path below the dashboard; `null` if it has no entry, or the caller does not know its link.
+    pub path: Option<String>,
+    /// Its path on its own domains.
+    pub domain_path: String,
+    /// Whether the status port shows the page for a domain that no page has.
+    pub is_fallback: bool,
+    /// The path of each entry's badge below the page, by the entry's name.
+    pub badges: BTreeMap<String, String>,
+}
+
+/// The path of the page with this name or secret, below the dashboard.
+pub fn page_path(key: &str) -> String {
+    if key == MAIN_PAGE { "status/".to_owned() } else { format!("status/p/{key}/") }
 }
 
 impl Pages {
@@ -53,6 +79,7 @@ impl Pages {
     }
 
     fn add(&mut self, page: StatusFile) {
+        self.private.extend(page.is_private.then(|| page.name.clone()));
         for source in page.entries.iter().flat_map(|entry| &entry.shown) {
             let name = self.notice_pages.entry(source.clone()).or_insert_with(|| page.name.clone());
             if *name != page.name {
@@ -69,6 +96,29 @@ impl Pages {
     /// The main page comes first, if it is on.
     pub fn all(&self) -> &[Arc<StatusFile>] {
         &self.all
+    }
+
+    /// The address of each page, by name. The secrets of private pages are taken from the first of
+    /// the settings `files` that has them, as only their hashes are kept here.
+    pub fn addresses(&self, files: [&Value; 2]) -> BTreeMap<String, PageAddress> {
+        let fallback = self.find(Some(""), None, &BTreeSet::new());
+        let address = |name: &str| {
+            let secret = files.iter().find_map(|file| privacy::page(file, name)["secret"].as_str());
+            let key = secret.map_or(name, str::trim);
+            let page = self.by_key.get(&Key::of(key)).filter(|page| page.name == name);
+            let badges = page.iter().flat_map(|page| &page.entries);
+            let badges =
+                badges.map(|it| (it.name.clone(), format!("badges/{}/state.svg", it.slug)));
+            let address = PageAddress {
+                is_private: self.private.contains(name),
+                path: page.map(|_| page_path(key)),
+                domain_path: secret.map_or_else(String::new, |_| format!("p/{key}/")),
+                is_fallback: fallback.is_some_and(|page| page.name == name),
+                badges: badges.collect(),
+            };
+            (name.to_owned(), address)
+        };
+        self.names.iter().map(String::as_str).chain([MAIN_PAGE]).map(address).collect()
     }
 
     /// The page `name`, if it has an entry.
@@ -140,6 +190,19 @@ fn check_name(name: &str) -> Result<(), &'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_private_page_has_a_path_only_for_a_caller_who_may_read_its_secret() {
+        let text = "show = [{ check = 'a', name = 'My Shop' }]\npage.empty.private = true\n\
+                    page.b = { show = [{ check = 'a', name = 'A' }], secret = '0123456789abcdefghij' }";
+        let (pages, file) = (Pages::parse("s.toml", text).unwrap(), toml::from_str(text).unwrap());
+        let (known, unknown) = (pages.addresses([&file; 2]), pages.addresses([&Value::Null; 2]));
+        assert_eq!(known["b"].path.as_deref(), Some("status/p/0123456789abcdefghij/"));
+        assert_eq!((unknown["b"].is_private, &unknown["b"].path), (true, &None));
+        assert!(known["empty"].is_private && known["empty"].path.is_none());
+        assert!(known[MAIN_PAGE].is_fallback && !known["b"].is_fallback);
+        assert_eq!(unknown[MAIN_PAGE].badges["My Shop"], "badges/my-shop/state.svg");
+    }
 
     #[test]
     fn a_domain_serves_only_its_page_and_a_private_page_needs_its_secret() {

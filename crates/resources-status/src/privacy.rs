@@ -21,7 +21,7 @@ enum AtRisk {
     Dashboard,
 }
 
-fn page<'a>(file: &'a Value, name: &str) -> &'a Value {
+pub(crate) fn page<'a>(file: &'a Value, name: &str) -> &'a Value {
     if name == MAIN_PAGE { file } else { &file["page"][name] }
 }
 

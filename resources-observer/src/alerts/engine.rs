@@ -403,11 +403,11 @@ impl Engine {
 
     /// Adds the host's labels and display name to `alert`. If the alert has ended because its host
     /// was paused or marked as often switched off, also says that. The alert of a check already has
-    /// the check's display name.
+    /// the check's display name and group.
     pub(super) fn annotate(&self, alert: &mut AlertMessage) {
         let host = self.hosts.get(&alert.host);
-        alert.labels = host.map(Host::labels).filter(|labels| !labels.is_empty()).map(Box::new);
         if AlertOwner::of(alert.host.as_str()) == AlertOwner::Host {
+            alert.labels = host.map(Host::labels).filter(|it| !it.is_empty()).map(Box::new);
             alert.display_name = self.rules.display_name(&alert.host).cloned();
         }
         let Some(host) = host.filter(|_| alert.reason == Some(EndReason::RuleRemoved)) else {

@@ -205,11 +205,11 @@ impl Evaluator {
         self.persistent.tick(now.ms);
         let Some(notifier) = &mut self.notifier else { return };
         notifier.absence_ms += absence_ms.unwrap_or(0);
-        // A new pending alert brings the next status forward, so that the dashboard soon shows it.
+        // A pending alert that begins or ends brings the next status forward, for the dashboard.
         let is_rested = |(_, at): &(_, Instant)| now.instant - *at >= STATUS_EVERY / 3;
         if notifier.pending < MAX_PENDING
             && notifier.status.as_ref().is_some_and(is_rested)
-            && self.persistent.engine.pending().len() > notifier.pending
+            && self.persistent.engine.pending().len() != notifier.pending
         {
             notifier.status = None;
         }

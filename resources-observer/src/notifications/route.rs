@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use resources_model::alert_subject::AlertSubject;
 use resources_model::contract::{Alert, AlertMessage, AlertState, Kind, RoutingKey};
+use resources_rules::routes::{Gate, taken};
 use serde_json::Value;
 
 use crate::defaults::{self, GROUP_MS};
@@ -106,11 +107,10 @@ pub(super) fn targets_after(
     let key = RoutingKey::new(alert.host.clone(), Kind::Alert).to_string();
     let fields = fields(alert, raised);
     let mut targets: Vec<Target> = Vec::new();
-    for route in routes {
-        if !route.filter.matches(&key, &fields) {
-            continue;
-        }
-        for &channel in route.to.iter().filter(|_| waited_ms.contains(&route.after_ms)) {
+    let gates =
+        routes.iter().map(|it| Gate { filter: &it.filter, after_ms: it.after_ms, stop: it.stop });
+    for route in taken(gates, &key, &fields, waited_ms).into_iter().map(|at| &routes[at]) {
+        for &channel in &route.to {
             let new = route.target(channel, alert);
             match targets.iter_mut().find(|target| target.channel == channel) {
                 Some(known) => {
@@ -121,10 +121,6 @@ pub(super) fn targets_after(
                 }
                 None => targets.push(new),
             }
-        }
-        // A route whose `after` has not elapsed must not keep the alert from the later routes.
-        if route.stop && route.after_ms <= *waited_ms.end() {
-            break;
         }
     }
     targets

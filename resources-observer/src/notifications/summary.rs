@@ -117,7 +117,8 @@ impl Draft {
 
 fn disk_line(disk: &DiskForecast, input: &SummaryInput) -> String {
     let DiskForecast { host, mount_point, percentage, full_in, .. } = disk;
-    format!("{mount_point} on {}: {percentage:.0}%, full in {full_in}", input.rules.title(host))
+    let full = if disk.is_full() { "full".to_owned() } else { format!("full in {full_in}") };
+    format!("{mount_point} on {}: {percentage:.0}%, {full}", input.rules.title(host))
 }
 
 fn uptime_line(DigestRow { title, total, .. }: &DigestRow) -> String {

@@ -19,7 +19,7 @@ use resources_history::alerts::{
     Filter, MAX_AHEAD_MS, PendingWrites, RestoredAlerts, SharedThresholds, host_settings,
     shared_thresholds,
 };
-use resources_model::alert_subject::AlertSubject;
+use resources_model::alert_subject::{AlertSubject, checks_host, silenced_group};
 use resources_model::alerts::{Cleared, Raised};
 use resources_model::checks::Quorums;
 use resources_model::contract::{
@@ -32,8 +32,8 @@ use resources_store::{ClockSteps, is_new_stream};
 
 use super::Event;
 use crate::protocol::{
-    Acknowledged, AlertEntry, Alerting, Alerts, AlertsStatus, HostStatus, MAX_ACTIVE, Silence,
-    StorageProblem,
+    Acknowledged, AlertEntry, Alerting, AlertingState, Alerts, AlertsByState, AlertsStatus,
+    HostFacts, HostStatus, MAX_ACTIVE, Silence, StorageProblem,
 };
 use active::Active;
 use outgoing::Outgoing;
@@ -469,6 +469,31 @@ impl Board {
         self.active.status(host) == Some(HostStatus::Offline)
     }
 
+    /// `facts` with what the alerts say about `host`.
+    pub(crate) fn add_facts(&self, host: &HostName, facts: HostFacts) -> HostFacts {
+        HostFacts {
+            alerted: self.active.status(host).filter(|_| !self.is_catching_up),
+            is_blocked: facts.is_blocked || self.is_catching_up,
+            is_unwatched: self.alerting.state != AlertingState::On,
+            ..facts
+        }
+    }
+
+    /// How many active alerts are in each state.
+    pub(crate) fn counts(&self) -> AlertsByState {
+        let mut counts = AlertsByState::default();
+        for entry in self.active.entries().filter(|_| !self.is_catching_up) {
+            counts.total += 1;
+            *match HostStatus::of(entry) {
+                None => &mut counts.dormant,
+                _ if !active::is_unhandled(entry) => &mut counts.handled,
+                Some(HostStatus::Warning) => &mut counts.warning,
+                Some(HostStatus::Critical | HostStatus::Offline) => &mut counts.critical,
+            } += 1;
+        }
+        counts
+    }
+
     /// Whether the observer found two hosts that send under the name `host`.
     pub(crate) fn is_name_shared(&self, host: &HostName) -> bool {
         self.active.of_host(host).any(|entry| entry.subject() == AlertSubject::SharedName)
@@ -501,6 +526,16 @@ impl Board {
     /// The silences that run or will run.
     pub(crate) fn open_silences(&self) -> impl Iterator<Item = &SilenceMessage> {
         self.silences.open().map(KnownSilence::message)
+    }
+
+    /// The open silences of groups of checks, and their copies; none while that is not known yet.
+    pub(crate) fn silences_of_groups(&self) -> Vec<SilenceMessage> {
+        let is_wanted = |it: &&SilenceMessage| {
+            let group = silenced_group(&it.host, it.resource.as_deref());
+            !self.is_catching_up && (group.is_some() || it.copy_of.is_some())
+        };
+        let open = self.silences.open_of(&checks_host()).map(KnownSilence::message);
+        open.filter(is_wanted).cloned().collect()
     }
 
     /// How many more silences can be added.

@@ -21,8 +21,8 @@ pub(super) fn describe() -> Operation {
         .query(PARAMETERS, [Parameter::text("host", "Only the disks of this host.", "web-1")])
         .json::<Forecasts>(
             200,
-            "The forecasts. A disk is left out if history has less than a week of it, or if its \
-             usage is flat, falling or erratic.",
+            "The forecasts. Unless it is full, a disk is left out if history has less than a week \
+             of it, or if its usage is flat, falling or erratic.",
         )
         .reads_history()
 }

@@ -18,12 +18,11 @@ use tokio::sync::{Semaphore, SemaphorePermit, mpsc};
 use tokio::time::timeout;
 
 use super::request::Context;
-use crate::checks::Locations;
 use crate::error::{ApiError, ApiResult};
 use crate::fleet::Fleet;
 #[cfg(test)]
 use crate::operation::Operation;
-use crate::protocol::{Alerting, AlertingState};
+use crate::protocol::{Alerting, AlertingState, Check};
 use crate::state::AppState;
 pub use names::{HostMetric, host_metrics};
 
@@ -38,6 +37,7 @@ const PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 
 const CHECK_VERDICT: &str = "resources_check_verdict";
+const CHECK_INFO: &str = "resources_check_info";
 
 static HOSTS: LazyLock<Gauge> =
     LazyLock::new(|| metrics::gauge("resources_web_hosts", "Known hosts"));
@@ -86,8 +86,10 @@ pub(super) async fn metrics(cx: Context) -> ApiResult<impl IntoResponse> {
     } else {
         Vec::new()
     };
+    let checks = cx.state.live.locations(now_ms).checks();
     let pages = std::iter::once(process_metrics)
-        .chain(check_verdicts(&cx.state.live.locations(now_ms)))
+        .chain(check_verdicts(&checks))
+        .chain(check_infos(&checks))
         .chain(hosts::pages(hosts));
     Ok(([(CONTENT_TYPE, metrics::CONTENT_TYPE)], stream(pages, permit)))
 }
@@ -107,9 +109,9 @@ fn update_gauges(state: &AppState, now_ms: u64) {
 }
 
 /// Returns a line with the verdict of each check; `None` if there are no checks.
-fn check_verdicts(locations: &Locations) -> Option<String> {
+fn check_verdicts(checks: &[Check]) -> Option<String> {
     // A paused check has no line, so that a rule about unknown checks does not fire.
-    let checks = locations.checks().into_iter().filter(|it| !it.is_paused || it.job.is_some());
+    let checks = checks.iter().filter(|it| !it.is_paused || it.job.is_some());
     let lines = checks.map(|check| {
         let verdict = match check.verdict {
             Verdict::Up => "up",
@@ -119,10 +121,24 @@ fn check_verdicts(locations: &Locations) -> Option<String> {
         let check = hosts::Escaped(&check.name);
         format!("{CHECK_VERDICT}{{check=\"{check}\",verdict=\"{verdict}\"}} 1\n")
     });
-    let lines: String = lines.collect();
     let help = "1 for the verdict that the locations of a check agree on: up, down or unknown";
-    (!lines.is_empty())
-        .then(|| format!("# HELP {CHECK_VERDICT} {help}\n# TYPE {CHECK_VERDICT} gauge\n{lines}"))
+    gauge(CHECK_VERDICT, help, &lines.collect::<String>())
+}
+
+/// Returns a line with the display name and the group of each check; `None` if there are no checks.
+fn check_infos(checks: &[Check]) -> Option<String> {
+    let lines = checks.iter().map(|Check { name, display_name, group, .. }| {
+        let texts: [&str; 3] =
+            [name, display_name.as_ref().unwrap_or(name), group.as_deref().unwrap_or("")];
+        let [check, title, group] = texts.map(hosts::Escaped);
+        format!("{CHECK_INFO}{{check=\"{check}\",display_name=\"{title}\",group=\"{group}\"}} 1\n")
+    });
+    let help = "Always 1, with the display name and the group of a check or a job";
+    gauge(CHECK_INFO, help, &lines.collect::<String>())
+}
+
+fn gauge(name: &str, help: &str, lines: &str) -> Option<String> {
+    (!lines.is_empty()).then(|| format!("# HELP {name} {help}\n# TYPE {name} gauge\n{lines}"))
 }
 
 /// Streams `pages` as a response body. It holds `permit` until the client has read everything,

@@ -18,10 +18,10 @@ use resources_core::bus::RELAY_PATH;
 use super::request::MAX_SMALL_BODY_BYTES;
 use super::users::{self, accounts, first_admin, own_password};
 use super::{
-    alerts, ca_certificate, check_import, checks, diagnosis, export, forecasts, history,
+    alerts, ca_certificate, check_import, checks, counts, diagnosis, export, forecasts, history,
     host_management, hosts, items, jobs, metric_names, metrics, processes, readiness, relay,
-    second_factor, session, settings, silences, socket, sso, status_page, threshold_replay,
-    thresholds, uptime, usual,
+    routing, second_factor, session, settings, silences, socket, sso, status_page,
+    threshold_replay, thresholds, uptime, usual,
 };
 use crate::access::{AccessRules, Requirement};
 use crate::base_path::BasePath;
@@ -85,6 +85,7 @@ macro_rules! table {
 /// reference.
 pub(super) fn all() -> Vec<Route> {
     table! {
+        GET "/api/v1/counts", VIEWER, counts::counts, counts::describe;
         GET "/api/v1/hosts", VIEWER, hosts::hosts, hosts::describe_all;
         GET "/api/v1/hosts/{host}", VIEWER, hosts::host, hosts::describe_one;
         GET "/api/v1/hosts/{host}/name", VIEWER, hosts::name, hosts::describe_name;
@@ -100,6 +101,7 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/checks", VIEWER, checks::checks, checks::describe_all;
         GET "/api/v1/checks/{check}", VIEWER, checks::check, checks::describe_one;
         GET "/api/v1/checks/{check}/uptime", VIEWER, uptime::check_uptime, uptime::describe_check_uptime;
+        GET "/api/v1/checks/{check}/channels", VIEWER, routing::channels, routing::describe_channels;
         GET "/api/v1/jobs/{job}/runs", VIEWER, jobs::runs, jobs::describe_runs;
         GET "/api/v1/next-runs", VIEWER, jobs::next_runs, jobs::describe_next_runs;
         POST check_import::PATH, ADMIN, check_import::convert, check_import::describe;
@@ -116,6 +118,8 @@ pub(super) fn all() -> Vec<Route> {
         GET "/api/v1/export", VIEWER, export::export, export::describe;
         GET "/api/v1/history", VIEWER, history::status, history::describe_status;
         GET "/api/v1/alerting", VIEWER, alerts::alerting, alerts::describe_alerting;
+        GET "/api/v1/matches", VIEWER, routing::matches, routing::describe_matches;
+        GET "/api/v1/offline-alerts", VIEWER, thresholds::offline, thresholds::describe_offline;
         GET "/api/v1/limit-replay", VIEWER, threshold_replay::replay, threshold_replay::describe;
         GET "/api/v1/alerts", VIEWER, alerts::alerts, alerts::describe;
         GET "/api/v1/alerts/{id}", VIEWER, diagnosis::alert, diagnosis::describe_alert;

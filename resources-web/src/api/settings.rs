@@ -117,14 +117,20 @@ pub(super) async fn show(cx: Context, Path(part): Path<String>) -> ApiResult<Jso
         };
         if cx.visitor.role >= Role::Admin { cause } else { without_cause() }
     });
+    let revision = found.revision();
+    let [own, page] =
+        [found.operator, found.dashboard].map(|it| permissions::visible(cx.visitor.role, part, it));
+    let addresses =
+        (part == Part::Status).then(|| cx.state.status_page.settings().addresses([&page, &own]));
     Ok(Json(PartSettings {
         editing: editing(&cx.state),
         service: part.service().to_owned(),
         is_present: is_present(&cx.state, part),
-        revision: found.revision(),
-        own: permissions::visible(cx.visitor.role, part, found.operator),
+        revision,
+        addresses,
+        own,
         own_file: found.operator_file,
-        page: permissions::visible(cx.visitor.role, part, found.dashboard),
+        page,
         page_file: Some(found.dashboard_file).filter(|path| !path.is_empty()),
         mistake: error,
         warnings: if cx.visitor.role >= Role::Operator { found.warnings } else { Vec::new() },
@@ -184,7 +190,7 @@ pub(super) async fn change(
 pub(super) async fn apply(
     cx: Context,
     part: Part,
-    NewChange { seen, edits }: NewChange,
+    NewChange { seen, edits, belongs_to }: NewChange,
 ) -> ApiResult<Change> {
     if edits.is_empty() {
         return Err(ApiError::bad_request("edits is empty; it has what to change"));
@@ -194,7 +200,11 @@ pub(super) async fn apply(
     if !is_present(&cx.state, part) {
         return Err(service_unavailable_with_toml(part, edits));
     }
-    let request = Request::Change { by: cx.author()?, seen, edits, part_of: None };
+    let (by, mut part_of) = (cx.author()?, None);
+    if let Some((other, id)) = belongs_to {
+        part_of = Some(operations::begun_by(&cx.state, other, id, &by).await?);
+    }
+    let request = Request::Change { by, seen, edits, part_of };
     operations::change_with_dependents(cx.state, part, request, Vec::new()).await
 }
 

@@ -1,7 +1,8 @@
 //! Lists, creates and ends silences (`/api/v1/silences`).
 //!
 //! A silence names exactly one host, and cannot select hosts by label. So silencing a label creates
-//! one silence for each host that has the label at that time.
+//! one silence for each host that has the label at that time. `group_silences` copies the silence
+//! of a group of checks for each of its members.
 //!
 //! `plan` validates the times of a new silence, and `subject` what it covers. The model's
 //! `contract/silence_message.rs` computes when a recurring silence begins and ends, and the
@@ -18,13 +19,14 @@ use axum::http::StatusCode;
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use resources_core::service::now_ms;
 use resources_history::alerts::Filter;
-use resources_model::alert_subject::AlertSubject;
+use resources_model::alert_subject::{AlertSubject, silenced_group};
 use resources_model::contract::{HostName, Kind, Labels, Silence, SilenceMessage};
 use resources_model::zone::Zone;
 
 use super::events;
 use super::request::{Body, Context};
 use crate::error::{ApiError, ApiResult};
+use crate::group_silences::{copies, new_id};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
 use crate::protocol::{self, NewLabelSilence, NewSilence, Silences};
@@ -50,9 +52,33 @@ pub(super) async fn begin(
     body: Body<NewSilence>,
 ) -> ApiResult<(StatusCode, Json<protocol::Silence>)> {
     let silence = new_silence(&cx, body.parse()?)?;
-    check_match(&cx.state, &silence, slice::from_ref(&silence.host))?;
-    check_capacity(&cx.state, 1)?;
-    Ok((StatusCode::CREATED, publish_new(&cx.state, silence).await?))
+    let copies = match silenced_group(&silence.host, silence.resource.as_deref()) {
+        Some(group) => copies_for_members(&cx.state, &silence, group)?,
+        None => {
+            check_match(&cx.state, &silence, slice::from_ref(&silence.host)).map(|()| vec![])?
+        }
+    };
+    check_capacity(&cx.state, 1 + copies.len())?;
+    Ok((StatusCode::CREATED, publish_new(&cx.state, silence, &copies).await?))
+}
+
+/// The copies that the `silence` of `group` will get. Fails if there are none, as after a typo.
+fn copies_for_members(
+    state: &AppState,
+    silence: &SilenceMessage,
+    group: &str,
+) -> ApiResult<Vec<SilenceMessage>> {
+    if silence.kind.is_some() {
+        return Err(ApiError::bad_request("the silence of a group has no kind; leave it out"));
+    }
+    let mut members = state.live.locations(now_ms()).checks();
+    members.retain(|check| check.group.as_deref() == Some(group));
+    if members.is_empty() {
+        let message =
+            format!("no check is in the group {group:?}; /api/v1/checks lists the groups");
+        return Err(ApiError::bad_request(message));
+    }
+    Ok(members.iter().flat_map(|check| copies(silence, check, silence.timestamp_ms)).collect())
 }
 
 /// Creates a silence for each host that has the label now. They all have the same times, which lets
@@ -73,15 +99,11 @@ pub(super) async fn begin_for_label(
         maintenance,
         notice,
         status_page,
+        batch,
     } = body.parse()?;
-    let labels = Labels::parse([&*label]).map_err(ApiError::bad_request)?;
-    let (name, value) = labels.iter().next().ok_or_else(|| {
-        ApiError::bad_request("label is empty; write a label such as role=web, or a tag")
-    })?;
-    let hosts = cx.state.live.fleet(|fleet| fleet.labelled(name, value));
+    let hosts = hosts_with(&cx.state, &label)?;
     let Some(host) = hosts.first().cloned() else {
-        let label = Labels::written((name, value));
-        return Err(ApiError::not_found(format!("no host has the label {label}")));
+        return Err(ApiError::not_found(format!("no host has the label {}", label.trim())));
     };
     let request = NewSilence {
         host,
@@ -95,6 +117,7 @@ pub(super) async fn begin_for_label(
         maintenance,
         notice,
         status_page,
+        batch,
     };
     let first = new_silence(&cx, request)?;
     check_match(&cx.state, &first, &hosts)?;
@@ -104,9 +127,20 @@ pub(super) async fn begin_for_label(
         (one.silence.id, one.silence.host) = (new_id(), host);
         one
     });
-    let publishing = stream::iter(silences).map(|silence| publish_new(&cx.state, silence));
+    let publishing = stream::iter(silences).map(|silence| publish_new(&cx.state, silence, &[]));
     let silences = publishing.buffered(MAX_IN_FLIGHT).map_ok(|Json(one)| one).try_collect().await?;
     Ok((StatusCode::CREATED, Json(Silences { silences, planned: Vec::new() })))
+}
+
+fn hosts_with(state: &AppState, label: &str) -> ApiResult<Vec<HostName>> {
+    if label == "*" {
+        return Ok(state.live.fleet(|fleet| fleet.hosts().map(|it| it.name().clone()).collect()));
+    }
+    let labels = Labels::parse([label]).map_err(ApiError::bad_request)?;
+    let (name, value) = labels.iter().next().ok_or_else(|| {
+        ApiError::bad_request("label is empty; write a label such as role=web, or a tag")
+    })?;
+    Ok(state.live.fleet(|fleet| fleet.labelled(name, value)))
 }
 
 fn new_silence(cx: &Context, request: NewSilence) -> ApiResult<SilenceMessage> {
@@ -142,16 +176,11 @@ fn check_spelling(state: &AppState, host: &HostName) -> Result<(), String> {
     })
 }
 
-fn new_id() -> Box<str> {
-    format!("{:016x}", fastrand::u64(..)).into()
-}
-
 fn check_capacity(state: &AppState, needed: usize) -> ApiResult<()> {
     match state.live.alerts(|board| board.remaining_silence_capacity()) {
         0 => Err(ApiError::unavailable("there are too many silences; end one first")),
         capacity if capacity < needed => Err(ApiError::unavailable(format!(
-            "{needed} hosts have this label, and there is room for {capacity} more silences; end some \
-             first"
+            "this needs {needed} silences, and there is room for {capacity} more; end some first"
         ))),
         _ => Ok(()),
     }
@@ -163,6 +192,13 @@ pub(super) async fn end(cx: Context, Path(id): Path<String>) -> ApiResult<Json<p
     let found =
         cx.state.live.alerts(|board| board.open_silences().find(|one| *one.id == id).cloned());
     let message = found.ok_or_else(missing)?;
+    if let Some(origin) = &message.copy_of {
+        let message = format!(
+            "this belongs to the silence {origin} of a group; end that, or take the check out of \
+             the group"
+        );
+        return Err(ApiError::new(StatusCode::CONFLICT, message));
+    }
     let by = match cx.user_name()? {
         Some(name) => name,
         None => query.value("by").map_or_else(|| message.by.clone(), Into::into),
@@ -173,7 +209,8 @@ pub(super) async fn end(cx: Context, Path(id): Path<String>) -> ApiResult<Json<p
 /// Ends the silences of a removed check, which would otherwise mute a new check of that name.
 pub(super) async fn end_for_check(state: &AppState, name: &str, by: &str) -> ApiResult<()> {
     let is_of_check = |silence: &&SilenceMessage| {
-        silence.resource.as_deref().is_some_and(|resource| {
+        // The copy of a group's silence ends if the new check is in another group.
+        silence.resource.as_deref().filter(|_| silence.copy_of.is_none()).is_some_and(|resource| {
             AlertSubject::of_silence(silence.host.as_str(), resource).check() == Some(name)
         })
     };
@@ -196,15 +233,17 @@ async fn end_now(
     publish(state, message).await
 }
 
-/// Like [`publish`], with a warning if the silence's notice would show nowhere.
+/// Like [`publish`], with a warning if the silence's notice would show nowhere, nor would that of its
+/// `copies`.
 async fn publish_new(
     state: &AppState,
     silence: SilenceMessage,
+    copies: &[SilenceMessage],
 ) -> ApiResult<Json<protocol::Silence>> {
     const UNSHOWN: &str = "no status page shows this notice; plan the maintenance in the settings of a \
                            page that has its check or host";
-    let is_unshown =
-        silence.notice.is_some() && !shows_notice(&state.status_page.settings(), &silence);
+    let is_shown = |one| shows_notice(&state.status_page.settings(), one);
+    let is_unshown = silence.notice.is_some() && !copies.iter().chain([&silence]).any(is_shown);
     let mut published = publish(state, silence).await?;
     published.warning = is_unshown.then(|| UNSHOWN.into());
     Ok(published)
@@ -241,8 +280,8 @@ pub(super) fn describe_begin() -> Operation {
         .json::<protocol::Silence>(201, "The silence.")
         .status(
             400,
-            "No alert can have this `resource` and `kind`, `host` differs from a known host \
-             only in letter case, `from_ms` is in the past, or `repeat` is wrong.",
+            "No alert can have this `resource` and `kind`, no check is in the group, `host` differs \
+             from a known host only in letter case, `from_ms` is in the past, or `repeat` is wrong.",
         )
         .status(503, "There are already 10,000 silences, or the broker did not confirm within 5 s.")
 }
@@ -277,5 +316,6 @@ pub(super) fn describe_end() -> Operation {
         .query(END_PARAMETERS, [Parameter::text("by", by, "Ada")])
         .json::<protocol::Silence>(200, "The silence with its new end, and who ended it.")
         .status(404, "The silence does not exist.")
+        .status(409, "It is the copy of a group's silence, which must be ended instead.")
         .publishes()
 }

@@ -5,7 +5,7 @@ use axum::Json;
 use axum::extract::Path;
 use resources_model::metric::MetricName;
 use resources_rules::resolver::{
-    EffectiveThreshold, Resolver, Tables, ThresholdDetail, ThresholdTarget, Values,
+    EffectiveThreshold, OfflineAlerts, Resolver, Tables, ThresholdDetail, ThresholdTarget, Values,
 };
 use resources_service::editing::{Change, EditError, Part};
 use serde::{Deserialize, Serialize};
@@ -13,6 +13,7 @@ use serde_json::Value;
 
 use super::request::{Body, Context};
 use super::settings::{apply, edit_error, published};
+use super::{host_name, run_blocking};
 use crate::error::{ApiError, ApiResult};
 #[cfg(test)]
 use crate::operation::{Operation, Parameter};
@@ -20,6 +21,7 @@ use crate::protocol::NewChange;
 use crate::state::AppState;
 
 const PARAMETERS: &[&str] = &["metric", "scope"];
+const HOST_PARAMETERS: &[&str] = &["host"];
 
 /// The thresholds in one part of the settings, `rules` or `levels`.
 #[derive(Serialize)]
@@ -81,8 +83,16 @@ pub(super) async fn change(
     let Some(edit) = resolve(&cx.state, part, move |it| it.edit(&target, values)).await? else {
         return Ok(Json(ThresholdChanged { change: None }));
     };
-    let change = apply(cx, part, NewChange { seen, edits: vec![edit] }).await?;
+    let change = apply(cx, part, NewChange { seen, edits: vec![edit], belongs_to: None }).await?;
     Ok(Json(ThresholdChanged { change: Some(change) }))
+}
+
+pub(super) async fn offline(cx: Context) -> ApiResult<Json<OfflineAlerts>> {
+    let host = cx.query(HOST_PARAMETERS)?.value("host").map(host_name).transpose()?;
+    let tables = tables(&cx.state, Part::Rules).await?;
+    let hosts = cx.state.live.fleet(|fleet| fleet.labels());
+    let resolved = run_blocking(move || tables.offline_alerts(&hosts, host.as_ref())).await?;
+    resolved.map(Json).map_err(edit_error)
 }
 
 fn parse_part(name: &str) -> ApiResult<Part> {
@@ -153,4 +163,11 @@ pub(super) fn describe_change() -> Operation {
         .body::<ThresholdChange>()
         .json::<ThresholdChanged>(200, "The change is stored and active.")
         .status(409, "Somebody changed the same threshold after the revision `seen`.")
+}
+
+#[cfg(test)]
+pub(super) fn describe_offline() -> Operation {
+    Operation::new("The effective settings of the offline alert")
+        .query(HOST_PARAMETERS, [Parameter::text("host", "Also list this host.", "web-1")])
+        .json::<OfflineAlerts>(200, "The settings of all hosts, and of those that differ.")
 }

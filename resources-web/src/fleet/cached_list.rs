@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use resources_model::contract::{Item, ItemState, List};
+use resources_model::contract::{Item, ItemState, List, has_all_running};
 use resources_model::metric::Metric;
 
 use crate::protocol::{HostList, MetricValue, Metrics, UnknownReason};
@@ -69,6 +69,8 @@ impl CachedList {
         let mut metrics = Metrics::new();
         self.each_metric(|metric| insert(&mut metrics, metric));
         HostList {
+            unknown_omitted: Some(list.omitted)
+                .filter(|it| *it > 0 && !has_all_running(&self.list)),
             list,
             timestamp_ms: self.timestamp_ms,
             unknown: self.unknown(),

@@ -28,6 +28,8 @@ pub(crate) struct HostSnapshot {
     pub(crate) is_offline: bool,
     /// Whether the host is switched off, with the same effect. Only `Live::each_host` sets it.
     pub(crate) is_off: bool,
+    /// Only `Live::each_host` sets it.
+    pub(crate) display_name: Option<Box<str>>,
     /// Sorted by kind.
     pub(crate) lists: Vec<CachedList>,
     /// The newest analysis, as it arrived.

@@ -130,6 +130,7 @@ impl Entry {
             level,
             is_offline: lists.is_offline(host.as_str()),
             is_off: false,
+            display_name: None,
             lists: lists.of(host.as_str()).cloned().collect(),
             body: self.body.clone(),
             // In a container the load may be the underlying host's, so the number of cores that it

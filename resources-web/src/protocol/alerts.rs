@@ -167,7 +167,8 @@ pub struct NewSilence {
     /// The host.
     pub host: HostName,
     /// The silenced resource, such as `cpu`. If absent, the silence covers every resource and the
-    /// host itself.
+    /// host itself. For the host `resources.checks`, `group:NAME` covers the checks and jobs in that
+    /// group, also those that join it later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resource: Option<Box<str>>,
     /// The kind of alert that is silenced. If absent, all kinds are silenced.
@@ -203,6 +204,9 @@ pub struct NewSilence {
     /// The name of the only status page that shows the notice; `default` is the main page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status_page: Option<Box<str>>,
+    /// Any id of at most 64 bytes. The dashboard lists and ends silences with the same one together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub batch: Option<Box<str>>,
 }
 
 /// `POST /api/v1/label-silences`: a [`NewSilence`] for each host with a label.
@@ -210,7 +214,7 @@ pub struct NewSilence {
 #[serde(deny_unknown_fields)]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema), ts(optional_fields))]
 pub struct NewLabelSilence {
-    /// The label, such as `role=db`, or a tag, such as `prod`.
+    /// The label, such as `role=db`, or a tag, such as `prod`; `*` for all hosts.
     pub label: Box<str>,
     /// The silenced resource, such as `cpu`. If absent, the silences cover every resource and the
     /// hosts themselves.
@@ -249,6 +253,9 @@ pub struct NewLabelSilence {
     /// The name of the only status page that shows the notice; `default` is the main page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status_page: Option<Box<str>>,
+    /// Any id of at most 64 bytes. The dashboard lists and ends silences with the same one together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub batch: Option<Box<str>>,
 }
 
 /// `GET /api/v1/silences`.
@@ -301,6 +308,12 @@ pub struct Silence {
     /// The name of the only status page that shows the notice; `default` is the main page.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status_page: Option<Box<str>>,
+    /// Identifies the silences that were created together.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub batch: Option<Box<str>>,
+    /// The id of the silence of a group of checks, if this is its copy for one of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copy_of: Option<Box<str>>,
     /// When the running or next occurrence begins. Only for a silence that repeats or has not
     /// begun.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -316,7 +329,16 @@ pub struct Silence {
 impl Silence {
     /// `next` is the occurrence that is running at `now_ms`, or else the next one.
     pub(crate) fn new(message: SilenceMessage, next: Option<Range<u64>>, now_ms: u64) -> Self {
-        let SilenceMessage { silence, repeat, maintenance, notice, status_page, .. } = message;
+        let SilenceMessage {
+            silence,
+            repeat,
+            maintenance,
+            notice,
+            status_page,
+            batch,
+            copy_of,
+            ..
+        } = message;
         let contract::Silence { id, host, resource, kind, from_ms, until_ms, by, reason, .. } =
             silence;
         let running = next.clone().filter(|next| next.contains(&now_ms));
@@ -336,6 +358,8 @@ impl Silence {
             maintenance,
             notice,
             status_page,
+            batch,
+            copy_of,
             warning: None,
             next_from_ms,
             next_until_ms,

@@ -3,7 +3,7 @@
 use resources_model::forecast::DiskForecast;
 use serde::Serialize;
 
-/// The disks and pools that are growing steadily.
+/// The disks and pools that are full, or are growing steadily.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema, ts_rs::TS))]
 pub struct Forecasts {

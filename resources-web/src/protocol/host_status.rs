@@ -38,11 +38,69 @@ impl HostStatus {
     }
 }
 
+/// What is known about a host now.
+#[derive(Debug, Clone, Copy, Default, Deserialize)]
+#[serde(default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub(crate) struct HostFacts {
+    pub(crate) alerted: Option<HostStatus>,
+    pub(crate) level: Option<Level>,
+    pub(crate) is_paused: bool,
+    pub(crate) is_late: bool,
+    pub(crate) is_often_off: bool,
+    /// Whether a service, drive or other item has failed or has a warning.
+    pub(crate) has_item_problem: bool,
+    /// Whether samples or alerts cannot reach the server.
+    pub(crate) is_blocked: bool,
+    /// Whether the observer is not known to run.
+    pub(crate) is_unwatched: bool,
+}
+
+/// The status that users see. The dashboard works it out for itself, as it must also account for
+/// its own connection.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum HostState {
+    Ok,
+    Warning,
+    Critical,
+    Offline,
+    Unknown,
+    Paused,
+    Off,
+}
+
+impl HostFacts {
+    pub(crate) fn state(self) -> HostState {
+        let is_late = self.is_late && !self.is_blocked;
+        let is_evaluated = self.level.is_some_and(|it| it != Level::High || !self.is_unwatched);
+        match self.alerted {
+            Some(HostStatus::Offline) => HostState::Offline,
+            _ if self.is_paused => HostState::Paused,
+            Some(HostStatus::Critical) => HostState::Critical,
+            _ if is_late && self.is_often_off => HostState::Off,
+            _ if is_late => HostState::Unknown,
+            Some(HostStatus::Warning) => HostState::Warning,
+            None if self.has_item_problem => HostState::Warning,
+            None if is_evaluated && !self.is_blocked => HostState::Ok,
+            None => HostState::Unknown,
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+
+    #[test]
+    fn a_host_has_the_same_state_as_in_the_dashboard() {
+        let cases = include_str!("../../../static/src/lib/cases/host-states.json");
+        for (facts, state) in serde_json::from_str::<Vec<(HostFacts, _)>>(cases).unwrap() {
+            assert_eq!(facts.state(), state, "{facts:?}");
+        }
+    }
 
     #[test]
     fn alerts_give_the_same_status_as_in_the_dashboard() {

@@ -24,6 +24,9 @@ pub struct HostList {
     /// Why its items are unknown; absent while they are known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<UnknownReason>,
+    /// How many of the items that the list omits have an unknown state. The others are stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unknown_omitted: Option<u32>,
     /// `true` when the server derived this list from a sample's `failed_services`, because the host
     /// sends no list of services. History stores the items of such a list as the metrics
     /// `failed:<unit>`.

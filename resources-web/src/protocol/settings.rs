@@ -4,7 +4,10 @@
 //! applies. A part combines two TOML files: the operator's file, and the file that the dashboard
 //! edits.
 
+use std::collections::BTreeMap;
+
 use resources_service::editing::{Change, CheckTrial, Edit, Part};
+use resources_status::PageAddress;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -65,6 +68,9 @@ pub struct PartSettings {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(test, ts(as = "Option<Vec<String>>", optional))]
     pub warnings: Vec<String>,
+    /// Only for the part `status`: where each page is served, by its name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub addresses: Option<BTreeMap<String, PageAddress>>,
 }
 
 /// `POST /api/v1/settings/{part}/changes`.
@@ -78,6 +84,9 @@ pub struct NewChange {
     pub seen: Option<u64>,
     /// The edits, which are applied either all together or not at all.
     pub edits: Vec<Edit>,
+    /// The part and the id of an earlier change by the same user, with which this one is undone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub belongs_to: Option<(Part, u64)>,
 }
 
 /// `POST /api/v1/settings/{part}/trial`.

@@ -3,12 +3,16 @@
 use std::collections::BTreeMap;
 use std::fs;
 
+use resources_model::alert_subject::GROUP_RESOURCE;
+use resources_model::alert_text::QUANTITY_NAMES;
 use resources_model::contract::{
     Acknowledgement, Analysis, DisplayName, MAX_HOST_BYTES, MAX_TIME_MS, Silence,
 };
 use resources_model::metric::Family;
+use resources_model::text::OFF_WORDS;
 use resources_service::test_support::generated::{NOTICE, keep_directory_current};
-use resources_status::defaults::MAX_LOGO_BYTES;
+use resources_status::defaults::{MAIN_PAGE, MAX_LOGO_BYTES};
+use serde_json::json;
 use ts_rs::{Config, TS};
 
 use super::{
@@ -73,6 +77,11 @@ fn constants() -> String {
             "Longest note to an alert, and longest reason of a silence.",
         ),
         (
+            "LATE_INTERVALS",
+            resources_history::lateness::LATE_INTERVALS,
+            "A host is late after this many intervals without a sample.",
+        ),
+        (
             "DEVIATION_HOURS",
             resources_model::usual::daily::OUTSIDE_HOURS,
             "A metric differs from earlier days for this many hours before its alert begins.",
@@ -85,6 +94,24 @@ fn constants() -> String {
         ),
     ] {
         text += &format!("\n/** {comment} */\nexport const {name} = {value};\n");
+    }
+    for (name, value, comment) in [
+        ("MAIN_PAGE", json!(MAIN_PAGE), "The name of the main status page."),
+        (
+            "PAGE_PATHS",
+            json!([MAIN_PAGE, "NAME"].map(resources_status::page_path)),
+            "The path of the main status page, and of a further one.",
+        ),
+        ("LANGUAGES", json!(resources_status::language_codes()), "The languages of status pages."),
+        ("OFF_WORDS", json!(OFF_WORDS), "The words that turn a switch off."),
+        ("GROUP_RESOURCE", json!(GROUP_RESOURCE), "A silence of a group has this before its name."),
+        (
+            "QUANTITY_NAMES",
+            json!(QUANTITY_NAMES),
+            "A metric's kind, column and noun. An empty text stands for any; the first match counts.",
+        ),
+    ] {
+        text += &format!("\n/** {comment} */\nexport const {name} = {value} as const;\n");
     }
     text += "\n/** The metrics of a row, in the order of their bits in the mask. */\n";
     text += "export const ROW_FIELDS = [\n";
@@ -160,6 +187,9 @@ fn files() -> BTreeMap<String, String> {
     super::FirstAdmin::export_all(&config).unwrap();
     super::SettingsOverview::export_all(&config).unwrap();
     resources_rules::resolver::ThresholdDetail::export_all(&config).unwrap();
+    resources_rules::resolver::OfflineAlerts::export_all(&config).unwrap();
+    super::Matches::export_all(&config).unwrap();
+    super::CheckChannels::export_all(&config).unwrap();
     super::PartSettings::export_all(&config).unwrap();
     super::NewChange::export_all(&config).unwrap();
     super::TrialResult::export_all(&config).unwrap();

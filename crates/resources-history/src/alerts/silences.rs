@@ -13,7 +13,7 @@ use crate::defaults::{MAX_PAST_MAINTENANCE, UPTIME_KEPT_MS};
 use crate::host_moves::follow_host;
 
 pub(super) const COLUMNS: &str = "id, host, resource, kind, from_ms, until_ms, asked_by, reason, \
-                                  timestamp_ms, repeat, maintenance, notice, status_page";
+                                  timestamp_ms, repeat, maintenance, notice, status_page, batch, copy_of";
 
 /// [`SilenceMessage::end_ms`] in SQL. A repeating silence without an end, or with damaged JSON,
 /// counts as ending in the far future.
@@ -59,7 +59,7 @@ pub fn maintenance(
     let mut rows = select.query([range.start.min(LATEST_MS), range.end.min(LATEST_MS)])?;
     let mut found = Vec::new();
     while let Some(row) = rows.next()? {
-        let host: HostName = from_text(row, 13)?;
+        let host: HostName = from_text(row, 15)?;
         if !is_host_wanted(host.as_str()) {
             continue;
         }
@@ -132,11 +132,12 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
     transaction
         .prepare_cached(&format!(
             "INSERT INTO silence ({COLUMNS}, maintained_host)
-             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)
+             VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16)
              ON CONFLICT (id) DO UPDATE SET
                  from_ms = ?5, until_ms = ?6, timestamp_ms = ?9,
                  repeat = ?10, maintenance = ?11, notice = ?12, status_page = ?13,
-                 maintained_host = CASE WHEN maintenance THEN maintained_host ELSE ?14 END"
+                 batch = ?14, copy_of = ?15,
+                 maintained_host = CASE WHEN maintenance THEN maintained_host ELSE ?16 END"
         ))?
         .execute(params![
             message.id,
@@ -152,6 +153,8 @@ pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusq
             message.maintenance,
             message.notice,
             message.status_page,
+            message.batch,
+            message.copy_of,
             maintained_host,
         ])?;
     Ok(())
@@ -193,6 +196,7 @@ pub(super) fn silence(row: &Row<'_>) -> rusqlite::Result<SilenceMessage> {
     message.maintenance = row.get(10)?;
     message.notice = row.get(11)?;
     message.status_page = row.get(12)?;
+    (message.batch, message.copy_of) = (row.get(13)?, row.get(14)?);
     Ok(message)
 }
 

@@ -76,37 +76,56 @@ fn metric_name(resource: &str, sensor: Option<&str>) -> String {
     }
 }
 
-/// A singular noun for what a built-in metric measures, where the metric's own name is not one.
+/// A singular noun for what a built-in metric measures, where the metric's own name is not one. A
+/// row has the kind and the column, of which an empty one stands for any. The first match counts.
+pub const QUANTITY_NAMES: &[[&str; 3]] = &[
+    ["cpu_iowait", "", "I/O wait"],
+    ["load_1m", "", "load average"],
+    ["temperature", "", "temperature"],
+    ["memory_free", "", "free memory"],
+    ["memory_cached", "", "file cache"],
+    ["memory_used_bytes", "", "memory usage"],
+    ["swap_used_bytes", "", "swap usage"],
+    ["disk_free", "", "free space"],
+    ["zpool", "free", "free space"],
+    ["disk_used", "", "used space"],
+    ["inodes", "", "inode usage"],
+    ["busy", "", "busy time"],
+    ["disk_reads", "", "read rate"],
+    ["device", "reads", "read rate"],
+    ["disk_writes", "", "write rate"],
+    ["device", "writes", "write rate"],
+    ["disk_read_bytes", "", "read throughput"],
+    ["", "read_bytes", "read throughput"],
+    ["disk_written_bytes", "", "write throughput"],
+    ["", "written_bytes", "write throughput"],
+    ["network", "received", "incoming traffic"],
+    ["container", "received", "incoming traffic"],
+    ["network", "transmitted", "outgoing traffic"],
+    ["container", "transmitted", "outgoing traffic"],
+    ["network", "", "traffic"],
+    ["container", "throttled", "CPU throttling"],
+    ["", "restarts", "restart count"],
+    ["", "oom_kills", "OOM kill count"],
+    ["", "errors", "error count"],
+    ["smart", "reallocated", "reallocated sector count"],
+    ["smart", "pending", "pending sector count"],
+    ["check", "duration", "response time"],
+    ["check", "loss", "packet loss"],
+];
+
 fn quantity_name(kind: &str, column: Option<&str>) -> Option<&'static str> {
-    Some(match (kind, column.unwrap_or_default()) {
-        ("cpu_iowait", _) => "I/O wait",
-        ("load_1m" | "load_5m" | "load_15m", _) => "load average",
-        ("temperature", _) => "temperature",
-        ("memory_free" | "memory_free_bytes", _) => "free memory",
-        ("memory_cached" | "memory_cached_bytes", _) => "file cache",
-        ("memory_used_bytes", _) => "memory usage",
-        ("swap_used_bytes", _) => "swap usage",
-        ("disk_free", _) | ("zpool", "free") => "free space",
-        ("disk_used", _) => "used space",
-        ("inodes" | "inodes_used", _) => "inode usage",
-        ("busy", _) => "busy time",
-        ("disk_reads", _) | ("device", "reads") => "read rate",
-        ("disk_writes", _) | ("device", "writes") => "write rate",
-        ("disk_read_bytes", _) | (_, "read_bytes") => "read throughput",
-        ("disk_written_bytes", _) | (_, "written_bytes") => "write throughput",
-        ("network" | "container", "received") => "incoming traffic",
-        ("network" | "container", "transmitted") => "outgoing traffic",
-        ("network", _) => "traffic",
-        ("container", "throttled") => "CPU throttling",
-        (_, "restarts") => "restart count",
-        (_, "oom_kills") => "OOM kill count",
-        (_, "errors" | "device_errors" | "data_errors" | "media_errors") => "error count",
-        ("smart", "reallocated") => "reallocated sector count",
-        ("smart", "pending") => "pending sector count",
-        ("check", "duration") => "response time",
-        ("check", "loss") => "packet loss",
-        _ => return None,
-    })
+    // In a sentence these share a noun. A list of metrics must tell them apart, so they have no row.
+    let (kind, column) = match (kind, column.unwrap_or_default()) {
+        ("load_5m" | "load_15m", column) => ("load_1m", column),
+        ("memory_free_bytes" | "memory_cached_bytes", it) => (kind.trim_end_matches("_bytes"), it),
+        ("inodes_used", column) => ("inodes", column),
+        (_, "device_errors" | "data_errors" | "media_errors") => (kind, "errors"),
+        other => other,
+    };
+    let fits = |wanted: &str, given| wanted.is_empty() || wanted == given;
+    let row = QUANTITY_NAMES.iter().find(|row| fits(row[0], kind) && fits(row[1], column));
+    row.map(|row| row[2])
 }
 
 /// Spells an identifier for people: `oom_kills` becomes `OOM kills`.

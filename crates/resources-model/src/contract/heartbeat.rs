@@ -68,7 +68,7 @@ pub struct PendingAlert {
     pub due_ms: u64,
     /// The name of the host.
     pub host: HostName,
-    /// The resource, such as `cpu` or `disk:/var`.
+    /// The resource, such as `cpu`, `disk:/var` or `temperature`.
     pub resource: Box<str>,
 }
 

@@ -10,6 +10,8 @@ use super::range::{check, time, written};
 use super::{HostName, Rejection, Silence, parse_object};
 use crate::calendar::{self, DAY_MS, Days, TimeZone, Weekday};
 
+const MAX_ID_BYTES: usize = 64;
+
 /// The whole message on `<host>.silence`. A silence may repeat: it is then a *series*, and each of
 /// its periods is an *occurrence*. A reader that decodes the message as a [`Silence`] sees only the
 /// first occurrence.
@@ -35,6 +37,14 @@ pub struct SilenceMessage {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status_page: Option<Box<str>>,
+    /// Identifies the silences that were created together.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub batch: Option<Box<str>>,
+    /// The id of the silence of a group of checks, if this is its copy for one of them.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub copy_of: Option<Box<str>>,
     /// When a host is renamed, the web server copies its silences to the new name. In such a copy
     /// this is the former name, which the observer's alerts still have until the observer has
     /// received the rename.
@@ -115,6 +125,8 @@ impl SilenceMessage {
             maintenance: Value,
             notice: Value,
             status_page: Value,
+            batch: Value,
+            copy_of: Value,
             former_host: Value,
         }
         #[derive(Deserialize)]
@@ -123,13 +135,15 @@ impl SilenceMessage {
         }
         let mut message = Self::from(Silence::decode(key, body)?);
         // Other publishers may use these names for their own fields, with other types.
-        let OtherFields { repeat, maintenance, notice, status_page, former_host } =
+        let OtherFields { repeat, maintenance, notice, status_page, batch, copy_of, former_host } =
             parse_object(body).unwrap_or_default();
         if repeat.is_object() {
             message.repeat = Some(parse_object::<Repeating>(body)?.repeat);
         }
         message.maintenance = maintenance == true;
         message.status_page = status_page.as_str().map(Into::into);
+        message.batch = batch.as_str().filter(|it| it.len() <= MAX_ID_BYTES).map(Into::into);
+        message.copy_of = copy_of.as_str().filter(|it| it.len() <= MAX_ID_BYTES).map(Into::into);
         message.notice = notice.as_str().filter(|_| message.maintenance).map(Into::into);
         message.former_host = former_host.as_str().and_then(|name| name.parse().ok());
         message.validate::<Z>()?;
@@ -144,6 +158,9 @@ impl SilenceMessage {
         self.silence.validate()?;
         if let Some(page) = &self.status_page {
             written(page, 64, "at most 64 characters", "status_page")?;
+        }
+        if let Some(batch) = &self.batch {
+            check(batch.len() <= MAX_ID_BYTES, "batch", "too long", "at most 64 bytes")?;
         }
         if let Some(notice) = &self.notice {
             written(notice, Self::MAX_NOTICE_CHARACTERS, "at most 500 characters", "notice")?;
@@ -226,6 +243,8 @@ impl SilenceMessage {
             self.repeat = self.repeat.take().or_else(|| other.repeat.clone());
             self.notice = self.notice.take().or_else(|| other.notice.clone());
             self.status_page = self.status_page.take().or_else(|| other.status_page.clone());
+            self.batch = self.batch.take().or_else(|| other.batch.clone());
+            self.copy_of = self.copy_of.take().or_else(|| other.copy_of.clone());
             self.maintenance |= other.maintenance;
         }
         if other.until_ms != self.until_ms {
@@ -246,6 +265,8 @@ impl From<Silence> for SilenceMessage {
             maintenance: false,
             notice: None,
             status_page: None,
+            batch: None,
+            copy_of: None,
             former_host: None,
         }
     }

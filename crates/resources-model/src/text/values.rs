@@ -110,6 +110,9 @@ fn with_unit(text: &str) -> Option<(f64, &str)> {
     Some((value.filter(|value| value.is_finite() && *value >= 0.0)?, &text[number.len()..]))
 }
 
+/// The words that turn a switch off.
+pub const OFF_WORDS: [&str; 9] = ["off", "none", "no", "false", "disabled", "null", "0", "n", "f"];
+
 /// Reads `true` or `false`, or a word for them such as `on` or `No`.
 ///
 /// # Errors
@@ -119,7 +122,7 @@ pub fn parse_switch(text: &str) -> Result<bool, String> {
         // Reject `default`, because a switch's default could be either value.
         ("default", _) => None,
         ("y" | "t", _) | (_, Some(Word::On)) => Some(true),
-        ("n" | "f", _) | (_, Some(Word::Off)) => Some(false),
+        (word, _) if OFF_WORDS.contains(&word) => Some(false),
         _ => None,
     }
     .ok_or_else(|| "write true or false".to_owned())

@@ -12,6 +12,7 @@ use super::types::{SettingSource, ThresholdTarget, Values};
 use crate::entries::Entries;
 use crate::entry::Entry;
 use crate::levels::{self, LevelRules, Resource};
+use crate::routes::Route;
 use crate::scope::{HostGroup, Scope};
 use crate::selector::Selector;
 use crate::threshold::{Keys, Threshold, ThresholdRule};
@@ -86,6 +87,11 @@ pub(super) fn read_rules(
         }
     }
     Ok((rules, all))
+}
+
+pub(super) fn read_routes(operator: &Value, dashboard: &Value) -> Result<Vec<Route>, EditError> {
+    let routes = join::rules(to_toml(operator)?, to_toml(dashboard)?).remove("route");
+    routes.map_or(Ok(Vec::new()), toml::Value::try_into).map_err(wrong)
 }
 
 fn built_in(entry: &Entry) -> Setting {

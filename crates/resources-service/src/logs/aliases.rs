@@ -14,6 +14,7 @@ const ALIASES: &[(&str, &str)] = &[
     // Code that lives in an internal crate.
     ("resources_service::editing", "resources_service::editing"),
     ("resources_core::service", "resources_service"),
+    ("resources_observer::filter", "resources_rules::filter"),
     ("resources_web::handover", "resources_history::handover"),
     ("resources_web::history", "resources_history"),
     ("resources_web::oidc", "resources_accounts::oidc"),

@@ -9,7 +9,7 @@
 mod cut_off;
 mod notes;
 
-use resources_model::checks::{Reach, Vote};
+use resources_model::checks::{Reach, Registration, Vote};
 use resources_model::contract::{AlertEdit, AlertKind, AlertMessage, EndReason, HostName, Level};
 use resources_rules::alert_slot::{AlertContext, Subject};
 use resources_rules::condition::{Condition, ConditionRule};
@@ -17,6 +17,7 @@ use resources_rules::{Rules, fingerprint_of, severity};
 
 use super::checks::{
     CUT_OFF, Certificate, Check, Checks, LocationStatus, Reading, Tally, Unlisted, is_failure,
+    labels_of,
 };
 use super::dependencies::{Dependencies, Graph, Node};
 use super::hosts::Hosts;
@@ -110,6 +111,7 @@ impl CheckAlerts<'_> {
         *changed |= domain.apply(&mut check.domain, domain_rule, context);
         for alert in &mut step.alerts[first_alert..] {
             alert.display_name.clone_from(&check.display_name);
+            alert.labels = labels_of(check.group.as_ref());
             if let Some(unlisted) = check.unlisted.filter(|_| check.readings.is_empty()) {
                 let progress = alert.progress.get_or_insert_default();
                 progress.paused = unlisted == Unlisted::Paused;
@@ -298,11 +300,10 @@ fn assess_certificate(tally: &Tally<'_>, rules: &Rules, now_ms: u64) -> Assessme
     }
 }
 
-/// Decides the alert that warns before a domain expires. The latest date counts, as some locations
-/// may not have seen a renewal yet.
+/// Decides the alert that warns before a domain expires.
 fn assess_domain(tally: &Tally<'_>, now_ms: u64) -> Assessment {
     let registrations = tally.votes.iter().filter_map(|(_, reading, _)| reading.registration);
-    let Some(latest) = registrations.max_by_key(|it| it.expires_ms) else {
+    let Some(latest) = Registration::agreed(registrations.map(|it| (it, true))) else {
         let has_other_type = !tally.votes.is_empty() && tally.awaited == 0;
         return if has_other_type { Assessment::End(EndReason::Gone) } else { Assessment::Unknown };
     };

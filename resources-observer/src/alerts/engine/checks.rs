@@ -23,7 +23,7 @@ use resources_rules::condition::Condition;
 use resources_rules::{HostRules, Rules};
 use serde::{Deserialize, Serialize};
 
-pub(super) use self::check::{Certificate, Check, Reading, Unlisted, is_failure};
+pub(super) use self::check::{Certificate, Check, Reading, Unlisted, is_failure, labels_of};
 use self::location::Delivery;
 pub(super) use self::location::{Location, LocationStatus};
 pub(super) use self::tally::Tally;
@@ -164,7 +164,7 @@ impl Checks {
             }
             let Some(check) = self.checks.get_mut(&item.name) else { continue };
             let is_known = check.record(host, Reading::new(list, item, reach, location, delivery));
-            check.update_display_name();
+            check.update_display_name_and_group();
             let edited_ms = item.facts.get(EDITED_MS).and_then(|ms| ms.parse().ok());
             check.edited_ms = check.edited_ms.max(edited_ms.unwrap_or(0));
             self.changed |= !is_known && !check.is_idle();

@@ -508,16 +508,26 @@ impl Host {
         self.survey.as_ref().map(|survey| survey.findings.clone()).unwrap_or_default()
     }
 
-    /// Each resource whose hold time is running, and when that is over. Quiet hours raise no alert.
+    /// Each metric whose hold time is running, and when that is over. Quiet hours raise no alert.
     pub(super) fn pending(&self) -> impl Iterator<Item = (&str, u64)> {
-        let waiting = self.resources.iter().filter(|it| {
-            it.too_high.is_met && !it.too_high.alert.is_raised() && !self.offline.is_met
+        let is_waiting =
+            |it: &Condition| it.is_met && !it.alert.is_raised() && !self.offline.is_met;
+        let latest = [self.timestamp_ms, self.received_ms];
+        let usages = self.resources.iter().filter(move |it| is_waiting(&it.too_high));
+        let usages = usages.map(move |it| {
+            (&*it.name, &it.too_high, self.rules.metrics.usage_rule(&it.name), latest)
         });
-        waiting.filter_map(|resource| {
-            let hold_ms = self.rules.metrics.usage_rule(&resource.name)?.hold_ms;
-            let held_ms = self.timestamp_ms.saturating_sub(resource.too_high.since_ms);
-            let due_ms = self.received_ms + hold_ms.saturating_sub(held_ms);
-            (!self.rules.is_quiet(due_ms)).then_some((&*resource.name, due_ms))
+        let others = self.problems.metrics().filter(move |it| is_waiting(&it.condition));
+        let others = others.map(move |it| {
+            // A custom metric is timed by the clock of its script.
+            let times = it.last.as_ref().map_or(latest, |last| [it.sampled_ms, last.received_ms]);
+            (&*it.name, &it.condition, it.rule(None, &self.rules), times)
+        });
+        usages.chain(others).filter_map(|(name, condition, rule, [sampled_ms, received_ms])| {
+            let due_ms = (received_ms + condition.since_ms + rule?.hold_ms)
+                .saturating_sub(sampled_ms)
+                .max(received_ms);
+            (!self.rules.is_quiet(due_ms)).then_some((name, due_ms))
         })
     }
 

@@ -20,6 +20,7 @@ use resources_rules::alert_slot::{AlertContext, ConditionRule, RaisedAlert, Subj
 use resources_rules::{HostRules, JobRule, Rules};
 
 pub(in crate::alerts) use self::job::Job;
+use super::checks::labels_of;
 use super::step::{CHECKS_HOST, HUB_HOST, Step};
 use crate::defaults::{FORGET_AFTER_MS, JOB_CLOCK_ERROR_MS, WEB_HEARTBEAT_TIMEOUT_MS};
 
@@ -67,6 +68,11 @@ impl Jobs {
             let (job, first) = (self.all.entry(name.clone()).or_default(), context.alerts.len());
             let (resource, item) = (resource(name), unconfirmed_item(job));
             let subject = Subject { item: item.as_ref(), ..Subject::of(&resource) };
+            if job.group != rule.group {
+                job.group.clone_from(&rule.group);
+                // Routes may select by the group, so the notifier must learn the new one.
+                job.alert.request_update();
+            }
             let is_in_time = job.apply_rule(rule, token_of(name), now_ms);
             if job.is_paused() {
                 job.alert.clear(subject, EndReason::RuleRemoved, context);
@@ -76,7 +82,7 @@ impl Jobs {
             for end in context.alerts[first..].iter_mut().filter(|_| !rule.runs.enabled) {
                 end.progress.get_or_insert_default().paused = true;
             }
-            add_display_name(&mut context.alerts[first..], rule);
+            add_names(&mut context.alerts[first..], rule);
             self.report(name, rule, Vec::new(), now_ms);
         }
         let names = JobUpdate::Names(rules.keys().cloned().collect());
@@ -243,8 +249,11 @@ fn resource(job: &str) -> String {
     [AlertMessage::CHECK, PREFIX, job].concat()
 }
 
-fn add_display_name(alerts: &mut [AlertMessage], rule: &JobRule) {
-    alerts.iter_mut().for_each(|alert| alert.display_name.clone_from(&rule.display_name));
+fn add_names(alerts: &mut [AlertMessage], rule: &JobRule) {
+    for alert in alerts {
+        alert.display_name.clone_from(&rule.display_name);
+        alert.labels = labels_of(rule.group.as_ref());
+    }
 }
 
 /// Says what is wrong with `job`, if its last run is unconfirmed.
@@ -299,5 +308,5 @@ fn update_alert(
         }
         _ => {}
     }
-    add_display_name(&mut context.alerts[first..], rule);
+    add_names(&mut context.alerts[first..], rule);
 }

@@ -1,7 +1,7 @@
 use super::*;
-use crate::filter::{ALERT, FieldType};
 use crate::notifications::Channels;
 use crate::notifications::notification::Notification;
+use resources_rules::filter::{ALERT, FieldType};
 
 const EXAMPLE: &str = include_str!("../../../rules.example.toml");
 
@@ -284,7 +284,7 @@ fn filters_know_the_fields_of_an_alert_and_their_words() {
     let example = Notification::example("x", 0, None, false).alerts.remove(0).alert.alert;
     let alert = serde_json::to_value(Alert { repeat: Some(1), ..example }).unwrap();
     let mut known: Vec<&str> = ALERT.iter().map(|(name, _)| *name).collect();
-    known.retain(|name| !matches!(*name, "key" | "details.value"));
+    known.retain(|name| !matches!(*name, "key" | "check" | "details.value"));
     known.sort_unstable();
     let mut fields: Vec<&str> = alert.as_object().unwrap().keys().map(String::as_str).collect();
     fields.sort_unstable();

@@ -172,6 +172,6 @@ fn order_key(entry: &AlertEntry) -> (Reverse<u64>, Reverse<Box<str>>) {
     (Reverse(entry.since_ms), Reverse(entry.id.clone()))
 }
 
-const fn is_unhandled(entry: &AlertEntry) -> bool {
+pub(super) const fn is_unhandled(entry: &AlertEntry) -> bool {
     entry.acknowledged.is_none() && entry.silenced_until_ms.is_none()
 }

@@ -95,6 +95,7 @@ impl Lines<'_> {
             (Source::OmittedItems, _) => {
                 known_lists.for_each(|cached| self.add([&*cached.list.kind], cached.list.omitted));
             }
+            (Source::Info, _) => self.add_info(),
             (Source::Level, _) => {
                 if let Some(level) = host.level.filter(|_| !host.is_offline && !host.is_off) {
                     self.add([], level as u8);
@@ -103,6 +104,23 @@ impl Lines<'_> {
             (Source::Offline, _) => self.add([], u8::from(host.is_offline)),
             (Source::LastSeen, _) => self.add([], seconds_between(0, host.received_ms)),
         }
+    }
+
+    fn add_info(&mut self) {
+        let HostSnapshot { host, display_name, labels, .. } = self.host;
+        let title = Escaped(display_name.as_deref().unwrap_or(host.as_str()));
+        let mut line = format!("{}{{host=\"{host}\",display_name=\"{title}\"", self.gauge.name);
+        // Of names that differ only in characters that Prometheus forbids, the first one counts.
+        let mut seen = HashSet::new();
+        for (name, value) in labels.iter().flat_map(|labels| labels.iter()) {
+            let name = name.replace(|it: char| !it.is_ascii_alphanumeric(), "_");
+            if seen.insert(name.clone()) {
+                // To Prometheus, an empty value is no label.
+                let value = Escaped(if value.is_empty() { "true" } else { value });
+                line += &format!(",label_{name}=\"{value}\"");
+            }
+        }
+        self.text.extend([&*line, "} 1\n"]);
     }
 
     fn add_family(&mut self, fields: &ParsedSample, family: &'static Family, mode: Option<&str>) {

@@ -46,6 +46,7 @@ pub(super) enum Source {
     ItemStates,
     UnknownLists,
     OmittedItems,
+    Info,
     Level,
     Offline,
     LastSeen,
@@ -92,6 +93,12 @@ pub fn host_metrics() -> Vec<HostMetric> {
             &["kind"],
             "Items that a collector omitted because of a size limit",
             Source::OmittedItems,
+        ),
+        other(
+            "info",
+            &["display_name"],
+            "Always 1; each label NAME of the host is in label_NAME, where a tag has the value true",
+            Source::Info,
         ),
         other(
             "level",

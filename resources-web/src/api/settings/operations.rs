@@ -29,6 +29,20 @@ fn operation_of(part: Part, change: &Change) -> SettingsOperation {
     })
 }
 
+/// Returns the operation that the user `by` started with the change `id` of `part`.
+pub(super) async fn begun_by(
+    state: &AppState,
+    part: Part,
+    id: u64,
+    by: &str,
+) -> ApiResult<SettingsOperation> {
+    let log = published(state, part).await?.changes;
+    let first = log.iter().find(|it| it.id == id && it.by == by && it.part_of.is_none());
+    first.map(|first| operation_of(part, first)).ok_or_else(|| {
+        ApiError::bad_request(format!("belongs_to: you made no change {id} of the {}", part.name()))
+    })
+}
+
 /// Returns the changes in other parts that belong to the same operation as `change`, and are not
 /// undone yet.
 pub(super) async fn siblings(

@@ -1,7 +1,7 @@
 //! Validates a request for a silence, and turns it into the message that is published. It does no
 //! I/O.
 
-use resources_model::alert_subject::AlertOwner;
+use resources_model::alert_subject::{AlertOwner, GROUP_RESOURCE};
 use resources_model::calendar::{TimeZone as _, time_of_day_ms};
 use resources_model::contract::{AlertKind, AlertMessage, Silence, SilenceMessage, is_in_seconds};
 use resources_model::zone::Zone;
@@ -35,6 +35,7 @@ pub(super) fn message(
     message.repeat = request.repeat;
     message.maintenance = request.maintenance;
     message.status_page = request.status_page;
+    message.batch = request.batch;
     message.notice = request.notice.filter(|notice| !notice.trim().is_empty());
     message.validate::<Zone>().map_err(|rejection| rejection.to_string())?;
     message.move_to_first_day::<Zone>();
@@ -88,7 +89,10 @@ fn check_maintenance(request: &NewSilence) -> Result<(), String> {
             "maintenance covers every kind of alert; leave out kind or maintenance".to_owned()
         );
     }
-    let is_check = |resource: &&str| is_about_checks && resource.starts_with(AlertMessage::CHECK);
+    let is_check = |resource: &&str| {
+        is_about_checks
+            && [AlertMessage::CHECK, GROUP_RESOURCE].iter().any(|it| resource.starts_with(it))
+    };
     match request.resource.as_deref().filter(|resource| request.maintenance && !is_check(resource))
     {
         None => Ok(()),

@@ -46,6 +46,7 @@ fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
         .connect()
         .execute_batch(
             "ALTER TABLE silence DROP status_page; ALTER TABLE removed DROP named_ms;
+        ALTER TABLE silence DROP batch; ALTER TABLE silence DROP copy_of;
         DROP TABLE established_check; DROP TABLE former_quorum; DROP TABLE time_zones;
         PRAGMA user_version = 11",
         )

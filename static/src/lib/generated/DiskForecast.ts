@@ -18,10 +18,11 @@ mount_point: string,
  */
 percentage: number, 
 /**
- * The estimated time until the disk is full. It is far less precise than its digits.
+ * The estimated time until the disk is full. It is far less precise than its digits, and
+ * 0 for a disk that is full.
  */
 full_in_ms: number, 
 /**
- * That time in round words, such as `about 5 months`.
+ * That time in round words, such as `about 5 months`; `no time` for a disk that is full.
  */
 full_in: string, };

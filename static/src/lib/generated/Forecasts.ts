@@ -2,7 +2,7 @@
 import type { DiskForecast } from "./DiskForecast";
 
 /**
- * The disks and pools that are growing steadily.
+ * The disks and pools that are full, or are growing steadily.
  */
 export type Forecasts = { 
 /**

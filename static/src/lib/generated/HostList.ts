@@ -21,6 +21,10 @@ timestamp_ms: number,
  */
 unknown?: UnknownReason, 
 /**
+ * How many of the items that the list omits have an unknown state. The others are stopped.
+ */
+unknown_omitted?: number, 
+/**
  * `true` when the server derived this list from a sample's `failed_services`, because the host
  * sends no list of services. History stores the items of such a list as the metrics
  * `failed:<unit>`.

@@ -1,5 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 import type { Edit } from "./Edit";
+import type { SettingsPart } from "./SettingsPart";
 
 /**
  * `POST /api/v1/settings/{part}/changes`.
@@ -13,4 +14,8 @@ seen?: number,
 /**
  * The edits, which are applied either all together or not at all.
  */
-edits: Array<Edit>, };
+edits: Array<Edit>, 
+/**
+ * The part and the id of an earlier change by the same user, with which this one is undone.
+ */
+belongs_to?: [SettingsPart, number], };

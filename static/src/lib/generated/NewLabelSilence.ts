@@ -7,7 +7,7 @@ import type { Repeat } from "./Repeat";
  */
 export type NewLabelSilence = { 
 /**
- * The label, such as `role=db`, or a tag, such as `prod`.
+ * The label, such as `role=db`, or a tag, such as `prod`; `*` for all hosts.
  */
 label: string, 
 /**
@@ -54,4 +54,8 @@ notice?: string,
 /**
  * The name of the only status page that shows the notice; `default` is the main page.
  */
-status_page?: string, };
+status_page?: string, 
+/**
+ * Any id of at most 64 bytes. The dashboard lists and ends silences with the same one together.
+ */
+batch?: string, };

@@ -13,7 +13,8 @@ export type NewSilence = {
 host: HostName, 
 /**
  * The silenced resource, such as `cpu`. If absent, the silence covers every resource and the
- * host itself.
+ * host itself. For the host `resources.checks`, `group:NAME` covers the checks and jobs in that
+ * group, also those that join it later.
  */
 resource?: string, 
 /**
@@ -55,4 +56,8 @@ notice?: string,
 /**
  * The name of the only status page that shows the notice; `default` is the main page.
  */
-status_page?: string, };
+status_page?: string, 
+/**
+ * Any id of at most 64 bytes. The dashboard lists and ends silences with the same one together.
+ */
+batch?: string, };

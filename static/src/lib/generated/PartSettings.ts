@@ -1,5 +1,6 @@
 // Generated from the code by `make reference`; do not edit.
 import type { Editing } from "./Editing";
+import type { PageAddress } from "./PageAddress";
 
 /**
  * `GET /api/v1/settings/{part}`. Each secret is replaced by the placeholder `{"hidden": true}`,
@@ -47,4 +48,8 @@ mistake?: string,
 /**
  * The settings that can never take effect, each with its remedy. Viewers do not get them.
  */
-warnings?: Array<string>, };
+warnings?: Array<string>, 
+/**
+ * Only for the part `status`: where each page is served, by its name.
+ */
+addresses?: { [key in string]: PageAddress }, };

@@ -14,6 +14,6 @@ due_ms: number,
  */
 host: HostName, 
 /**
- * The resource, such as `cpu` or `disk:/var`.
+ * The resource, such as `cpu`, `disk:/var` or `temperature`.
  */
 resource: string, };

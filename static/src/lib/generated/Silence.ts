@@ -58,6 +58,14 @@ notice?: string,
  */
 status_page?: string, 
 /**
+ * Identifies the silences that were created together.
+ */
+batch?: string, 
+/**
+ * The id of the silence of a group of checks, if this is its copy for one of them.
+ */
+copy_of?: string, 
+/**
  * When the running or next occurrence begins. Only for a silence that repeats or has not
  * begun.
  */

@@ -54,11 +54,32 @@ export const MAX_BY_CHARACTERS = 64;
 /** Longest note to an alert, and longest reason of a silence. */
 export const MAX_NOTE_CHARACTERS = 500;
 
+/** A host is late after this many intervals without a sample. */
+export const LATE_INTERVALS = 3;
+
 /** A metric differs from earlier days for this many hours before its alert begins. */
 export const DEVIATION_HOURS = 3;
 
 /** History keeps every sample from this long before an alert begins until this long after it begins. */
 export const ALERT_MINUTES_MS = 600000;
+
+/** The name of the main status page. */
+export const MAIN_PAGE = "default" as const;
+
+/** The path of the main status page, and of a further one. */
+export const PAGE_PATHS = ["status/","status/p/NAME/"] as const;
+
+/** The languages of status pages. */
+export const LANGUAGES = ["en","de","fr","es"] as const;
+
+/** The words that turn a switch off. */
+export const OFF_WORDS = ["off","none","no","false","disabled","null","0","n","f"] as const;
+
+/** A silence of a group has this before its name. */
+export const GROUP_RESOURCE = "group:" as const;
+
+/** A metric's kind, column and noun. An empty text stands for any; the first match counts. */
+export const QUANTITY_NAMES = [["cpu_iowait","","I/O wait"],["load_1m","","load average"],["temperature","","temperature"],["memory_free","","free memory"],["memory_cached","","file cache"],["memory_used_bytes","","memory usage"],["swap_used_bytes","","swap usage"],["disk_free","","free space"],["zpool","free","free space"],["disk_used","","used space"],["inodes","","inode usage"],["busy","","busy time"],["disk_reads","","read rate"],["device","reads","read rate"],["disk_writes","","write rate"],["device","writes","write rate"],["disk_read_bytes","","read throughput"],["","read_bytes","read throughput"],["disk_written_bytes","","write throughput"],["","written_bytes","write throughput"],["network","received","incoming traffic"],["container","received","incoming traffic"],["network","transmitted","outgoing traffic"],["container","transmitted","outgoing traffic"],["network","","traffic"],["container","throttled","CPU throttling"],["","restarts","restart count"],["","oom_kills","OOM kill count"],["","errors","error count"],["smart","reallocated","reallocated sector count"],["smart","pending","pending sector count"],["check","duration","response time"],["check","loss","packet loss"]] as const;
 
 /** The metrics of a row, in the order of their bits in the mask. */
 export const ROW_FIELDS = [

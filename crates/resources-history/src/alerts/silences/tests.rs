@@ -83,7 +83,7 @@ fn maintenance_follows_its_host_to_a_new_name_and_to_an_alias() {
 fn a_silence_that_was_moved_with_the_clock_replaces_its_row() {
     let (_dir, _recorder, mut connection) = open();
     let mut message = series("2026-01-01T10:00Z", &daily("UTC"));
-    message.repeat = None;
+    (message.repeat, message.batch, message.copy_of) = (None, Some("b".into()), Some("c".into()));
     for _ in 0..2 {
         let times = &mut message.silence;
         for time_ms in [&mut times.from_ms, &mut times.until_ms, &mut times.timestamp_ms] {

@@ -7,8 +7,7 @@ use super::{Item, ItemState, List};
 /// gone or stopped, so any number of finished containers does not keep an alert open.
 ///
 /// Only items that use a share of the host's resources can be stopped. The order of other lists
-/// says nothing, as a script may set `omitted` itself. `static/src/lib/lists/omission.ts` repeats
-/// this.
+/// says nothing, as a script may set `omitted` itself.
 #[must_use]
 pub fn has_all_running(list: &List) -> bool {
     let can_stop = list.columns.iter().any(|column| column.part_of.is_some());

@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 
 use resources_model::checks::{
-    DISPLAY_NAME, Expiry, FAILURES, HOLD_MS, Reach, Registration, TARGET, Vote, is_disconnected,
+    DISPLAY_NAME, Expiry, FAILURES, GROUP, HOLD_MS, Reach, Registration, TARGET, Vote,
+    group_labels, is_disconnected,
 };
-use resources_model::contract::{DisplayName, HostName, Item, List};
+use resources_model::contract::{DisplayName, HostName, Item, Labels, List};
 use resources_rules::CheckRule;
 use resources_rules::condition::{Condition, is_default};
 use serde::{Deserialize, Serialize};
@@ -33,6 +34,9 @@ pub(crate) struct Check {
     /// alert's last message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) display_name: Option<DisplayName>,
+    /// Its group, in the same way.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) group: Option<DisplayName>,
     /// When its alert was taken over from an earlier process. `None` once a location lists the
     /// check.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -102,6 +106,8 @@ pub(crate) struct Reading {
     hold_ms: u64,
     #[serde(skip)]
     display_name: Option<DisplayName>,
+    #[serde(skip)]
+    group: Option<DisplayName>,
     /// The last certificate that the location saw. It is kept until the check passes without one.
     #[serde(skip)]
     pub(crate) certificate: Option<Certificate>,
@@ -151,6 +157,7 @@ impl Reading {
             is_pending: item.facts.contains_key(FAILURES),
             hold_ms: item.facts.get(HOLD_MS).and_then(|ms| ms.parse().ok()).unwrap_or(0),
             display_name: item.facts.get(DISPLAY_NAME).and_then(|name| name.parse().ok()),
+            group: item.facts.get(GROUP).and_then(|name| name.parse().ok()),
             certificate: Expiry::of(list, item).map(|left| Certificate { left, is_current: true }),
             registration: Registration::of(item),
         }
@@ -159,6 +166,11 @@ impl Reading {
     pub(crate) const fn is_awaited(&self, now_ms: u64) -> bool {
         self.vote.is_none() && now_ms < self.awaited_until_ms
     }
+}
+
+/// The `labels` of the alerts about a check or a job in `group`.
+pub(crate) fn labels_of(group: Option<&DisplayName>) -> Option<Box<Labels>> {
+    group.map(|group| group_labels(Some(group.as_str())).into())
 }
 
 pub(crate) const fn is_failure(vote: Vote) -> bool {
@@ -199,8 +211,16 @@ impl Check {
         true
     }
 
-    pub(crate) fn update_display_name(&mut self) {
+    pub(crate) fn update_display_name_and_group(&mut self) {
         self.display_name = self.readings.values().find_map(|it| it.display_name.clone());
+        let group = self.readings.values().find_map(|it| it.group.clone());
+        if group != self.group {
+            self.group = group;
+            // Routes may select by the group, so the notifier must learn the new one.
+            for condition in [&mut self.down, &mut self.certificate, &mut self.domain] {
+                condition.alert.request_update();
+            }
+        }
     }
 
     /// Its display name, or else `name`.

@@ -303,6 +303,11 @@ impl Problems {
         self.0.iter().any(|problem| *problem.name == *name && problem.condition.is_active())
     }
 
+    /// The problems that are about a threshold.
+    pub(super) fn metrics(&self) -> impl Iterator<Item = &Problem> {
+        self.0.iter().filter(|problem| matches!(problem.about, About::Field | About::Column))
+    }
+
     pub(super) fn conditions_mut(&mut self) -> impl Iterator<Item = &mut Condition> {
         self.0.iter_mut().map(|problem| &mut problem.condition)
     }

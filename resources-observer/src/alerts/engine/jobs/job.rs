@@ -10,7 +10,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use resources_model::alert_text::duration;
 use resources_model::checks::Verdict;
-use resources_model::contract::{AlertMessage, LogLines};
+use resources_model::contract::{AlertMessage, DisplayName, LogLines};
 use resources_model::jobs::{JobRun, JobStatus, Ping, RunOutcome, Signal, TokenDigest};
 use resources_rules::alert_slot::{AlertSlot, RaisedAlert};
 use resources_rules::{EventRule, JobRule, Window};
@@ -30,6 +30,9 @@ pub(in crate::alerts) struct Job {
     pub(super) is_warning: bool,
     /// The output of the run that failed.
     pub(super) log_lines: LogLines,
+    /// The group of its rule, to notice that it was edited.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) group: Option<DisplayName>,
     /// The lines sent to `/log` since the last start or end. They are used for a failure without
     /// output.
     logged: LogLines,

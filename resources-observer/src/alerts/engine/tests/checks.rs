@@ -404,3 +404,18 @@ fn a_domain_check_does_not_hide_that_its_location_is_cut_off() {
     world.fail("paris", "mail", "timed out");
     assert_eq!(world.run(200), ["+paris cut-off"]);
 }
+
+#[test]
+fn an_alert_has_the_group_of_its_check_also_after_a_restart_and_an_edit() {
+    let group = |world: &World| {
+        let labels = world.published.last().unwrap().labels.as_deref();
+        labels.and_then(|labels| labels.get("group")).map(str::to_owned)
+    };
+    let mut world = World::new("", &["hub: shop"]);
+    world.at("hub").facts = vec![(resources_model::checks::GROUP, "Media")];
+    world.fail("hub", "shop", "refused");
+    assert_eq!((world.run(60), group(&world)), (vec!["+check:shop".into()], Some("Media".into())));
+    world.restart();
+    world.at("hub").facts = vec![(resources_model::checks::GROUP, "Home")];
+    assert_eq!((world.run(60), group(&world)), (vec![], Some("Home".into())));
+}

@@ -219,3 +219,14 @@ fn the_last_value_of_a_script_is_not_evaluated_before_the_backlog_is_read() {
     stage.wait(1_802, 1_900);
     assert!(stage.alerts.iter().all(|alert| alert.resource.is_none()), "{:?}", stage.alerts);
 }
+
+#[test]
+fn a_temperature_beyond_its_threshold_is_pending_until_it_falls() {
+    let heat = |celsius: f64| json!({"temperatures": [{"label": "a", "celsius": celsius}]});
+    let mut stage = Stage::new("");
+    stage.observe_all(0..10, &heat(98.0));
+    let pending: Vec<_> = stage.engine.pending().into_iter().map(|it| it.resource).collect();
+    assert_eq!(pending, ["temperature".into()]);
+    stage.observe_all(10..20, &heat(40.0));
+    assert!(stage.engine.pending().is_empty());
+}

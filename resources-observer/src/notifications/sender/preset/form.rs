@@ -9,6 +9,7 @@ use super::service::ServiceSpec;
 pub(super) struct Form {
     name: &'static str,
     fields: Vec<Field>,
+    takes_summary: bool,
 }
 
 #[derive(Serialize)]
@@ -45,11 +46,12 @@ impl Field {
 
 impl Form {
     pub(super) fn new(name: &'static str, fields: impl Into<Vec<Field>>) -> Self {
-        Self { name, fields: fields.into() }
+        Self { name, fields: fields.into(), takes_summary: true }
     }
 
     /// Adds the fields for the priority and for a URL that has a default.
     pub(super) fn with_common_fields(mut self, spec: &ServiceSpec) -> Self {
+        self.takes_summary = !spec.opens_incidents;
         self.fields.extend(spec.priorities.as_ref().map(|scale| match scale.words {
             [first, ..] => Field::new("priority", "Priority", first).choices(scale.words).rare(),
             [] => {
@@ -73,7 +75,8 @@ impl Form {
             let is_secret = is_secret(field.0["key"].as_str().unwrap());
             field.with("secret", is_secret)
         };
-        json!({"type": kind, "name": self.name, "fields": Vec::from_iter(self.fields.into_iter().map(marked))})
+        let fields = Vec::from_iter(self.fields.into_iter().map(marked));
+        json!({"type": kind, "name": self.name, "fields": fields, "takes_summary": self.takes_summary})
     }
 
     pub(super) fn of_email() -> Self {

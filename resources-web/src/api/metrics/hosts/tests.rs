@@ -117,7 +117,18 @@ async fn an_offline_host_has_unknown_lists_and_no_values() {
     live.receive_now("a", 1, json!({"lists": [containers(&[("db", "ok", 5)])]}));
     live.silence("a");
     let lines = lines(&live).await;
-    assert_eq!(lines[..lines.len() - 1], [r#"list_unknown{kind="container"} 1"#, "silent 1"]);
+    assert_eq!(
+        lines[..lines.len() - 1],
+        [r#"list_unknown{kind="container"} 1"#, r#"info{display_name="a"} 1"#, "silent 1"]
+    );
+}
+
+#[tokio::test]
+async fn the_info_of_a_host_has_its_labels_and_a_tag_gets_a_value() {
+    let live = live(Duration::ZERO);
+    live.receive_now("a", 1, json!({"labels": {"k8s.io/role": "d\"b", "prod": ""}}));
+    let info = r#"info{display_name="a",label_k8s_io_role="d\"b",label_prod="true"} 1"#;
+    assert!(lines(&live).await.iter().any(|line| line == info));
 }
 
 #[tokio::test]

@@ -8,7 +8,7 @@ use super::*;
 #[test]
 fn the_cases_of_the_dashboard_search_match_alike() {
     let cases: Value =
-        serde_json::from_str(include_str!("../../../../static/src/lib/cases/filters.json"))
+        serde_json::from_str(include_str!("../../../../../static/src/lib/cases/filters.json"))
             .unwrap();
     for (text, expected) in cases["filters"].as_object().unwrap() {
         let filter = Filter::for_alerts(text).unwrap();
@@ -29,6 +29,24 @@ fn a_tag_is_matched_by_its_name() {
     for text in ["prod", "label:prod,staging"] {
         assert!(Filter::for_alerts(text).unwrap_err().contains("labels.NAME=*"), "{text}");
     }
+}
+
+#[test]
+fn a_check_is_matched_with_its_certificate_and_domain() {
+    let resources = ["check:shop", "certificate:shop", "domain:shop", "check:job:dump", "check:db"];
+    let alert = |resource| serde_json::json!({"kind": "failed", "resource": resource});
+    for (text, expected) in [
+        ("check=shop", [true, true, true, false, false]),
+        ("check:db,job:dump", [false, false, false, true, true]),
+        ("-check:shop", [false, false, false, true, true]),
+        ("checks=shop", [false; 5]),
+    ] {
+        let filter = Filter::for_alerts(text).unwrap();
+        let matched = resources.map(|it| filter.matches("resources.checks.alert", &alert(it)));
+        assert_eq!(matched, expected, "{text}");
+    }
+    let of_host = alert("container:shop");
+    assert!(!Filter::for_alerts("check=*").unwrap().matches("nas.alert", &of_host));
 }
 
 #[test]

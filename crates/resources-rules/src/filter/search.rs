@@ -9,9 +9,9 @@
 use resources_model::filter_syntax;
 use resources_model::metric::MetricName;
 
-use super::Filter;
 use super::fields::ALERT;
 use super::parse::{FilterError, check_length, checked_pieces};
+use super::{CHECK, Filter};
 
 /// Further fields of alerts and of the search, and names that people are likely to guess. None of
 /// them is treated as a label.
@@ -46,7 +46,7 @@ fn translated(term: &str) -> Option<String> {
             format!("labels.{field}{operator}{}", with_bars(values))
         }
         "level" => format!("{field}{operator}{}", with_bars(values).to_uppercase()),
-        "host" | "kind" | "state" => format!("{field}{operator}{}", with_bars(values)),
+        "host" | "kind" | "state" | CHECK => format!("{field}{operator}{}", with_bars(values)),
         _ => format!("{field}{operator}{values}"),
     })
 }
@@ -59,7 +59,8 @@ fn is_label(field: &str) -> bool {
     let is_meant =
         |known: &str| strsim::osa_distance(&first, known) <= usize::from(known.len() > 3);
     !first.is_empty()
-        && !ALERT.iter().any(|(known, _)| is_meant(known))
+        // Routes could select a label such as `checks` before `check` was a field.
+        && !ALERT.iter().any(|(known, _)| *known != CHECK && is_meant(known))
         && !is_meant("labels")
         && !RESERVED.contains(&&*first)
         && MetricName::of_resource(&first).family().is_none()

@@ -1,21 +1,21 @@
 //! Checks that a filter can match one of our own message types, so that a misspelt field or value
 //! is reported instead of silently matching nothing.
 
-use resources_core::service::settings_file::is_mount_point;
 use resources_model::contract::{
     Acknowledgement, Alert, AlertResource, Analysis, CustomMetric, Kind, Levels, List, Measure,
     Removal, ResourceScope, Silence,
 };
 use resources_model::metric::{Family, MetricName};
+use resources_service::settings_file::is_mount_point;
 use serde_json::Value;
 
 use super::reflection::has_field;
 use super::value::{Operand, Order, Text};
-use super::{Condition, Filter, Term};
+use super::{CHECK, Condition, Filter, Term};
 
 /// The values that a field can have.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum FieldType {
+pub enum FieldType {
     Text,
     Number,
     Percentage,
@@ -35,10 +35,11 @@ pub(crate) enum FieldType {
 const LEVELS: &[&str] = &["LOW", "MEDIUM", "HIGH"];
 
 /// The fields of an alert.
-pub(crate) const ALERT: [(&str, FieldType); 12] = [
+pub const ALERT: [(&str, FieldType); 13] = [
     ("id", FieldType::Text),
     ("host", FieldType::Host),
     ("resource", FieldType::Subject),
+    (CHECK, FieldType::Text),
     ("state", FieldType::Words(&["raised", "cleared"])),
     (
         "kind",
@@ -116,7 +117,7 @@ fn unknown_fields(filter: &Filter, kind: Kind) -> Result<Vec<&str>, String> {
         }
         if field == "key" {
             check_values(term, FieldType::Key(kind.pattern().trim_start_matches('#')))?;
-        } else if kind == Kind::Alert && is_about_label(term) {
+        } else if kind == Kind::Alert && (is_about_label(term) || field == CHECK) {
             check_values(term, FieldType::Text)?;
         } else if is_sample && name == "lists" {
             let list_path = field.strip_prefix("lists.");
