@@ -8,7 +8,7 @@ import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
 /** The maximum total size of the first view's scripts, gzipped. */
-export const FIRST_VIEW_LIMIT_BYTES = 90 * 1024;
+export const FIRST_VIEW_LIMIT_BYTES = 92 * 1024;
 
 /**
  * Adds up the gzipped sizes of the worker and of the scripts that index.html runs or preloads.

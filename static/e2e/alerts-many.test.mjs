@@ -57,7 +57,7 @@ describe('working with alerts', () => {
       () => alertsLink().click(),
       () => button('Add silence').click(),
       async () => {
-        await button(/^role=db/).click();
+        await dialog().getByRole('checkbox', { name: 'role=db' }).check();
         await button('Silence 3 hosts').waitFor();
         assert.deepEqual(await observer.silences(), []);
       },

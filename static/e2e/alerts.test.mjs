@@ -181,7 +181,7 @@ describe('alerts', () => {
     await page.getByText(/\s3\u00a0h left/).waitFor();
 
     await page.getByRole('button', { name: 'Add silence' }).click();
-    await dialog().getByLabel('Host or label').fill(hostName(2));
+    await dialog().getByLabel('Find a host, label, check or group').fill(hostName(2));
     await dialog().getByLabel('Custom').check();
     await dialog().getByLabel(/Hours/).fill('721');
     await submit('Grace');

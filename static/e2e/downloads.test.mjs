@@ -64,6 +64,8 @@ describe('downloads', () => {
    */
   async function save(hands, menu, what) {
     if (menu) await hands.use(stage.page.getByRole('button', { name: menu, exact: true }));
+    // The files of checks share one entry.
+    if (menu === 'More actions') await hands.use(stage.page.getByText('Download as CSV…'));
     const saved = stage.page.waitForEvent('download');
     await hands.use(button(what));
     const name = (await saved).suggestedFilename();

@@ -119,10 +119,11 @@ describe('host management', () => {
     assert.equal(await row(host).getAttribute('data-status'), 'paused');
   });
 
-  job(stage, 'renames a host with its settings', 4, async (hands) => {
+  job(stage, 'renames a host with its settings', 5, async (hands) => {
     const [former, host] = [`new-${hands.way}`, `shop-${hands.way}`];
     await openActions(hands, former, 'admin');
     stage.expect(/status of 404/);
+    await hands.use(button(EDIT));
     await hands.use(button('Change host name…'));
     await hands.type(dialog().getByRole('textbox', { name: 'New host name' }), host);
     await hands.use(button('Get command'));
@@ -189,6 +190,7 @@ describe('host management', () => {
     await button('Close').click();
 
     await button('Actions for shop-keyboard').click();
+    await button(EDIT).click();
     await button('Change host name…').click();
     await dialog().getByLabel('New host name').fill('never');
     await button('Get command').click();

@@ -174,7 +174,12 @@ describe('a rename or a removal', () => {
     await other.locator('[data-host="own"]').waitFor();
 
     await hub.open('admin', '#/hosts/own');
-    for (const button of ['Actions for own', 'Change host name…', 'Set a display name']) {
+    for (const button of [
+      'Actions for own',
+      'Edit name',
+      'Change host name…',
+      'Set a display name',
+    ]) {
       await page.getByRole('button', { name: button }).click();
     }
     await page.getByLabel('Display name').fill(name);

@@ -210,6 +210,7 @@ describe('checks and the status page in the settings', () => {
   it('lists the checks of both files on a phone, and shows an error at its field', async () => {
     const page = await stage.useNewPage({ width: 390 });
     stage.expect(REFUSED);
+    stage.expect(NO_RESULT);
     hub.file('checks.toml', `[check.own]\nurl = "tcp://${target}"\n`);
     await until(async () => (await hub.api('admin', 'GET', 'checks/own')).status === 200);
     await hub.open('admin', '#/settings?tab=checks');
@@ -217,6 +218,7 @@ describe('checks and the status page in the settings', () => {
     await own.getByText('from checks.toml').waitFor();
     await button('Actions for own').click();
     assert.deepEqual(await page.locator(':popover-open button').allInnerTexts(), [
+      'Duplicate…',
       'Silence…',
       'Plan maintenance…',
     ]);
@@ -244,14 +246,16 @@ describe('checks and the status page in the settings', () => {
     await stage.picture('add-check-phone');
     await field('Address').fill(target);
     await button('Save').click();
-    await page.locator('[data-check="own-2"]').getByRole('link', { name: 'OWN' }).waitFor();
+    await page.getByText('ID: own-2').waitFor();
   });
 
   it('keeps Save in sight, and asks before Escape or going back discards input', async () => {
     const page = await stage.useNewPage({ width: 390 });
     await page.setViewportSize({ width: 390, height: 600 });
     await hub.open('admin', '#/settings?tab=files');
-    await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
+    await control('navigation', 'Main')
+      .getByRole('link', { name: /^Checks/ })
+      .click();
     await button('Add check').click();
     await page.getByRole('dialog').getByText('Options').click();
     await field('Address').fill(target);

@@ -153,10 +153,10 @@ describe('notifications in the settings', () => {
   it('sends a real alert of a label to the phone, and its end when the host is paused', async () => {
     await hub.open('admin', `${SETTINGS}&show=new`);
     await field('Topic URL').fill(`${phone}/topic`);
-    await field('Alerts to send').selectOption('label');
-    await field('Label').fill('role=web');
-    await shows('No host matches role=web now.');
-    await field('Label').fill('role:db');
+    await stage.page.getByText('Applies to').click();
+    await field('Find a host, label, check or group').fill('colour=blue');
+    await shows('No host, label, check or group is called “colour=blue”.');
+    await field('Find a host, label, check or group').fill('role:db');
     await stage.picture('notification-form');
     await button('Save').click();
     await row('ntfy').getByText('hosts with role=db').waitFor();

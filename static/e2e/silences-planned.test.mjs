@@ -32,7 +32,7 @@ describe('planned silences', () => {
     page = await stage.useNewPage({ timezoneId: ZONE, ...options });
     await page.goto(`${server.url}#/alerts?show=silences`);
     await page.getByRole('button', { name: 'Add silence' }).click();
-    await dialog().getByLabel('Host or label').fill(HOST);
+    await dialog().getByLabel('Find a host, label, check or group').fill(HOST);
   }
 
   journey('weekly maintenance has its next time, silences nothing yet, and is ended', async () => {

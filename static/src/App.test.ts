@@ -76,7 +76,7 @@ describe('the notice', () => {
     const server = await open('#/alerts');
     server.api.on('POST silences', () => new Response('', { status: 403 }));
     await click(button('Add silence'));
-    await fill(field('Host or label'), 'web-1');
+    await fill(field('Find a host, label, check or group'), 'web-1');
     await click(button('Silence'));
     expect(text(one('dialog a[target=_blank]'))).toContain('Sign in with a new tab');
   });

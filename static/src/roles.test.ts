@@ -71,7 +71,7 @@ describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who i
     await click(button('Actions for web-1'));
     expect(buttonsLike(/^(Silence|Pause|Edit|Change|Remove)/)).toEqual([
       ...when(mayOperate, 'Silence…', 'Pause alerts', 'Edit name, labels and note…'),
-      ...when(isAdmin, 'Change host name…', 'Remove…'),
+      ...when(isAdmin, 'Remove…'),
     ]);
     await click(button('Options for CPU'));
     expect(text(one('[data-chart=cpu]'))).toContain('Alert at 99%');
@@ -99,7 +99,6 @@ describe.each(['link', 'viewer', 'operator', 'admin'] as const)('a visitor who i
       ...when(isAdmin, 'Notifications'),
       'Thresholds',
       ...when(mayOperate, 'Hosts'),
-      ...when(isAdmin, 'Checks'),
       ...when(mayOperate, 'Status page'),
       ...when(isAdmin, 'Users'),
       ...when(role !== 'link', 'Account'),

@@ -135,6 +135,12 @@ export function seconds(value: number): string {
   return `${DECIMAL.format(Math.round((value / size) * 10) / 10)}${SPACE}${symbol}`;
 }
 
+/** How long a state has lasted, such as an outage: `12 s`, `90 min`, `2.5 h`. */
+export function length(milliseconds: number): string {
+  const minutes = Math.floor(milliseconds / 60_000);
+  return minutes < 1 ? age(milliseconds) : seconds(minutes * 60);
+}
+
 /** `512 B`, `6.2 GiB` */
 export const bytes = (value: number): string => withUnit(value, 'B', short);
 

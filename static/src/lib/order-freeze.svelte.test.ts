@@ -24,7 +24,7 @@ afterEach(() => {
 it('freezes while a pointer is inside, and until the click of a finger has arrived', () => {
   orderFreeze.byPointer(list as HTMLElement);
   expect(orderFreeze.isFrozen).toBe(false);
-  happen('pointerenter');
+  happen('pointermove');
   vi.advanceTimersByTime(60_000);
   expect(orderFreeze.isFrozen).toBe(true);
   happen('pointerleave');
@@ -37,7 +37,7 @@ it('freezes while a pointer is inside, and until the click of a finger has arriv
 it('freezes while the keyboard focus is inside, wherever the pointer is', () => {
   orderFreeze.byPointer(list as HTMLElement);
   orderFreeze.byKeyboard(list as HTMLElement);
-  happen('pointerenter');
+  happen('pointermove');
   happen('focusin');
   happen('pointerleave');
   happen('focusout', { relatedTarget: 'inside' });
@@ -59,7 +59,7 @@ it('ignores the focus that a mouse click leaves behind, until a key is pressed',
 
 it('releases a pointer that lies still for five minutes, until it moves', () => {
   orderFreeze.byPointer(list as HTMLElement);
-  happen('pointerenter');
+  happen('pointermove');
   vi.advanceTimersByTime(300_000);
   expect(orderFreeze.isFrozen).toBe(false);
   happen('pointermove');
@@ -68,7 +68,7 @@ it('releases a pointer that lies still for five minutes, until it moves', () => 
 
 it('releases when the list goes away', () => {
   const detach = orderFreeze.byPointer(list as HTMLElement);
-  happen('pointerenter');
+  happen('pointermove');
   detach();
   vi.advanceTimersByTime(600);
   expect(orderFreeze.isFrozen).toBe(false);
@@ -113,4 +113,9 @@ describe('a freezable list', () => {
     expect(next(list, 'cba', 'memory', true)).toBe('cba');
     expect(next(list, 'abc', 'memory', true)).toBe('cba');
   });
+});
+
+it('does not freeze a list that appears under a resting pointer', () => {
+  happen('pointerenter');
+  expect(orderFreeze.isFrozen).toBe(false);
 });

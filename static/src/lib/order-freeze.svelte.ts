@@ -30,7 +30,8 @@ export class OrderFreeze {
     const leave = () => {
       this.#leave('pointer');
     };
-    return listen(list, { pointerenter: use, pointermove: use, pointerleave: leave }, leave);
+    // Not `pointerenter`: a list may appear under a resting pointer before its order is known.
+    return listen(list, { pointerdown: use, pointermove: use, pointerleave: leave }, leave);
   };
 
   /** Attach this to a list to freeze its order while the keyboard focus is inside. */

@@ -161,6 +161,9 @@ export function parseHash(hash: string): ParsedHash {
   const view = (Object.keys(PATHS) as PlainView[]).find(
     (one) => path.replace(/\/$/, '') === PATHS[one],
   );
+  // This address of the list of checks may be bookmarked.
+  if (view === 'settings' && query.tab === 'checks')
+    return { view: 'checks', host: undefined, query: {} };
   return { view: view ?? 'table', host: undefined, query };
 }
 

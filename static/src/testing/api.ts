@@ -8,6 +8,7 @@ import type { HistoryBody } from '../lib/charts/history';
 import type {
   AlertList,
   ApiErrorCode,
+  CheckChannels,
   Checks,
   FleetItems,
   FleetMetrics,
@@ -16,10 +17,19 @@ import type {
   HostRules,
   HostSeries,
   Login,
+  Matches,
+  OfflineAlerts,
   SettingsOverview,
   Uptime,
 } from '../lib/generated';
-import { alertListOf, enrollmentOf, LOGINS, metricsOf, settingsOf } from './fixtures';
+import {
+  alertListOf,
+  enrollmentOf,
+  LOGINS,
+  metricsOf,
+  OFFLINE_DEFAULTS,
+  settingsOf,
+} from './fixtures';
 import type { State } from './server';
 
 export interface ApiRequest {
@@ -84,6 +94,12 @@ export class Api {
     this.on<FleetItems>('GET items', () => {
       const none = { items: [], groups: [], hosts: [], kinds: [], unknown_lists: [] };
       return { server_time_ms: Date.now(), total: 0, ...none };
+    });
+    this.on<Matches>('GET matches', () => ({ hosts: ['web-1'], checks: [], total: 1 }));
+    this.on<CheckChannels>('GET checks/*/channels', () => ({ channels: [] }));
+    this.on<OfflineAlerts>('GET offline-alerts', ({ query: { host } }) => {
+      const all = { effective: OFFLINE_DEFAULTS, inherited: OFFLINE_DEFAULTS };
+      return { all, hosts: host === undefined ? {} : { [host]: all } };
     });
     this.on('GET machines', () => enrollmentOf());
     this.on<SettingsOverview>('GET settings', () => ({ editing: 'on', present: ['rules'] }));

@@ -155,3 +155,11 @@ export function settingsOf(more: Partial<PartSettings> = {}): PartSettings {
 export function enrollmentOf(more: Partial<EnrolledHosts> = {}): EnrolledHosts {
   return { revision: 1, is_served: true, has_relay: false, logins: [], ...more };
 }
+
+export const OFFLINE_DEFAULTS = {
+  is_enabled: true,
+  is_enabled_for_shutdown: true,
+  is_often_off: false,
+  delay: '15s',
+  shutdown_delay: '1m',
+};

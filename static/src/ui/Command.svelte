@@ -3,6 +3,7 @@
   of it.
 -->
 <script lang="ts">
+  import { copyText } from '../lib/clipboard';
   import { COPY_LABELS } from '../lib/messages/app';
 
   const { command }: { command: string } = $props();
@@ -11,15 +12,8 @@
   let code: HTMLElement;
 
   async function copy(text: string) {
-    try {
-      await navigator.clipboard.writeText(text);
-      copied = text;
-    } catch {
-      // The clipboard API needs HTTPS or localhost, and a new hub often has neither.
-      getSelection()?.selectAllChildren(code);
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- the only way over plain HTTP
-      if (document.execCommand('copy')) copied = text;
-    }
+    if (await copyText(text)) copied = text;
+    else getSelection()?.selectAllChildren(code);
   }
 </script>
 

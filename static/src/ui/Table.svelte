@@ -10,8 +10,9 @@
     /**
      * Selects the cell's style. `name` is the row header, and takes the remaining width. `number`
      * is aligned to the right. On a card, `state` has no label and `wide` takes a whole line.
+     * `control` is a checkbox in the first column or a menu in the last, and hides its heading.
      */
-    readonly kind?: 'name' | 'state' | 'number' | 'wide';
+    readonly kind?: 'name' | 'state' | 'number' | 'wide' | 'control';
     /** Returns a cell's text. If this is absent, the snippet `cell` renders the cell. */
     readonly text?: (row: Row) => string;
     readonly isSortable?: boolean;
@@ -39,6 +40,9 @@
     isOpen?: (row: Row) => boolean;
     /** Returns a row's group. A heading is inserted wherever the group changes. */
     groupOf?: ((row: Row) => string) | undefined;
+    groupHeading?: Snippet<[group: string]>;
+    /** Whether a row's card has only two lines on a phone. It then hides the class `minor`. */
+    isBrief?: (row: Row) => boolean;
     sort?: Sort | undefined;
     sortBy?: (column: string) => void;
     hasCards?: boolean;
@@ -55,6 +59,8 @@
     details,
     isOpen,
     groupOf,
+    groupHeading,
+    isBrief,
     sort,
     sortBy,
     hasCards = false,
@@ -75,7 +81,7 @@
               {#if direction}<Icon name={direction === 'ascending' ? 'up' : 'down'} />{/if}
             </button>
           {:else}
-            {heading}
+            <span class:unseen={kind === 'control'}>{heading}</span>
           {/if}
         </th>
       {/each}
@@ -84,9 +90,14 @@
   <tbody>
     {#each rows as row, position (key ? key(row) : position)}
       {#if groupOf && (position === 0 || groupOf(row) !== groupOf(rows[position - 1] ?? row))}
-        <tr class="group"><th colspan={columns.length}><bdi>{groupOf(row)}</bdi></th></tr>
+        <tr class="group"
+          ><th colspan={columns.length}
+            >{#if groupHeading}{@render groupHeading(groupOf(row))}{:else}<bdi>{groupOf(row)}</bdi
+              >{/if}</th
+          ></tr
+        >
       {/if}
-      <tr {...attributes?.(row)}>
+      <tr {...attributes?.(row)} data-brief={isBrief?.(row) ? '' : undefined}>
         {#each columns as { id, heading, kind, text } (id)}
           <svelte:element
             this={kind === 'name' ? 'th' : 'td'}
@@ -244,18 +255,39 @@
       }
 
       /* A state before the name shares its line, at the right. */
-      tbody .state:first-child {
+      tbody :is(.state:first-child, .control + .state) {
         grid-area: 1 / -3 / 2 / -1;
         justify-self: end;
       }
 
-      tbody .state:not(:first-child) {
+      /* Controls stand in the margins of their card. */
+      tbody tr:has(.control) {
+        position: relative;
+        padding-inline: 1.9rem 2.2rem;
+      }
+
+      .control {
+        position: absolute;
+        inset: 0.3rem -0.5rem auto auto;
+      }
+
+      .control:first-child {
+        inset: 0.35rem auto auto 0;
+      }
+
+      tbody .state:not(:first-child, .control + *) {
         grid-column: span 2;
       }
 
       tbody .state + .name {
         grid-row: 1;
-        padding-right: 6.5rem;
+      }
+
+      tbody .state + .name::before {
+        float: right;
+        width: 6.5rem;
+        height: 1.2rem;
+        content: '';
       }
 
       .number {
@@ -270,6 +302,47 @@
         display: block;
         content: attr(data-label);
         color: var(--ink-soft);
+      }
+    }
+  }
+
+  /* The name and the state are on the first line, and the values share the second. */
+  @media screen and (width <= 40rem) {
+    .cards tr.group {
+      padding-block: 0.2rem;
+
+      th {
+        padding-top: 0.2rem;
+      }
+    }
+
+    .cards tbody tr[data-brief] {
+      display: flex;
+      flex-wrap: wrap;
+      gap: 0 var(--gap-small);
+      align-items: center;
+      padding-block: 0.25rem;
+
+      .name {
+        flex: 1 1 60%;
+        order: -2;
+
+        &::before {
+          display: none;
+        }
+      }
+
+      .state {
+        order: -1;
+      }
+
+      :global(:is(.minor, [data-label]:empty)) {
+        display: none;
+      }
+
+      :global([data-label]::before) {
+        display: inline;
+        margin-right: 0.25em;
       }
     }
   }

@@ -11,6 +11,7 @@
   import { oneOrFirst, TABS } from '../lib/alerts/list';
   import type { CsvFile } from '../lib/csv';
   import { fleet } from '../lib/fleet/fleet.svelte';
+  import { readLabel } from '../lib/fleet/label';
   import * as format from '../lib/format';
   import { connection } from '../lib/live/connection.svelte';
   import { EMPTY, TAB_NAMES, VIEW } from '../lib/messages/alert-list';
@@ -43,7 +44,7 @@
   const counts = $derived({
     active: alerts.urgentCount,
     history: 0,
-    silences: alerts.silencesOf().length,
+    silences: alerts.silencesOf().filter(({ copy_of }) => copy_of === undefined).length,
   });
   const tabs = $derived(
     TABS.map((one) => ({
@@ -55,8 +56,9 @@
   );
 
   async function addSilence(label = '') {
+    const subjects = label === '' ? [] : [{ kind: 'label' as const, name: readLabel(label) }];
     const isDone = await openDialog(ActionDialog, {
-      action: { kind: 'silence' as const, alerts: [], label },
+      action: { kind: 'silence' as const, alerts: [], subjects },
     });
     if (route.view !== 'alerts') return;
     if (route.query.label === label) route.change({ label: undefined }, 'replace');

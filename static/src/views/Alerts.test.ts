@@ -308,13 +308,13 @@ describe('silences', () => {
     const { api } = await openList('?show=silences', [alertOf('gone', 'gone-1', PROBLEMS.offline)]);
     const add = async (target: string) => {
       await click(button('Add silence'));
-      await fill(field('Host or label'), target);
+      await fill(field('Find a host, label, check or group'), target);
       await submit();
     };
     await add('cahce-1');
-    expect(text(dialog())).toContain('No host or label is called “cahce-1”.');
+    expect(text(dialog())).toContain('No host, label, check or group is called “cahce-1”.');
     expect(api.sent('POST silences')).toEqual([]);
-    await click(button('Use cache-1'));
+    await click(field('cache-1'));
     await submit();
     await add('gone-1');
     await add('Monitoring hub');
@@ -323,10 +323,7 @@ describe('silences', () => {
   });
 
   it('of a label are begun from an address, listed as one, and ended together', async () => {
-    const server = await openList('?show=silences&label=role=bd');
-    await submit();
-    expect(text(dialog())).toContain('No host or label is called “role=bd”.');
-    await click(button('Use role=db'));
+    const server = await openList('?show=silences&label=role=db');
     await submit();
     expect(server.api.sent('POST label-silences')).toMatchObject([
       { label: 'role=db', for_ms: HOUR_MS },
@@ -342,7 +339,7 @@ describe('silences', () => {
     await click(button('End the silence of db-1'));
     server.update({ silences: silences.slice(1) });
     await pass();
-    await click(button('End the silence of 2 hosts'));
+    await click(button('End the silence of db-2 · db-3'));
     const ended = server.api.requests.filter(({ route }) => route.startsWith('DELETE'));
     expect(ended.map(({ route }) => route)).toEqual(
       silences.map(({ id }) => `DELETE silences/${id}`),

@@ -1,18 +1,17 @@
 <!--
-  This view lists all checks and jobs by group, with problems first. The state filter, the search
-  and the period are stored in the URL.
+  This view lists all checks and jobs by group, with problems first, and acts on one or several of
+  them. The state filter, the search and the period are stored in the URL.
 -->
 <script lang="ts">
+  import { SvelteSet } from 'svelte/reactivity';
   import AddCheck from '../components/checks/AddCheck.svelte';
   import CheckTable from '../components/checks/CheckTable.svelte';
-  import CsvButton from '../components/CsvButton.svelte';
+  import DownloadDialog from '../components/checks/DownloadDialog.svelte';
+  import SelectedChecks from '../components/checks/SelectedChecks.svelte';
   import HistoryNotice from '../components/HistoryNotice.svelte';
   import AddJob from '../components/jobs/AddJob.svelte';
   import OrderNote from '../components/OrderNote.svelte';
-  import Reports from '../components/uptime/Reports.svelte';
-  import { CHECK, jobOf } from '../lib/alerts/kinds';
-  import { exportRequests } from '../lib/charts/export';
-  import { HOUR_MS } from '../lib/charts/range';
+  import PartNotice from '../components/settings/PartNotice.svelte';
   import {
     CHECK_STATES,
     found,
@@ -30,15 +29,15 @@
     LiveLoader,
     RESULTS_EVERY_MS,
   } from '../lib/checks/live-loader.svelte';
+  import { hubChecks, unreported } from '../lib/checks/saving';
   import { PERIODS } from '../lib/checks/uptime';
-  import { clock } from '../lib/clock.svelte';
-  import type { CsvFile } from '../lib/csv';
   import type { Check, Checks } from '../lib/generated';
+  import { hubJobs } from '../lib/jobs/saving';
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { LOADING, NO_SERVER } from '../lib/messages/app';
+  import { SELECTION } from '../lib/messages/check-form';
   import * as messages from '../lib/messages/checks';
-  import { CSV } from '../lib/messages/common';
   import * as uptimeMessages from '../lib/messages/uptime';
   import { openDialog } from '../lib/open-dialog';
   import { FreezableList, OrderFreeze } from '../lib/order-freeze.svelte';
@@ -56,6 +55,7 @@
 
   const part = PARTS.checks;
   let shownCount = $state(ROWS_AT_A_TIME);
+  let heading: HTMLElement | undefined = $state();
   let field: { focus: () => void } | undefined = $state();
 
   const wanted = $derived(CHECK_STATES.find((one) => one === route.query.state));
@@ -71,9 +71,29 @@
   const isAdmin = $derived(visitor.may('admin'));
   const mayAdd = $derived(isAdmin && part.state?.is_present && !part.isLocked);
 
+  /** A hub without a checker, or with locked settings, is no problem unless it has checks to run. */
+  const hasNotice = $derived(
+    Boolean(part.state?.mistake) ||
+      Boolean(part.state?.warnings?.length) ||
+      (part.state?.is_present === false && hubChecks(part).length > 0),
+  );
+
   const states = new LiveLoader<Checks>(() => 'checks', checksVersion);
   const isLive = $derived(connection.isLive && states.problem === undefined);
-  const sorted = $derived(worstFirst(states.response?.checks ?? []));
+  /** The hub's own checks and jobs. Of two with one name, the dashboard's counts. */
+  const defined = $derived(
+    new Map(
+      (isAdmin ? [...hubChecks(part), ...hubJobs()] : [])
+        .toReversed()
+        .map((one) => [one.name, one]),
+    ),
+  );
+  const sorted = $derived.by(() => {
+    const reported = states.response?.checks;
+    const known = new Set(reported?.map(({ name }) => name));
+    const others = [...defined.values()].filter(({ name }) => !known.has(name));
+    return reported ? worstFirst([...reported, ...others.map(unreported)]) : [];
+  });
   const all = $derived(isLive ? sorted : sorted.map(lastKnown));
   const inState = (state: CheckState) => all.filter((check) => stateOf(check) === state);
   const matching = $derived(
@@ -122,24 +142,26 @@
 
   $effect(() => {
     connection.subscribe({ rows: [], detail: [] });
-    if (isAdmin) void part.load();
+    if (isAdmin) for (const one of [part, PARTS.rules]) void one.load();
   });
 
-  const file = (): CsvFile => ({
-    name: 'checks',
-    requests: [['checks', { period }]],
-    rows: listed.map(({ name }) => name),
-  });
+  const ticked = new SvelteSet<string>();
+  /** A check that a filter hides is not acted on, even if it was ticked before. */
+  const selected = $derived(listed.filter(({ name }) => ticked.has(name)));
 
-  const timed = $derived(names.filter((name) => jobOf(name) === undefined));
+  /** The checks that a heading's checkbox selects: also those of its group that need attention. */
+  const under = (title: string) =>
+    listed.filter((check) => check.group === title || groupOf?.(check) === title);
 
-  /** Exports the last day's response times of the shown checks. A check's page has other ranges. */
-  function responseTimes(): CsvFile {
-    const metrics = timed.map((name) => `${CHECK}:${name}:duration`);
-    const span = { fromMs: clock.serverNowMs - 24 * HOUR_MS, toMs: clock.serverNowMs };
-    const requests = exportRequests(undefined, metrics, span, { tier: '1m', stepMs: 60_000 });
-    return { name: 'response-times', requests };
+  const focusHeading = () => heading?.focus({ preventScroll: true });
+
+  function clearSelection() {
+    ticked.clear();
+    focusHeading();
   }
+
+  const openDownload = () =>
+    openDialog(DownloadDialog, { names: listed.map(({ name }) => name), shownCount, period });
 
   const openImport = async () =>
     openDialog((await import('../components/checks/ImportDialog.svelte')).default, {});
@@ -160,7 +182,12 @@
 
 <div class="stack">
   <div class="cluster">
-    <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>
+    <h2
+      class="view"
+      tabindex="-1"
+      bind:this={heading}
+      {@attach (shown: HTMLElement) => void focusNewView(shown)}
+    >
       {messages.ALL.heading}
     </h2>
     <span class="not-on-phone"><OrderNote isFrozen={orderFreeze.isFrozen} /></span>
@@ -168,17 +195,16 @@
       <div class="cluster end">
         {#if isAdmin}<AddCheck {added} /><AddJob {added} />{/if}
         <Menu label={messages.ALL.moreActions}>
-          {#if mayAdd}{@render importButton()}
-            <hr />{/if}
-          <CsvButton what={messages.ALL.list} text={CSV.label(messages.ALL.list)} {file} />
-          {#if period && timed.length > 0}
-            <CsvButton
-              what={messages.ALL.responseTimes}
-              text={CSV.label(messages.ALL.responseTimes)}
-              file={responseTimes}
-            />
+          {#if visitor.may('operator')}
+            <button
+              type="button"
+              onclick={() => {
+                for (const { name } of listed) ticked.add(name);
+              }}>{SELECTION.selectAll}</button
+            >
           {/if}
-          {#if period}<Reports {period} />{/if}
+          {#if mayAdd}{@render importButton()}{/if}
+          <button type="button" onclick={openDownload}>{messages.ALL.download}…</button>
         </Menu>
       </div>
     {/if}
@@ -225,6 +251,7 @@
     </div>
   {/if}
 
+  {#if isAdmin && hasNotice}<PartNotice {part} />{/if}
   {#if states.problem}
     <HistoryNotice message={messages.failed(states.problem.serverMessage)} />
   {:else if all.length > 0 && !isLive}
@@ -264,8 +291,18 @@
       {@attach orderFreeze.byPointer}
       {@attach orderFreeze.byKeyboard}
     >
-      <CheckTable checks={rows} {groupOf} {period} slots={barsPeriod ? undefined : RESULTS} />
+      <CheckTable
+        checks={rows}
+        {groupOf}
+        {period}
+        slots={barsPeriod ? undefined : RESULTS}
+        {defined}
+        ticked={visitor.may('operator') ? ticked : undefined}
+        {under}
+        removed={focusHeading}
+      />
     </div>
+    <SelectedChecks {selected} {all} {defined} clear={clearSelection} />
   {/if}
   <div class="cluster">
     {#if rows.length < listed.length}

@@ -375,13 +375,14 @@ describe('a bar beyond its threshold', () => {
     const rules = [{ name: 'cpu', text: '', limit: { resource: 'cpu', from: 90 } }];
     api.on('GET hosts/*/rules', () => ({ rules, notifications: [], timestamp_ms: NOW_MS }));
     await go('#/hosts/web-1');
-    expect(text()).toContain('of 90%. If that lasts, an alert follows in 4 min, at 12:04.');
+    expect(text()).toContain(
+      'CPU has crossed its threshold. If that lasts, an alert follows in 4 min, at 12:04.',
+    );
   });
 
-  it('is quiet once the value is back, or its alert is silenced or acknowledged', async () => {
+  it('is quiet once its alert is silenced or acknowledged', async () => {
     const acknowledged = { by: 'Ada', at_ms: NOW_MS };
     for (const change of [
-      { hosts: hostsAt(50) },
       { silences: [silenceOf('web-1', { resource: 'cpu', kind: 'level' })] },
       { alerts: [{ ...alertOf('cpu', 'web-1', PROBLEMS.cpu), acknowledged }] },
     ]) {

@@ -41,7 +41,12 @@ it('says on the page of a host when its disk will be full', async () => {
 });
 
 it('puts a disk that is full already before all forecasts', async () => {
-  await open('#/', { hosts: [...HOSTS, hostOf('web', { disk: 100 })], routes });
+  await open('#/', {
+    hosts: [...HOSTS, hostOf('web', { disk: 100 })],
+    routes: (api) => {
+      api.on<Forecasts>('GET forecasts', () => ({ disks: [forecastOf('web', '/', 0), ...DISKS] }));
+    },
+  });
   await click(button('Table options'));
   await choose(field('Sort by'), 'Disk full in');
   await pass(1_000);

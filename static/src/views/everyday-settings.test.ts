@@ -3,8 +3,16 @@
 import { expect, it, vi } from 'vitest';
 import type { NewSilence, PartSettings } from '../lib/generated';
 import { failure } from '../testing/api';
-import { button, click, dialog, field, fill, open, submit, text } from '../testing/dashboard';
-import { alertOf, HOUR_MS, LOGINS, NOW_MS, PROBLEMS, settingsOf } from '../testing/fixtures';
+import { button, click, dialog, field, fill, open, submit, text, pass } from '../testing/dashboard';
+import {
+  alertOf,
+  HOUR_MS,
+  LOGINS,
+  NOW_MS,
+  PROBLEMS,
+  settingsOf,
+  OFFLINE_DEFAULTS,
+} from '../testing/fixtures';
 
 const CHANGES = 'POST settings/rules/changes';
 
@@ -90,8 +98,14 @@ it('after a conflict, only the changed delay is saved again', async () => {
   await fill(field('Alert after'), '5m');
   const page = { default: { stopped: { hold: '9m' } } };
   api.on('GET settings/rules', () => settingsOf({ revision: 2, page }));
+  const effective = { ...OFFLINE_DEFAULTS, shutdown_delay: '9m' };
+  api.on('GET offline-alerts', () => ({
+    all: { effective, inherited: OFFLINE_DEFAULTS },
+    hosts: {},
+  }));
   api.on(CHANGES, () => failure(409, 'somebody else has changed this'));
   await submit();
+  await pass(1_500);
   expect(field('After a shutdown').value).toBe('9m');
   await submit();
   const edits = [{ path: ['default', 'silent', 'at_least'], value: '5m' }];

@@ -32,6 +32,7 @@ async function openTab(tab: string, part: SettingsPart, page = {}, theirs?: Sett
     hosts: [hostOf('db'), hostOf('web')],
     routes: (api) => {
       api.on(`GET settings/${part}`, () => state);
+      api.on('GET checks/*', () => failure(404, 'there is no such check'));
       api.on('GET /status/status.json', () => ({ incidents: [] }));
       api.on(`POST settings/${part}/changes`, ({ body }) => {
         const { seen, edits } = body as { seen: number; edits: Edit[] };
@@ -85,10 +86,10 @@ describe('unsaved changes', () => {
   it('in a view hold back a change of tab', async () => {
     await openTab('status', 'status');
     await fill(field('Title'), 'Shop');
-    await go('#/settings?tab=checks');
+    await go('#/settings?tab=files');
     expect([hash(), field('Title').value]).toEqual(['#/settings?tab=status', 'Shop']);
     await click(button('Discard'));
-    expect(hash()).toBe('#/settings?tab=checks');
+    expect(hash()).toBe('#/settings?tab=files');
   });
 });
 

@@ -93,7 +93,7 @@
     </div>
     <div role={cell} class="when" data-heading={COLUMNS.time}>
       <time datetime={format.iso(startMs)} title={format.utcTime(startMs)}
-        >{endMs === undefined ? format.age(nowMs - startMs) : dayAndTime(startMs, nowMs)}</time
+        >{endMs === undefined ? format.length(nowMs - startMs) : dayAndTime(startMs, nowMs)}</time
       >
       {#if endMs === undefined}
         <small class="not-on-phone">{ROW.since(startMs, nowMs)}</small>

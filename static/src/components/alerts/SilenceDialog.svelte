@@ -1,12 +1,12 @@
 <!--
-  This dialog creates silences. It silences the alerts, host or check that `action` names, or else
-  asks the user for a host or label.
+  This dialog creates silences. It silences the alerts that `action` names, or else what the user
+  picks.
 -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { AlertAction } from '../../lib/alerts/actions';
   import { silence, silenceLabel } from '../../lib/alerts/api';
-  import { CHECK } from '../../lib/alerts/kinds';
+  import { CHECK, DOMAIN, PIPELINE_HOST } from '../../lib/alerts/kinds';
   import type { AlertSelector } from '../../lib/alerts/list';
   import {
     beginOf,
@@ -16,33 +16,36 @@
     planned,
     type Planned,
   } from '../../lib/alerts/plan';
+  import { silencedOf, type Subject } from '../../lib/alerts/subjects';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
   import type { Silence } from '../../lib/generated';
   import { MAX_SILENCE_MS } from '../../lib/generated/constants';
-  import { moment, silenced } from '../../lib/messages/alerts';
+  import { moment } from '../../lib/messages/alerts';
   import { alertsName, SILENCE } from '../../lib/messages/alert-actions';
   import { FORM } from '../../lib/messages/schedule';
   import { validationError } from '../../lib/settings/form.svelte';
+  import { randomHex } from '../../lib/settings/values';
   import Field from '../../ui/Field.svelte';
   import MomentField from '../MomentField.svelte';
   import BatchDialog from './BatchDialog.svelte';
   import PlanFields from './PlanFields.svelte';
-  import TargetField from './TargetField.svelte';
+  import SubjectPicker from './SubjectPicker.svelte';
 
   const { action, closed }: { action: AlertAction; closed: (isDone: boolean) => void } = $props();
-  const { subject, statusPage, alerts, label = '', isMaintenance = false } = untrack(() => action);
-  const named = subject ? [subject] : statusPage?.subjects;
+  const { subjects: first = [], statusPage, alerts, isMaintenance = false } = untrack(() => action);
 
-  type Subject = (AlertSelector & { readonly host: string }) | { readonly label: string };
+  /** What one request silences. */
+  type Target = (AlertSelector & { readonly host: string }) | { readonly label: string };
 
   const HOUR_MS = 3_600_000;
   const HOURS = [1, 4, 24, 'morning', 'time', 'custom'] as const;
   const MAX_HOURS = MAX_SILENCE_MS / HOUR_MS;
 
   const hosts = [...new Set(alerts.map(({ host }) => host))];
-  let field: { chosenLabel: () => string | undefined; target: () => Subject } | undefined =
-    $state();
+  const batch = randomHex();
+  let picker: { subjects: () => readonly Subject[] } | undefined = $state();
+  let chosen = $state.raw(first);
   let isWholeHost = $state(false);
   let hours = $state<(typeof HOURS)[number]>(HOURS[0]);
   let customHours = $state('48');
@@ -62,12 +65,17 @@
   );
   const untilMs = $derived(fromMs === null || typeof length === 'string' ? null : fromMs + length);
   const given: readonly (AlertSelector & { readonly host: string })[] = $derived(
-    named ?? (isWholeHost ? hosts.map((host) => ({ host })) : alerts),
+    isWholeHost ? hosts.map((host) => ({ host })) : alerts,
   );
   const hasUptime = $derived(
-    given.every(({ resource }) => resource?.startsWith(`${CHECK}:`) ?? true),
+    given.every(({ resource }) => resource?.startsWith(`${CHECK}:`) ?? true) &&
+      !(chosen.length > 0 && chosen.every(({ isDomain }) => isDomain)),
   );
-  const labelled = $derived(targets.labels.get(field?.chosenLabel() ?? '')?.length);
+  const labelled = $derived(
+    chosen.length === 1 && chosen[0]?.kind === 'label'
+      ? targets.labels.get(chosen[0].name)?.length
+      : undefined,
+  );
   const messages = $derived({
     ...SILENCE,
     ...(isMaintenance && { heading: FORM.planHeading }),
@@ -77,8 +85,15 @@
     ...(labelled !== undefined && { submit: SILENCE.submitLabel(labelled) }),
   });
 
-  function subjects(): readonly Subject[] {
-    const all = field ? [field.target()] : given;
+  function targetsOf(subject: Subject): Target[] {
+    if (subject.kind === 'label') return [{ label: subject.name }];
+    if (subject.kind !== 'everything') return [silencedOf(subject)];
+    const others = targets.others.map((host) => ({ host }));
+    return targets.hosts.length > 0 ? [{ label: '*' }, ...others] : others;
+  }
+
+  function subjects(): readonly Target[] {
+    const all = picker ? picker.subjects().flatMap(targetsOf) : given;
     const wanted = { ...plan, isMaintenance: plan.isMaintenance && hasUptime };
     if (typeof length === 'string') throw validationError([], length);
     const times = planned(wanted, length, nowMs);
@@ -87,28 +102,29 @@
     return all;
   }
 
-  function create(one: Subject, by: string, reason: string | undefined): Promise<Silence[]> {
-    const page = statusPage && when.maintenance && { status_page: statusPage.name };
-    const common = { by, ...page, ...(reason && { reason }), ...when };
+  function create(one: Target, by: string, reason: string | undefined): Promise<Silence[]> {
+    const page = statusPage && when.maintenance && { status_page: statusPage };
+    const common = { by, batch, ...page, ...(reason && { reason }), ...when };
     if ('label' in one) return silenceLabel({ label: one.label, ...common });
     const { host, resource, kind } = one;
+    // What has no uptime has no maintenance either, so it is only silenced.
+    if (host === PIPELINE_HOST || resource?.startsWith(`${DOMAIN}:`)) {
+      for (const key of ['maintenance', 'notice', 'status_page'])
+        Reflect.deleteProperty(common, key);
+    }
     // Leave out `kind` for maintenance. Maintenance covers every kind of alert, and the server
     // rejects a request that limits it.
     return silence({ host, resource, kind: when.maintenance ? undefined : kind, ...common });
   }
 
-  async function send(one: Subject, by: string, reason: string | undefined) {
+  async function send(one: Target, by: string, reason: string | undefined) {
     created.push(...(await create(one, by, reason)));
   }
 </script>
 
 <BatchDialog
   {messages}
-  about={named
-    ? named.map((one) => silenced(one)).join(', ')
-    : alerts.length > 0
-      ? alertsName(alerts)
-      : ''}
+  about={alerts.length > 0 ? alertsName(alerts) : ''}
   {subjects}
   {send}
   warning={created.every(({ warning }) => warning) ? created[0]?.warning : undefined}
@@ -125,8 +141,10 @@
           </label>
         {/each}
       </fieldset>
-    {:else if named === undefined}
-      <TargetField {label} bind:this={field} />
+    {:else}
+      <fieldset class="form" disabled={isBegun}>
+        <SubjectPicker bind:chosen bind:this={picker} />
+      </fieldset>
     {/if}
     <fieldset>
       <legend>{SILENCE.duration}</legend>

@@ -7,13 +7,13 @@
   import { endSilence } from '../../lib/alerts/api';
   import { sendEach } from '../../lib/alerts/bulk';
   import { localZone } from '../../lib/alerts/plan';
-  import { grouped, type SilenceGroup } from '../../lib/alerts/silence-groups';
+  import { grouped, withOthersOfBatch, type SilenceGroup } from '../../lib/alerts/silence-groups';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { sortByName } from '../../lib/fleet/names';
   import * as format from '../../lib/format';
   import type { Silence } from '../../lib/generated';
-  import { moment, silenced } from '../../lib/messages/alerts';
+  import { moment, silenced, subjectName } from '../../lib/messages/alerts';
   import { BATCH, groupName, SILENCES } from '../../lib/messages/alert-actions';
   import { dayAndTime, EMPTY } from '../../lib/messages/alert-list';
   import { LIST, repeats } from '../../lib/messages/schedule';
@@ -25,7 +25,7 @@
   import HistoryNotice from '../HistoryNotice.svelte';
 
   interface Props {
-    /** Lists only the silences of this host, and shows nothing while it has none. */
+    /** Lists only the rows with a silence of this host, and shows nothing while it has none. */
     host?: string;
     /** Lists only the silences of this resource, and those that cover all resources. */
     resource?: string;
@@ -54,20 +54,23 @@
 
   /** The planned silences by id, each with the times of its next occurrence. */
   const waiting = $derived.by(() => {
-    const all = host === undefined ? [...alerts.planned.values()].flat() : alerts.planned.get(host);
+    const all = [...alerts.planned.values()].flat();
     const next = (one: Silence): Silence => ({
       ...one,
       from_ms: one.next_from_ms ?? one.from_ms,
       until_ms: one.next_until_ms ?? one.until_ms,
     });
-    return new Map(all?.map((one) => [one.id, next(one)]));
+    return new Map(all.map((one) => [one.id, next(one)]));
   });
+  const isMeant = (one: Silence) =>
+    (host ?? one.host) === one.host &&
+    (resource === undefined || (one.resource ?? resource) === resource);
   const silences = $derived(
     frozenSilences ??
-      [...alerts.silencesOf(host), ...waiting.values()]
-        .filter((one) => resource === undefined || (one.resource ?? resource) === resource)
-        .filter(({ id }) => !endedIds.has(id))
-        .sort((a, b) => a.until_ms - b.until_ms || (a.id < b.id ? -1 : 1)),
+      withOthersOfBatch(
+        [...alerts.silencesOf(), ...waiting.values()].filter(({ id }) => !endedIds.has(id)),
+        isMeant,
+      ).sort((a, b) => a.until_ms - b.until_ms || (a.id < b.id ? -1 : 1)),
   );
   const failed = $derived(silences.filter(({ id }) => failure?.ids.has(id)));
   const endOf = ({ silences }: SilenceGroup) => silences.at(-1)?.until_ms ?? 0;
@@ -143,6 +146,7 @@
         group.silences[0]}
       {@const atMs = isPlanned ? from_ms : endOf(group)}
       {@const nowMs = clock.serverNowMs}
+      {@const [own, ...ownOthers] = group.silences.filter(isMeant)}
       <li data-silence={id}>
         <div>
           <p class="cluster">
@@ -187,6 +191,14 @@
             </details>
           {/if}
         </div>
+        {#if own && group.silences.length > 1 + ownOthers.length && visitor.may('operator')}
+          <button
+            type="button"
+            class="small screen-only"
+            onclick={() => end({ silences: [own, ...ownOthers] })}
+            >{SILENCES.endOnly(subjectName(own))}</button
+          >
+        {/if}
         {@render endButton(group)}
       </li>
     {/each}

@@ -9,19 +9,16 @@
   interface Props {
     id: string;
     typed: string;
-    /** The text that precedes the name being typed. Each suggested host is appended to it. */
-    before?: string;
-    withHosts?: boolean;
     withLabels?: boolean;
     /** Also suggests the hub and the checks, which can have alerts but are not hosts. */
     withOthers?: boolean;
   }
-  const { id, typed, before = '', withHosts = true, withLabels, withOthers }: Props = $props();
+  const { id, typed, withLabels, withOthers }: Props = $props();
 
   /** Browsers become slow with many suggestions. */
   const MAX_SHOWN = 50;
 
-  const hosts = $derived(withHosts ? targets.matching(typed) : []);
+  const hosts = $derived(targets.matching(typed));
   const labels = $derived(
     withLabels ? [...targets.labels.keys()].filter((one) => one.includes(typed.trim())) : [],
   );
@@ -29,8 +26,7 @@
 
 <datalist {id}>
   {#each hosts.slice(0, MAX_SHOWN) as host (host)}
-    <option value={before + host} label={hostName(host) === host ? undefined : hostName(host)}
-    ></option>
+    <option value={host} label={hostName(host) === host ? undefined : hostName(host)}></option>
   {/each}
   {#each [...labels.slice(0, MAX_SHOWN), ...(withOthers ? targets.others.map(hostName) : [])] as value (value)}
     <option {value}></option>

@@ -3,18 +3,20 @@
   DNS lookup, connect and TLS) from one selected location.
 -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { CHECK } from '../../lib/alerts/kinds';
   import type { Chart } from '../../lib/charts/charts';
   import { Navigation } from '../../lib/charts/navigation.svelte';
   import { readPalette } from '../../lib/charts/palette';
   import { columnsFor } from '../../lib/charts/plot.svelte';
-  import type { TimeRange } from '../../lib/charts/range';
+  import { DEFAULT_RANGE, HOUR_MS, reaching, type TimeRange } from '../../lib/charts/range';
   import { Timeline } from '../../lib/charts/timeline.svelte';
   import { drawnLocations } from '../../lib/checks/checks';
   import { clock } from '../../lib/clock.svelte';
   import { HostLine, type SharedChartState } from '../../lib/compare/line.svelte';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { MAX_PICKED } from '../../lib/fleet/picked';
+  import type { Outage } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { DEFAULT_INTERVAL_MS } from '../../lib/live/rows';
   import { HEADINGS, ONE } from '../../lib/messages/checks';
@@ -35,15 +37,32 @@
     hasPhases: boolean;
     /** The time range to start with and to reset to, instead of the default. */
     home?: TimeRange | undefined;
+    /** The outages to mark, newest first. */
+    outages?: readonly Outage[] | undefined;
   }
-  const { name, locations, hasPhases, home }: Props = $props();
+  const { name, locations, hasPhases, home, outages }: Props = $props();
 
   const PHASES = ['lookup', 'connect', 'tls', 'answer', 'transfer'];
 
   const timeline = new Timeline();
+  const isLoaded = $derived(outages !== undefined);
+  /** The range that shows the newest outage of the last day. It is chosen once, so that it stays. */
+  const recent = $derived.by(() => {
+    const [outage, nowMs] = untrack(() => [outages?.[0], clock.serverNowMs] as const);
+    if (!isLoaded || !outage || nowMs - (outage.until_ms ?? nowMs) > 24 * HOUR_MS) return undefined;
+    const range = reaching(nowMs - outage.from_ms);
+    return range === DEFAULT_RANGE ? undefined : range;
+  });
+  const marks = $derived(
+    (outages ?? []).map(({ from_ms, until_ms }) => ({
+      kind: 'failed' as const,
+      since_ms: from_ms,
+      ...(until_ms !== undefined && { cleared_ms: until_ms }),
+    })),
+  );
   const navigation = new Navigation(
     () => clock.serverNowMs,
-    () => home,
+    () => home ?? recent,
   );
   let width = $state(0);
   let showsPhases = $state(route.query.place !== undefined);
@@ -124,7 +143,7 @@
       retry={historyError.kind === 'failed' ? reload : undefined}
     />
   {/if}
-  <CompareChart {lines} {shared} isSmall><RangeBar {navigation} /></CompareChart>
+  <CompareChart {lines} {shared} {marks} isSmall><RangeBar {navigation} /></CompareChart>
   {#if locations.length > lines.length}<small>{ONE.onlySome(lines.length, locations.length)}</small
     >{/if}
 

@@ -1,14 +1,14 @@
-<!-- This dialog adds a check on the hub, or edits a check that was added in the dashboard. -->
+<!-- This dialog adds a check on the hub, copies one, or edits one that was added in the dashboard. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { draftOf, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
-  import { fieldsOf, protocolOf, PROTOCOLS, type CheckKind } from '../../lib/checks/fields';
-  import { hubChecks, save, test, type HubCheck } from '../../lib/checks/saving';
+  import { draftOf, draftOfCopy, kindOf, targetOf, withoutScheme } from '../../lib/checks/draft';
+  import { fieldsOf, fits, protocolOf, PROTOCOLS, type CheckKind } from '../../lib/checks/fields';
+  import { copyOf, hubChecks, save, test, type HubCheck } from '../../lib/checks/saving';
   import type { Checks, CheckTrial } from '../../lib/generated';
   import { Loader } from '../../lib/loader.svelte';
   import { CHECK_FORM as MESSAGES, CHECK_TEST } from '../../lib/messages/check-form';
   import { FORM } from '../../lib/messages/settings';
-  import { Form } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
   import { PARTS } from '../../lib/settings/part.svelte';
   import { isMasked } from '../../lib/settings/values';
   import Dialog from '../../ui/Dialog.svelte';
@@ -18,16 +18,26 @@
 
   interface Props {
     check?: HubCheck | undefined;
+    /** The check to copy. */
+    original?: HubCheck;
     /** Called with the name of the check once it is saved. */
     stored?: (name: string) => void;
     closed: (isDone: boolean) => void;
   }
-  const { check, stored, closed }: Props = $props();
+  const { check, original, stored, closed }: Props = $props();
 
   const id = $props.id();
   const part = PARTS.checks;
   const edited = untrack(() => check);
-  let draft = $state(draftOf(edited?.table));
+  const copied = untrack(() => original);
+  const base = copied ? copyOf(copied) : edited;
+  // Without a display name, the copy is named after its address, like a new check.
+  const copy =
+    copied &&
+    draftOfCopy(copied.table, copied.table.display_name ? MESSAGES.copyName(copied.title) : '');
+  let draft = $state(copy?.draft ?? draftOf(edited?.table));
+  /** The secrets of the original, for which saving asks once. */
+  let unasked = copy?.lacking ?? [];
 
   const running = new Loader<Checks>(() => 'checks');
   const others = $derived(running.response?.checks ?? []);
@@ -40,7 +50,7 @@
   const isTyped = ({ name }: { name: string }) => name === draft.texts.display_name?.trim();
   const joins = $derived(!edited && others.some(isTyped) && !checksOfHub.some(isTyped));
 
-  const target = targetOf(edited?.table ?? {});
+  const target = targetOf((copied ?? edited)?.table ?? {});
   const isKept = $derived(isMasked(edited?.table.url) && draft.kind === kindOf(target));
   const firstFields = $derived(fieldsOf('first', draft.kind));
   const at = (key: string) => ['check', '*', key];
@@ -78,7 +88,7 @@
     let result: CheckTrial | undefined;
     lastTest = { of, result: 'running' };
     try {
-      result = await test(part, draft, edited);
+      result = await test(part, draft, base);
     } finally {
       lastTest = result && { of, result };
     }
@@ -91,6 +101,11 @@
   }
 
   async function submit() {
+    const lacking = unasked.find(({ key }) => fits(key, draft.kind) && !draft.secrets[key]);
+    if (lacking) {
+      unasked = unasked.filter((field) => field !== lacking);
+      throw validationError(['check', '', lacking.key], MESSAGES.secretAgain);
+    }
     // Only the checker can find out whether a domain's registry publishes its date.
     const needsTest = draft.kind === 'domain' && !draft.texts.expires && part.state?.is_present;
     if (needsTest && !tested) await runTest();
@@ -98,14 +113,18 @@
       tested.hasAsked = true;
       return false;
     }
-    const name = await save(part, draft, edited);
+    const name = await save(part, draft, base);
     stored?.(name);
     return true;
   }
 </script>
 
 <Dialog
-  heading={edited ? MESSAGES.edit(edited.title) : MESSAGES.add}
+  heading={edited
+    ? MESSAGES.edit(edited.title)
+    : copied
+      ? MESSAGES.copy(copied.title)
+      : MESSAGES.add}
   {submit}
   {form}
   submitLabel={tested?.hasAsked ? CHECK_TEST.saveAnyway : FORM.save}
@@ -115,7 +134,10 @@
     label={MESSAGES.address}
     path={at('url')}
     inputmode="url"
-    placeholder={isKept ? target : protocolOf(draft.kind)?.example}
+    onfocus={({ currentTarget }: { currentTarget: HTMLInputElement }) => {
+      if (copied && currentTarget.value === target) currentTarget.select();
+    }}
+    placeholder={isKept || copied ? target : protocolOf(draft.kind)?.example}
     hint={isKept ? MESSAGES.hiddenAddress : protocolOf(draft.kind)?.hint}
     bind:value={() => draft.address, type}
   />
@@ -123,6 +145,14 @@
     <label class="form-choice"
       ><input type="checkbox" bind:checked={draft.hasSecretPath} /> {MESSAGES.secretPath}</label
     >
+  {/if}
+  {#if copy && (copy.lacking.length > 0 || isMasked(copied.table.url))}
+    <p class="callout">
+      {MESSAGES.secretsAgain([
+        ...(isMasked(copied.table.url) ? [MESSAGES.address] : []),
+        ...copy.lacking.map(({ label }) => label),
+      ])}
+    </p>
   {/if}
   <fieldset>
     <legend>{MESSAGES.kind}</legend>
@@ -164,7 +194,7 @@
   {#each ['options', 'request'] as const as section (section)}
     {@const fields = fieldsOf(section, draft.kind)}
     {#if fields.length > 0}
-      <details>
+      <details open={copy?.lacking.some((field) => field.section === section)}>
         <summary>{MESSAGES[section]}</summary>
         <div class="fields">
           {#each fields as field (field.key)}<CheckField {field} bind:draft />{/each}

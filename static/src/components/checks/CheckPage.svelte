@@ -15,23 +15,23 @@
   } from '../../lib/checks/live-loader.svelte';
   import { hubChecks } from '../../lib/checks/saving';
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
-  import type { Check, Uptime } from '../../lib/generated';
+  import type { Check, CheckChannels, Uptime } from '../../lib/generated';
   import { MAX_CHECK_RESULTS } from '../../lib/generated/constants';
   import { homeOf, hubJobs } from '../../lib/jobs/saving';
   import { connection } from '../../lib/live/connection.svelte';
+  import { Loader } from '../../lib/loader.svelte';
   import { LOADING, NO_SERVER } from '../../lib/messages/app';
   import * as messages from '../../lib/messages/checks';
   import { HUB_CHECKS } from '../../lib/messages/check-form';
   import { CSV } from '../../lib/messages/common';
   import { JOB_PAGE, scheduleOf } from '../../lib/messages/jobs';
-  import { link } from '../../lib/route.svelte';
-  import { Form } from '../../lib/settings/form.svelte';
+  import { notified } from '../../lib/messages/notifications';
+  import { link, route } from '../../lib/route.svelte';
   import { focusNewView } from '../../lib/view-focus';
   import { visitor } from '../../lib/visitor.svelte';
   import Badge from '../../ui/Badge.svelte';
   import Command from '../../ui/Command.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
-  import FormProblem from '../../ui/FormProblem.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Silences from '../alerts/Silences.svelte';
   import CsvButton from '../CsvButton.svelte';
@@ -51,7 +51,6 @@
 
   const job = $derived(jobOf(name));
   const { part } = $derived(homeOf(name));
-  const form = new Form();
   let heading: HTMLElement;
   let report: { uptime: () => Uptime | undefined } | undefined = $state();
   const uptime = $derived(report?.uptime());
@@ -92,6 +91,11 @@
     return check?.has_never_passed ? messages.NEVER_PASSED.notice : '';
   });
 
+  const routed = new Loader<CheckChannels>(
+    () => (newest.response ? `${path}/channels` : undefined),
+    { version: () => check?.group ?? '', isTemporary: ({ status }) => status === undefined },
+  );
+
   const isDomain = $derived(newest.response?.domain !== undefined);
   const subjectOf = (family: string) => ({ host: CHECKS_HOST, resource: `${family}:${name}` });
   const subject = $derived(subjectOf(isDomain ? DOMAIN : CHECK));
@@ -108,6 +112,10 @@
   });
 
   $effect(() => void focusNewView(heading));
+
+  function openList() {
+    if (route.check === name) route.go('checks');
+  }
 
   function focusHeading() {
     heading.focus();
@@ -137,7 +145,7 @@
       {/if}
     </div>
     <div class="cluster actions">
-      <CheckActions {name} {title} {hubCheck} {form} {isDomain} removed={focusHeading}>
+      <CheckActions {name} {title} {hubCheck} {isDomain} removed={openList}>
         <a href={link('alerts', { show: 'history', ...subject })}>{messages.ONE.past}</a>
         {#if check}
           <CsvButton
@@ -165,10 +173,16 @@
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
       {#if title !== (job ?? name)}<small>{messages.ONE.id(name)}</small>{/if}
       {#if hubCheck?.source === 'file'}<Origin {part} source="file" />{/if}
+      {#if routed.response}
+        {@const text = notified(routed.response.channels)}
+        <span data-notified
+          >{#if isAdmin}<a href={link('settings', { tab: 'notifications' })}>{text}</a
+            >{:else}{text}{/if}</span
+        >
+      {/if}
     </p>
   </header>
 
-  <FormProblem {form} />
   {#if check}<CheckSummary {check} {uptime} slots={MAX_CHECK_RESULTS} {isLive} />{/if}
   <HostAlerts alerts={[...checkAlerts.active, ...expiryAlerts.active]} />
   <!-- An active alert already names the cause, so it is not repeated. -->
@@ -195,6 +209,7 @@
     <CheckCharts
       {name}
       {locations}
+      outages={uptime?.outages}
       hasPhases={!targetsOf(check).some((one) => one.startsWith('ping:'))}
     />
   {/if}

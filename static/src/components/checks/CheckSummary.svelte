@@ -4,6 +4,7 @@
 -->
 <script lang="ts">
   import { certificateOf, responseMs, titleOf } from '../../lib/checks/checks';
+  import { runningOutage } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import * as format from '../../lib/format';
   import type { Check, Uptime } from '../../lib/generated';
@@ -28,14 +29,17 @@
   }
   const { check, uptime, slots, isLive }: Props = $props();
 
-  const { job, places: locations, results = [], verdict, since_ms: sinceMs } = $derived(check);
+  const { job, places: locations, results = [], verdict } = $derived(check);
+  const sinceMs = $derived(
+    (verdict === 'down' && uptime ? runningOutage(uptime)?.from_ms : undefined) ?? check.since_ms,
+  );
   const loss = $derived(Math.max(...locations.map((location) => location.loss ?? -1)));
   const facts = $derived(
     [
       [
         `${VOTE_NAMES[verdict]} for`,
         sinceMs && verdict !== 'unknown' && !check.domain
-          ? format.age(clock.serverNowMs - sinceMs)
+          ? format.length(clock.serverNowMs - sinceMs)
           : '',
       ],
       ...(uptime?.periods ?? [])

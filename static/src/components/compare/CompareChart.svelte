@@ -32,10 +32,12 @@
     remove?: (host: string) => void;
     /** Uses a compact layout, for a view in which the chart is only one of several parts. */
     isSmall?: boolean;
+    /** The times to shade. */
+    marks?: Picture['alerts'];
     /** Further controls beside the heading. */
     children?: Snippet;
   }
-  const { lines, shared, remove, isSmall = false, children }: Props = $props();
+  const { lines, shared, remove, isSmall = false, marks = [], children }: Props = $props();
 
   const { navigation, metric, columns } = $derived(shared);
   const { span } = $derived(navigation);
@@ -66,7 +68,9 @@
     span,
     palette,
     thresholds: [],
-    alerts: [],
+    alerts: marks.filter(
+      (one) => one.since_ms < span.toMs && (one.cleared_ms ?? Infinity) > span.fromMs,
+    ),
     usual: [],
   });
 

@@ -27,12 +27,7 @@
     return thresholdsOf(resource, active).find(({ isBelow }) => !isBelow)?.value;
   }
 
-  const pending = $derived(
-    alerts.pendingOf(host).filter(({ resource }) => {
-      const usage = detail.metrics?.[resource];
-      return isFresh && usage?.unit === '%' && usage.value >= (thresholdOf(resource) ?? NaN);
-    }),
-  );
+  const pending = $derived(isFresh ? alerts.pendingOf(host) : []);
 
   const gauges = $derived(
     gaugesOf(
@@ -81,7 +76,7 @@
     {#if forecast}<p class="soft small">{messages.firstFull(forecast)}</p>{/if}
     {#each pending as { resource, due_ms } (resource)}
       <p class="callout">
-        {messages.pendingAlert(resource, thresholdOf(resource) ?? NaN, due_ms, clock.serverNowMs)}
+        {messages.pendingAlert(resource, due_ms, clock.serverNowMs)}
       </p>
     {/each}
   </section>

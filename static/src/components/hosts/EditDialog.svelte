@@ -4,16 +4,25 @@
   import type { Edit } from '../../lib/generated';
   import { labelLines, readLabels } from '../../lib/hosts/labels';
   import { EDIT } from '../../lib/messages/hosts';
+  import { Form } from '../../lib/settings/form.svelte';
   import { PARTS, type Part } from '../../lib/settings/part.svelte';
   import { announce } from '../../lib/settings/saved';
   import { tableAt, valueAt } from '../../lib/settings/values';
+  import { visitor } from '../../lib/visitor.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
   import PartNotice from '../settings/PartNotice.svelte';
 
-  const { host, closed }: { host: string; closed: () => void } = $props();
+  interface Props {
+    host: string;
+    /** Called before the dialog closes, if the user wants to change the host name itself. */
+    rename: () => void;
+    closed: () => void;
+  }
+  const { host, rename, closed }: Props = $props();
 
+  const form = new Form();
   const { rules, hosts } = PARTS;
   const at = (key: string) => ['host', host, key];
   const textIn = (table: unknown, key: string) => (valueAt(table, at(key)) ?? '') as string;
@@ -69,9 +78,17 @@
     first = { ...first, labels: fields.labels.trim(), note: fields.note.trim() };
     await save(rules, editOf('display_name'));
   }
+
+  /** Saves what was typed first, so that nothing is lost. */
+  async function renameInstead({ currentTarget }: { currentTarget: HTMLElement }) {
+    const dialog = currentTarget.closest('dialog');
+    if (!(await form.run(submit))) return;
+    rename();
+    dialog?.close();
+  }
 </script>
 
-<Dialog heading={EDIT.heading(host)} {submit} {closed}>
+<Dialog heading={EDIT.heading(host)} {submit} {form} {closed}>
   <PartNotice part={hosts} />
   <Field
     label={EDIT.displayName}
@@ -81,6 +98,11 @@
     dir="auto"
     bind:value={fields.display_name}
   />
+  {#if visitor.may('admin')}
+    <p>
+      <button type="button" class="link" onclick={renameInstead}>{EDIT.hostName}</button>
+    </p>
+  {/if}
   <TextAreaField
     label={EDIT.labels}
     hint={[EDIT.hint, ...others, others.length > 0 ? EDIT.wins : ''].join(' ')}

@@ -10,7 +10,7 @@
   import { valueAt } from '../../lib/settings/values';
   import { openHostThresholds, openOfflineForm } from '../../lib/thresholds/open';
   import { visitor } from '../../lib/visitor.svelte';
-  import { openEdit, openEndSilence, openInstallDialog, openRemoval, openSilence } from './dialogs';
+  import { openEdit, openEndSilence, openRemoval, openSilence } from './dialogs';
 
   interface Props {
     host: string;
@@ -49,7 +49,9 @@
   {#if alerts.silencesOf(host).length > 0}
     <button type="button" onclick={() => openEndSilence({ host })}>{END_SILENCE}…</button>
   {/if}
-  <button type="button" onclick={() => openSilence({ host })}>{ACTIONS.silence}</button>
+  <button type="button" onclick={() => openSilence([{ kind: 'host', name: host }])}
+    >{ACTIONS.silence}</button
+  >
   {#if isEditable}
     <button type="button" onclick={() => openHostThresholds(host)}>{THRESHOLD.open}</button>
     <button type="button" onclick={() => openOfflineForm(host)}>{OFFLINE.open}</button>
@@ -61,9 +63,6 @@
 {/if}
 {@render children?.()}
 {#if mayRemove}
-  {#if !isCluster}
-    <hr />
-    <button type="button" onclick={() => openInstallDialog(host)}>{ACTIONS.rename}</button>
-  {/if}
+  {#if !isCluster}<hr />{/if}
   <button type="button" class="danger" onclick={() => openRemoval(host)}>{ACTIONS.remove}</button>
 {/if}

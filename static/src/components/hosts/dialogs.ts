@@ -3,6 +3,7 @@
  * function resolves when its dialog is closed.
  */
 
+import type { Subject } from '../../lib/alerts/subjects';
 import { openDialog } from '../../lib/open-dialog';
 import { PARTS } from '../../lib/settings/part.svelte';
 
@@ -24,16 +25,16 @@ export const openRemoval = async (host: string) =>
 
 export async function openEdit(host: string): Promise<void> {
   await Promise.all([PARTS.rules.load(), PARTS.hosts.load()]);
-  await openDialog((await import('./EditDialog.svelte')).default, { host });
+  const wanted = { rename: false };
+  const rename = () => (wanted.rename = true);
+  await openDialog((await import('./EditDialog.svelte')).default, { host, rename });
+  if (wanted.rename) await openInstallDialog(host);
 }
 
-/** Opens the dialog that silences a host or, if `resource` is given, a check. */
-export const openSilence = async (
-  subject: { host: string; resource?: string },
-  isMaintenance = false,
-) =>
+/** Opens the dialog that silences `subjects`, to which the user can add others. */
+export const openSilence = async (subjects: readonly Subject[], isMaintenance = false) =>
   openDialog((await import('../alerts/ActionDialog.svelte')).default, {
-    action: { kind: 'silence' as const, alerts: [], subject, isMaintenance },
+    action: { kind: 'silence' as const, alerts: [], subjects, isMaintenance },
   });
 
 export const openEndSilence = async (subject: { host: string; resource?: string }) =>

@@ -1,8 +1,8 @@
-<!-- This dialog adds a job, or edits a job that was added in the dashboard. -->
+<!-- This dialog adds a job, copies one, or edits one that was added in the dashboard. -->
 <script lang="ts">
   import { untrack } from 'svelte';
   import { localZone } from '../../lib/alerts/plan';
-  import type { HubCheck } from '../../lib/checks/saving';
+  import { copyOf, type HubCheck } from '../../lib/checks/saving';
   import type { Checks, NextRuns } from '../../lib/generated';
   import { draftOf, SCHEDULES } from '../../lib/jobs/draft';
   import { addJob, editJob, type NewUrl } from '../../lib/jobs/saving';
@@ -18,16 +18,24 @@
 
   interface Props {
     job?: HubCheck;
+    /** The job to copy. */
+    original?: HubCheck | undefined;
     /** Called with the ping URL after a new job was saved. */
     stored?: (url: NewUrl) => void;
     closed: () => void;
   }
-  const { job, stored, closed }: Props = $props();
+  const { job, original, stored, closed }: Props = $props();
 
   const id = $props.id();
   const form = new Form();
   const edited = untrack(() => job);
-  const draft = $state(draftOf({ display_name: edited?.title, ...edited?.table }, localZone()));
+  const copy = untrack(
+    () =>
+      original && { ...copyOf(original).table, display_name: CHECK_FORM.copyName(original.title) },
+  );
+  const draft = $state(
+    draftOf(copy ?? { display_name: edited?.title, ...edited?.table }, localZone()),
+  );
   const at = (key: string) => ['job', '*', key];
 
   const listed = new Loader<Checks>(() => 'checks');
@@ -47,14 +55,23 @@
 
   async function submit() {
     if (edited) await editJob(edited, draft);
-    else stored?.(await addJob(draft));
+    else stored?.(await addJob(draft, copy));
   }
 
   /** Imports set this key. A new job does not need it, so its form stays short. */
   const hasTimeout = untrack(() => draft.timeout !== '');
 </script>
 
-<Dialog heading={edited ? CHECK_FORM.edit(edited.title) : MESSAGES.add} {form} {submit} {closed}>
+<Dialog
+  heading={edited
+    ? CHECK_FORM.edit(edited.title)
+    : original
+      ? CHECK_FORM.copy(original.title)
+      : MESSAGES.add}
+  {form}
+  {submit}
+  {closed}
+>
   {#if !edited}<p class="soft">{MESSAGES.text}</p>{/if}
   <Field
     label={CHECK_FORM.display_name}

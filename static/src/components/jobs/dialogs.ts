@@ -23,7 +23,8 @@ async function withNewUrl(open: (stored: (url: NewUrl) => void) => Promise<boole
   return url?.name;
 }
 
-export const openNewJob = () => withNewUrl((stored) => openDialog(JobDialog, { stored }));
+export const openNewJob = (original?: HubCheck) =>
+  withNewUrl((stored) => openDialog(JobDialog, { original, stored }));
 
 export const openJob = (job: HubCheck) => openDialog(JobDialog, { job });
 

@@ -84,7 +84,7 @@
   });
 </script>
 
-<div>
+<div class="items">
   <Table
     {caption}
     {columns}
@@ -96,6 +96,7 @@
     }}
     key={(row: ItemRow) => `${row.host} ${keyOf(row)}`}
     attributes={({ name, state }: ItemRow) => ({ 'data-item': name, 'data-state': state })}
+    isBrief={(row: ItemRow) => row.state === 'ok' && usesHost(row)}
     hasCards
   >
     {#snippet cell(row: ItemRow, id: string)}
@@ -110,7 +111,9 @@
             onclick={() => openDismissDialog(row.host, keyOf(row))}>{ROW.dismiss}</button
           >
         {/if}
-        <ItemText facts={row.facts} values={summary?.(row) ?? {}} without={[...without, fact]} />
+        <div class:minor={summary === undefined}>
+          <ItemText facts={row.facts} values={summary?.(row) ?? {}} without={[...without, fact]} />
+        </div>
       {:else if id === 'state'}
         <StateBadge
           state={row.state}
@@ -136,7 +139,7 @@
 </div>
 
 <style>
-  div {
+  .items {
     position: relative;
     overflow-x: auto;
 
@@ -154,6 +157,11 @@
     /* A card has room for four values in a line, and the age of a healthy state matters least. */
     @media screen and (width <= 40rem) {
       :global(:is(thead, [data-state='ok']) [data-column='since']) {
+        display: none;
+      }
+
+      /* A running container shows its host and its first two values. Its page has the rest. */
+      :global([data-brief] :is([data-column='fact'], .number + .number ~ .number)) {
         display: none;
       }
     }

@@ -5,13 +5,12 @@
 -->
 <script lang="ts">
   import type { HostList } from '../../lib/generated';
-  import { unknownOmitted } from '../../lib/lists/omission';
   import * as messages from '../../lib/messages/lists';
 
   /** `nowMs` is the current time by the host's clock. */
   const { hostList, nowMs }: { hostList: HostList; nowMs: number } = $props();
 
-  const { list, unknown, timestamp_ms } = $derived(hostList);
+  const { list, unknown, unknown_omitted, timestamp_ms } = $derived(hostList);
 </script>
 
 {#if unknown !== undefined}
@@ -20,8 +19,8 @@
     {#if list.error}{messages.HOST_SAYS} <q>{list.error}</q>{/if}
   </p>
 {/if}
-{#if unknownOmitted(list) > 0}
-  <p class="callout">{messages.PANEL.omitted(unknownOmitted(list))}</p>
+{#if unknown_omitted}
+  <p class="callout">{messages.PANEL.omitted(unknown_omitted)}</p>
 {:else if list.omitted}
   <p class="soft">{messages.PANEL.stoppedOmitted(list.omitted)}</p>
 {/if}

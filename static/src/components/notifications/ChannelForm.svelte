@@ -20,7 +20,7 @@
     valuesOf,
     type Channel,
   } from '../../lib/notifications/draft';
-  import type { RouteScope } from '../../lib/notifications/scope';
+  import { ALL_ALERTS, type RouteScope } from '../../lib/notifications/scope';
   import { serviceOf, SERVICES } from '../../lib/notifications/services';
   import { proposedZone, ZONE_PATH, zoneOf } from '../../lib/notifications/zone';
   import { RequestError } from '../../lib/request';
@@ -51,9 +51,8 @@
 
   let service = $state.raw(firstService);
   let values = $state(valuesOf(firstService, first?.table));
-  let scope: RouteScope | undefined = $state.raw(
-    first ? singleScopeOf(first) : { kind: 'all', text: '' },
-  );
+  let scope: RouteScope | undefined = $state.raw(first ? singleScopeOf(first) : ALL_ALERTS);
+  let scopeFields: { complete: () => unknown };
   let extras = $state(extrasOf(first));
   const hasExtras = Object.values(extrasOf(first)).some(Boolean);
   let typedName = $state('');
@@ -81,6 +80,7 @@
 
   async function withEdits<T>(request: (edits: Edit[]) => Promise<T>): Promise<T> {
     try {
+      scopeFields.complete();
       const edits = editsOf({ name, service, values, scope, extras }, first, tables, dashboardUrl);
       if (asksForZone && zone.trim() !== '') edits.push({ path: ZONE_PATH, value: zone.trim() });
       return await request(edits);
@@ -112,30 +112,30 @@
   {closed}
 >
   {#if first === undefined}
-    <SelectField
-      label={MESSAGES.service}
-      options={SERVICES.map(({ type }) => type)}
-      textOf={(type: string) => serviceOf(type).name}
-      bind:value={() => service.type, choose}
-    />
-  {/if}
-  {#each service.fields.filter((field) => !field.rare) as field (field)}
-    <ServiceInput {field} bind:value={values[field.key]} />
-  {/each}
-  <ScopeFields bind:scope />
-  {#if asksForZone}
-    <ZoneField {tables} bind:value={() => zone, (text: string) => (typedZone = text)} />
-  {/if}
-  <details open={hasExtras}>
-    <summary>{FORM.more}</summary>
-    {#if first === undefined}
+    <div class="form-row">
+      <SelectField
+        label={MESSAGES.service}
+        options={SERVICES.map(({ type }) => type)}
+        textOf={(type: string) => serviceOf(type).name}
+        bind:value={() => service.type, choose}
+      />
       <Field
         label={MESSAGES.name}
         path={NAME_PATH}
         placeholder={usualName}
         bind:value={typedName}
       />
-    {/if}
+    </div>
+  {/if}
+  {#each service.fields.filter((field) => !field.rare) as field (field)}
+    <ServiceInput {field} bind:value={values[field.key]} />
+  {/each}
+  <ScopeFields bind:scope bind:this={scopeFields} />
+  {#if asksForZone}
+    <ZoneField {tables} bind:value={() => zone, (text: string) => (typedZone = text)} />
+  {/if}
+  <details open={hasExtras}>
+    <summary>{FORM.more}</summary>
     {#each service.fields.filter((field) => field.rare) as field (field)}
       <ServiceInput {field} bind:value={values[field.key]} />
     {/each}

@@ -8,15 +8,22 @@
   import type { TrialResult } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import { channelCondition } from '../../lib/messages/alerting';
-  import { EXTRAS, NOTIFICATIONS as MESSAGES, SCOPE } from '../../lib/messages/notifications';
+  import { EXTRAS, NOTIFICATIONS as MESSAGES, scopeText } from '../../lib/messages/notifications';
   import { toneOf } from '../../lib/messages/status';
-  import { destinationOf, extrasOf, removalOf, type Channel } from '../../lib/notifications/draft';
+  import {
+    destinationOf,
+    extrasOf,
+    removalOf,
+    singleScopeOf,
+    type Channel,
+  } from '../../lib/notifications/draft';
   import { scopeOf } from '../../lib/notifications/scope';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import Badge from '../../ui/Badge.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
   import Menu from '../../ui/Menu.svelte';
+  import MatchNote from '../alerts/MatchNote.svelte';
   import Origin from '../settings/Origin.svelte';
   import TestResult from './TestResult.svelte';
 
@@ -35,11 +42,11 @@
   const canSendRequests = $derived(part.state?.is_present === true && !part.isLocked);
   /** These channels run a program or publish a message on the hub, and get no test button. */
   const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
-  const scopes = $derived(
-    filters
-      .map(scopeOf)
-      .map(({ kind, text }, at) => SCOPE.summary[kind](text) + EXTRAS.delayed(delays[at])),
-  );
+  const scopes = $derived.by(() => {
+    const single = singleScopeOf(channel);
+    const all = single ? [single] : filters.flatMap((filter) => scopeOf([filter]) ?? []);
+    return all.map((scope, at) => scopeText(scope) + EXTRAS.delayed(delays[at]));
+  });
   const { hasLogLines, summary, summaryAt } = $derived(extrasOf(channel));
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
@@ -91,6 +98,7 @@
         .filter(Boolean)
         .join(' · ')}
     </p>
+    {#if filters.length > 0 && !filters.includes('')}<MatchNote {filters} onlyWarns />{/if}
     {#if hasFailed && status?.last_failure}<p class="form-problem">{status.last_failure}</p>{/if}
     <TestResult {result} />
     <FormProblem {form} />

@@ -5,7 +5,7 @@
 <script lang="ts">
   import { EXTRAS } from '../../lib/messages/notifications';
   import type { Extras } from '../../lib/notifications/draft';
-  import { takesSummary, type Service } from '../../lib/notifications/services';
+  import type { Service } from '../../lib/notifications/services';
   import Field from '../../ui/Field.svelte';
   import SelectField from '../../ui/SelectField.svelte';
 
@@ -30,7 +30,7 @@
     <small {id}>{EXTRAS.logLinesHint}</small>
   </div>
 {/if}
-{#if takesSummary(service)}
+{#if service.takes_summary}
   <SelectField
     label={EXTRAS.summary}
     path={['reaction', '*', 'summary']}

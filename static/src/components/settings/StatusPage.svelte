@@ -4,7 +4,8 @@
 -->
 <script lang="ts">
   import { tick } from 'svelte';
-  import { CHECK, CHECKS_HOST } from '../../lib/alerts/kinds';
+  import { CHECKS_HOST } from '../../lib/alerts/kinds';
+  import { MAIN_PAGE } from '../../lib/generated/constants';
   import { manualLink } from '../../lib/manual/link';
   import { hostName } from '../../lib/messages/alerts';
   import { FORM } from '../../lib/messages/schedule';
@@ -13,12 +14,13 @@
   import { link, route } from '../../lib/route.svelte';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { checksOf, entriesOf, rowOf, type StatusEntry } from '../../lib/status-page/entries';
-  import { MAIN_PAGE, Page, pagesOf } from '../../lib/status-page/pages';
+  import { Page, pagesOf } from '../../lib/status-page/pages';
   import { visitor } from '../../lib/visitor.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Icon from '../../ui/Icon.svelte';
   import Menu from '../../ui/Menu.svelte';
   import AddPageDialog from '../status-page/AddPageDialog.svelte';
+  import CopyBadge from '../status-page/CopyBadge.svelte';
   import EntriesForm from '../status-page/EntriesForm.svelte';
   import IncidentList from '../status-page/IncidentList.svelte';
   import NoteDialog from '../status-page/NoteDialog.svelte';
@@ -54,17 +56,15 @@
   async function plan(entries?: readonly StatusEntry[]) {
     const hosts = new Set(entries?.flatMap(({ host }) => host ?? []) ?? [CHECKS_HOST]);
     const subjects = [
-      ...[...hosts].map((host) => ({ host })),
-      ...[...new Set(entries?.flatMap(checksOf))].map((check) => ({
-        host: CHECKS_HOST,
-        resource: `${CHECK}:${check}`,
-      })),
+      ...[...hosts].map((name) => ({ kind: 'host' as const, name })),
+      ...[...new Set(entries?.flatMap(checksOf))].map((name) => ({ kind: 'check' as const, name })),
     ];
     const action = {
       kind: 'silence' as const,
       alerts: [],
       isMaintenance: true,
-      statusPage: { name: page.name, subjects },
+      subjects,
+      statusPage: page.name,
     };
     await openDialog((await import('../alerts/ActionDialog.svelte')).default, { action });
   }
@@ -75,6 +75,7 @@
     <li>
       <span><bdi>{name}</bdi> <small>{ENTRIES.kinds[kind]} {subject}</small></span>
       {#if source === 'file'}<Origin {part} {source} />{/if}
+      <CopyBadge {page} {name} />
     </li>
   {/each}
 {/snippet}
@@ -109,9 +110,8 @@
 </SectionHead>
 <PartNotice {part} />
 {#if pages.some(({ domains }) => domains.length > 0)}
-  {@const { url, isPrivate, domains, title } = new Page(part, MAIN_PAGE)}
   <p class="soft">
-    {PAGES.otherNames(url && !isPrivate && domains.length === 0 ? title : undefined)}
+    {PAGES.otherNames(pages.find(({ address }) => address?.is_fallback)?.title)}
   </p>
 {/if}
 {#if isList}

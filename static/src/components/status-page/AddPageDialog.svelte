@@ -2,8 +2,9 @@
 <script lang="ts">
   import { PAGE_TEXTS, PAGES } from '../../lib/messages/status-page';
   import { settingsOf, type Part } from '../../lib/settings/part.svelte';
+  import { randomHex } from '../../lib/settings/values';
   import { newZone } from '../../lib/status-page/options';
-  import { freeName, newSecret, pagesOf } from '../../lib/status-page/pages';
+  import { freeName, pagesOf } from '../../lib/status-page/pages';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
   import AudienceFields from './AudienceFields.svelte';
@@ -22,7 +23,7 @@
       title,
       pagesOf(part).map((page) => page.name),
     );
-    const access = isPrivate && { private: true, secret: newSecret() };
+    const access = isPrivate && { private: true, secret: randomHex() };
     const value = { title: title.trim(), language, time_zone: newZone(rules), ...access };
     await part.change([{ path: ['page', name], value }]);
     added = name;

@@ -1,5 +1,6 @@
 <!-- These fields set a status page's language, and whether it is private. -->
 <script lang="ts">
+  import { LANGUAGES } from '../../lib/generated/constants';
   import { OPTIONS } from '../../lib/messages/status-page';
   import SelectField from '../../ui/SelectField.svelte';
 
@@ -14,9 +15,9 @@
 
 <SelectField
   label={OPTIONS.language}
-  hint={language === 'en' ? undefined : OPTIONS.unreviewed}
-  options={Object.keys(OPTIONS.languages)}
-  textOf={(code: string) => OPTIONS.languages[code] ?? code}
+  hint={language === LANGUAGES[0] ? undefined : OPTIONS.unreviewed}
+  options={LANGUAGES}
+  textOf={OPTIONS.languageName}
   bind:value={language}
 />
 <label class="form-choice"

@@ -31,6 +31,7 @@
   import Field from '../../ui/Field.svelte';
   import FormFooter from '../../ui/FormFooter.svelte';
   import CombineDialog from './CombineDialog.svelte';
+  import CopyBadge from './CopyBadge.svelte';
   import OrderDialog from './OrderDialog.svelte';
   import PageOptions from './PageOptions.svelte';
 
@@ -192,6 +193,10 @@
             >{NOTES.edit}</button
           >
         {/if}
+        {#if row.published !== undefined && row.isShown}<CopyBadge
+            {page}
+            name={row.published}
+          />{/if}
         {#if row.isShown}
           <div class="form-row" role="group" aria-label={title}>
             <Field label={MESSAGES.name} path={pathOf(row, 'name')} bind:value={row.name} />

@@ -1,7 +1,8 @@
 <!-- This shows where a status page is. An admin can replace the link of a private page. -->
 <script lang="ts">
   import { STATUS_PAGE as MESSAGES } from '../../lib/messages/status-page';
-  import { newSecret, type Page } from '../../lib/status-page/pages';
+  import { randomHex } from '../../lib/settings/values';
+  import type { Page } from '../../lib/status-page/pages';
   import Command from '../../ui/Command.svelte';
   import Dialog from '../../ui/Dialog.svelte';
 
@@ -36,7 +37,7 @@
   <Dialog
     heading={action}
     submitLabel={action}
-    submit={() => page.change([{ path: ['secret'], value: newSecret() }])}
+    submit={() => page.change([{ path: ['secret'], value: randomHex() }])}
     closed={() => (isReplacing = false)}
   >
     <p>{page.url ? MESSAGES.replaceHelp : MESSAGES.noLink}</p>

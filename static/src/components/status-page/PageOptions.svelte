@@ -4,8 +4,9 @@
   import { manualLink } from '../../lib/manual/link';
   import { ENTRIES, OPTIONS, PAGE_TEXTS } from '../../lib/messages/status-page';
   import type { Form } from '../../lib/settings/form.svelte';
+  import { randomHex } from '../../lib/settings/values';
   import { textIn } from '../../lib/status-page/options';
-  import { newSecret, type Page } from '../../lib/status-page/pages';
+  import type { Page } from '../../lib/status-page/pages';
   import Field from '../../ui/Field.svelte';
   import TextAreaField from '../../ui/TextAreaField.svelte';
   import AudienceFields from './AudienceFields.svelte';
@@ -31,7 +32,7 @@
 
   function setPrivate(isPrivate: boolean) {
     texts.private = String(isPrivate);
-    texts.secret = isPrivate ? (page.text('secret') ?? newSecret()) : '';
+    texts.secret = isPrivate ? (page.text('secret') ?? randomHex()) : '';
   }
 </script>
 

@@ -3,6 +3,7 @@
   import { hostTitle } from '../../lib/fleet/display-names.svelte';
   import { PICKED } from '../../lib/messages/table';
   import { link, route } from '../../lib/route.svelte';
+  import SelectionBar from '../../ui/SelectionBar.svelte';
 
   interface Props {
     picked: readonly string[];
@@ -14,43 +15,17 @@
   const status = $derived(picked.length > 0 ? PICKED.status(picked.map(hostTitle)) : '');
 </script>
 
-<p class="unseen" role="status">{status}</p>
-{#if picked.length > 0}
-  <section class="card screen-only" aria-label={PICKED.label}>
-    <p title={status}>{status}</p>
-    {#if picked.length > 1}
-      <a class="button primary" id="compare-picked" href={link('compare', { hosts: picked.join() })}
-        >{PICKED.compare(picked.length)}</a
-      >
-    {/if}
-    <button
-      type="button"
-      onclick={() => {
-        route.change({ hosts: undefined }, 'replace');
-        focus();
-      }}>{PICKED.clear}</button
+<SelectionBar label={PICKED.label} {status}>
+  {#if picked.length > 1}
+    <a class="button primary" id="compare-picked" href={link('compare', { hosts: picked.join() })}
+      >{PICKED.compare(picked.length)}</a
     >
-  </section>
-{/if}
-
-<style>
-  section {
-    position: sticky;
-    bottom: calc(var(--bottom-bar) + var(--gap-small));
-    z-index: 2;
-    display: flex;
-    gap: var(--gap-small);
-    align-items: center;
-    width: fit-content;
-    max-width: 100%;
-    margin: var(--gap-small) auto 0;
-    padding-block: var(--gap-small);
-    white-space: nowrap;
-    box-shadow: var(--shadow);
-  }
-
-  p {
-    overflow: hidden;
-    text-overflow: ellipsis;
-  }
-</style>
+  {/if}
+  <button
+    type="button"
+    onclick={() => {
+      route.change({ hosts: undefined }, 'replace');
+      focus();
+    }}>{PICKED.clear}</button
+  >
+</SelectionBar>

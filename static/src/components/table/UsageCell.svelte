@@ -24,8 +24,7 @@
     info.thresholds?.[['cpu', 'memory', 'disk:'].indexOf(series)] ?? undefined,
   );
   const isPending = $derived(
-    percentage >= (threshold ?? NaN) &&
-      alerts.pendingOf(info.host).some(({ resource }) => resource.startsWith(series)),
+    alerts.pendingOf(info.host).some(({ resource }) => resource.replace(/:.*/s, ':') === series),
   );
 </script>
 
@@ -39,7 +38,8 @@
         tone={alertLevel === 'HIGH' ? 'bad' : 'warning'}
         isColoured
       />{/if}
-    <small class="level"><UsageLevel {level} /></small>
+    {#if series === 'cpu' || level !== 'LOW'}<small class="level"><UsageLevel {level} /></small
+      >{/if}
   </p>
   <Meter {percentage} {level} {alertLevel} {threshold} {isPending} />
 </div>
@@ -74,10 +74,6 @@
   @container (width < 8rem) {
     .level {
       margin: 0;
-    }
-
-    .level :global(::before) {
-      display: none;
     }
   }
 </style>

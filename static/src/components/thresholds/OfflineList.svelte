@@ -4,16 +4,17 @@
   import { manualLink } from '../../lib/manual/link';
   import { OFFLINE, offlineText, SECTION } from '../../lib/messages/thresholds';
   import { PARTS } from '../../lib/settings/part.svelte';
-  import { offlineHosts, offlineOf } from '../../lib/thresholds/offline';
-  import { labelsOf, openOfflineForm } from '../../lib/thresholds/open';
+  import { loadOffline } from '../../lib/thresholds/offline';
+  import { openOfflineForm } from '../../lib/thresholds/open';
   import { visitor } from '../../lib/visitor.svelte';
   import SectionHead from '../settings/SectionHead.svelte';
 
-  const { state: files, isLocked } = $derived(PARTS.rules);
-  const mayChange = $derived(visitor.may('operator') && !isLocked);
+  const loaded = loadOffline();
+  const mayChange = $derived(visitor.may('operator') && !PARTS.rules.isLocked);
 </script>
 
-{#if files}
+{#if loaded.response}
+  {@const { all, hosts } = loaded.response}
   <SectionHead
     {...OFFLINE.section}
     manual={manualLink('alerts', 'hosts-that-are-often-switched-off')}
@@ -23,12 +24,12 @@
     {/if}
   </SectionHead>
   <ul class="card entries" aria-label={OFFLINE.section.heading}>
-    {#each [undefined, ...offlineHosts(files)] as host (host ?? '')}
+    {#each [[undefined, all] as const, ...Object.entries(hosts)] as [host, { effective }] (host ?? '')}
       {@const name = host && hostTitle(host)}
       <li>
         <div>
           <b><bdi>{name ?? OFFLINE.all}</bdi></b>
-          <p class="soft">{offlineText(offlineOf(files, host, labelsOf(host)))}</p>
+          <p class="soft">{offlineText(effective)}</p>
         </div>
         {#if mayChange}
           <button

@@ -91,7 +91,7 @@
 <style>
   .bars {
     position: relative;
-    height: 1.5rem;
+    height: var(--bars-height, 1.5rem);
     cursor: crosshair;
     touch-action: pan-y;
   }

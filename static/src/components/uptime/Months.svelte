@@ -1,8 +1,9 @@
 <!-- This table shows the uptime of a check or host in each calendar month, newest first. -->
 <script lang="ts">
   import { csvPath, timeIn, type BarPart, type UptimeSubject } from '../../lib/checks/uptime';
+  import { length } from '../../lib/format';
   import type { MonthUptime, Uptime } from '../../lib/generated';
-  import { HEADING, length, MONTHS, OUTAGES, PART_NAMES, percent } from '../../lib/messages/uptime';
+  import { HEADING, MONTHS, OUTAGES, PART_NAMES, percent } from '../../lib/messages/uptime';
   import { apiUrl } from '../../lib/request';
   import Icon from '../../ui/Icon.svelte';
   import Table, { type Column } from '../../ui/Table.svelte';

@@ -8,11 +8,13 @@
     recorded,
     timeIn,
     uptimePath,
+    upToNow,
     wholly,
     type UptimeSubject,
   } from '../../lib/checks/uptime';
   import { clock } from '../../lib/clock.svelte';
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
+  import * as format from '../../lib/format';
   import type { Uptime } from '../../lib/generated';
   import { connection } from '../../lib/live/connection.svelte';
   import * as messages from '../../lib/messages/uptime';
@@ -80,7 +82,8 @@
       {/each}
     </div>
   {/if}
-  {#if shown}
+  {#if shown && report.response}
+    {@const total = upToNow(report.response, shown, clock.serverNowMs)}
     <div>
       <UptimeBars uptime={shown} {title} />
       <small class="cluster" aria-hidden="true">
@@ -92,11 +95,11 @@
         <span class="key">
           <i><BarShapes bars={[wholly(part)]} slots={1} /></i>
           {messages.PART_NAMES[part]}
-          {messages.length(timeIn(shown.total, part))}
+          {format.length(timeIn(total, part))}
         </span>
       {/each}
     </p>
-    {#if report.response?.months.length}<Months uptime={report.response} {subject} />{/if}
+    {#if report.response.months.length}<Months uptime={report.response} {subject} />{/if}
   {:else if !hasHistory}
     <p class="soft">{messages.NO_HISTORY}</p>
   {:else if !report.problem || report.isMissing}

@@ -2,22 +2,18 @@
 
 import type { AlertEntry } from '../generated';
 import { openDialog } from '../open-dialog';
+import type { Subject } from './subjects';
 
 export interface AlertAction {
   readonly kind: 'acknowledge' | 'silence';
-  /** Empty when silencing `subject`, or a host or label that the user enters. */
+  /** Empty when silencing what the user picks. */
   readonly alerts: readonly AlertEntry[];
-  /** The subject of the silence, such as a check, if it is already known. */
-  readonly subject?: { readonly host: string; readonly resource?: string };
-  /** In place of `subject`: some checks and hosts, and the status page that gets the notice. */
-  readonly statusPage?: {
-    readonly name: string;
-    readonly subjects: readonly NonNullable<AlertAction['subject']>[];
-  };
+  /** What is picked at first. */
+  readonly subjects?: readonly Subject[];
+  /** The name of the only status page that gets the notice. */
+  readonly statusPage?: string;
   /** Whether the form opens to plan maintenance. */
   readonly isMaintenance?: boolean;
-  /** The label with which the "Host or label" field is prefilled. */
-  readonly label?: string;
 }
 
 /**

@@ -158,10 +158,7 @@ export class Alerts {
     return status !== 'ok' && quiet.length >= fleet.counts[status];
   }
 
-  /**
-   * The unsilenced alerts of a host whose hold time was running at the observer's last heartbeat.
-   * The caller must check that the value is still beyond the threshold.
-   */
+  /** The unsilenced alerts of a host whose hold time is running. */
   pendingOf(host: string): PendingAlert[] {
     return (this.alerting.pending ?? []).filter(
       (one) =>

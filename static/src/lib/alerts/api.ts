@@ -29,6 +29,7 @@ export interface NewSilence extends AlertSelector, Planned {
   readonly for_ms: number;
   readonly by: string;
   readonly reason?: string | undefined;
+  readonly batch?: string;
 }
 
 export function alertsPath(query: AlertQuery): string {

@@ -22,7 +22,10 @@ const HIGH_KINDS: readonly AlertEntry['kind'][] = [
  * The level of an alert, never LOW. `undefined` for an alert about a whole host or the hub, such as
  * a wrong clock.
  */
-export function levelOfAlert({ kind, level }: AlertEntry): AlertLevel | undefined {
+export function levelOfAlert({
+  kind,
+  level,
+}: Pick<AlertEntry, 'kind' | 'level'>): AlertLevel | undefined {
   if (level !== undefined) return level === 'HIGH' ? level : 'MEDIUM';
   if (kind === 'unusual') return 'MEDIUM';
   return HIGH_KINDS.includes(kind) ? 'HIGH' : undefined;

@@ -4,6 +4,7 @@
  */
 
 import type { AlertEntry, AlertKind } from '../generated';
+import { GROUP_RESOURCE } from '../generated/constants';
 
 export const KINDS = [
   'level',
@@ -55,13 +56,18 @@ export const DOMAIN = 'domain';
 /** The resource of the `failed` alert about a location whose checks all fail. */
 export const CUT_OFF = 'cut-off';
 
+type About = Pick<AlertEntry, 'host' | 'resource'>;
+
+/** The group of checks that a silence is about. */
+export const silencedGroup = ({ host, resource }: About): string | undefined =>
+  host === CHECKS_HOST && resource?.startsWith(GROUP_RESOURCE)
+    ? resource.slice(GROUP_RESOURCE.length)
+    : undefined;
+
 /** The name of the check that an alert or a silence is about. */
-export function checkOf({
-  host,
-  resource,
-}: Pick<AlertEntry, 'host' | 'resource'>): string | undefined {
-  const [, name] = partsOf(resource ?? '');
-  return host === CHECKS_HOST && name !== '' ? name : undefined;
+export function checkOf(about: About): string | undefined {
+  const [, name] = partsOf(about.resource ?? '');
+  return about.host === CHECKS_HOST && name !== '' && !silencedGroup(about) ? name : undefined;
 }
 
 /** The resource of the `failed` alert about two hosts that use the same name. */

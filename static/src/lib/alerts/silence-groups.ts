@@ -15,9 +15,6 @@ export interface SilenceGroup {
   readonly label?: string | undefined;
 }
 
-/** A bulk action creates its silences one by one, at most this far apart. */
-const MAX_GAP_MS = 2_000;
-
 export function hostsByLabel(infos: readonly Info[]): HostsByLabel {
   const hosts = new Map<string, string[]>();
   for (const { host, labels = {} } of infos) {
@@ -26,34 +23,30 @@ export function hostsByLabel(infos: readonly Info[]): HostsByLabel {
   return hosts;
 }
 
-/** Groups `silences`, which must be sorted by their end. The groups keep that order. */
+/**
+ * Groups `silences`, which must be sorted by their end. The groups keep that order. The copies of a
+ * group's silence are left out, as that stands for them.
+ */
 export function grouped(silences: readonly Silence[], labels: HostsByLabel): SilenceGroup[] {
-  // Silences do not record which action created them, so their settings identify the action.
-  const actionOf = ({ from_ms, until_ms, by, reason, repeat, maintenance, notice }: Silence) =>
-    JSON.stringify([until_ms - from_ms, by, reason, repeat, maintenance, notice]);
-  const byTime = new Map<string, [Silence, ...Silence[]]>();
-  for (const one of silences) add(byTime, `${one.from_ms} ${actionOf(one)}`, one);
-
+  // One request for a label gives its silences the same times, also if it names no batch.
+  const actionOf = ({ batch, from_ms, until_ms, by, reason, repeat, maintenance }: Silence) =>
+    batch ?? JSON.stringify([from_ms, until_ms, by, reason, repeat, maintenance]);
+  const byAction = new Map<string, [Silence, ...Silence[]]>();
+  for (const one of silences) if (one.copy_of === undefined) add(byAction, actionOf(one), one);
   const shared = [...labels].filter(([, hosts]) => hosts.length > 1);
-  const groups: SilenceGroup[] = [];
-  /**
-   * For each action, the latest group without a label. Silences that began just after it are added
-   * to it, because they belong to the same bulk action.
-   */
-  const growing = new Map<string, Silence[]>();
-  for (const same of byTime.values()) {
-    const label = same.length > 1 ? labelOf(same, shared) : undefined;
-    const action = actionOf(same[0]);
-    const earlier = growing.get(action) ?? [];
-    const gapMs = same[0].from_ms - (earlier.at(-1)?.from_ms ?? -Infinity);
-    if (label === undefined && gapMs <= MAX_GAP_MS) {
-      earlier.push(...same);
-      continue;
-    }
-    if (label === undefined) growing.set(action, same);
-    groups.push({ silences: same, label });
-  }
-  return groups;
+  return [...byAction.values()].map((same) => ({
+    silences: same,
+    label: same.length > 1 ? labelOf(same, shared) : undefined,
+  }));
+}
+
+/** The silences for which `isMeant` holds, and those that were created together with them. */
+export function withOthersOfBatch(
+  silences: readonly Silence[],
+  isMeant: (silence: Silence) => boolean,
+): Silence[] {
+  const keys = new Set(silences.filter(isMeant).map((one) => one.batch ?? one.copy_of ?? one.id));
+  return silences.filter((one) => keys.has(one.batch ?? one.id));
 }
 
 function labelOf(

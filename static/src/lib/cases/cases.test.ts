@@ -4,11 +4,13 @@ import { expect, it } from 'vitest';
 import { statusOfAlert } from '../alerts/colour';
 import { parseFilter } from '../filter/filter';
 import { matcher } from '../filter/match';
+import { LEVELS } from '../fleet/levels';
 import { amount } from '../format';
-import type { AlertEntry } from '../generated';
+import type { AlertEntry, HostStatus, Level } from '../generated';
 import { storeOf } from '../live/fixtures';
 import { percent } from '../messages/uptime';
 import { filters, hosts } from './filters.json';
+import hostStates from './host-states.json';
 import quantities from './quantities.json';
 import statuses from './statuses.json';
 import uptimes from './uptimes.json';
@@ -54,4 +56,29 @@ it.each(uptimes as [number, number, string][])('%d ms at %d%% are %s', (up_ms, v
   expect(percent({ up_ms, down_ms: 0, unknown_ms: 0, maintenance_ms: 0, percent: value })).toBe(
     text,
   );
+});
+
+type HostFacts = { level?: Level; alerted?: HostStatus } & Partial<
+  Record<
+    `is_${'paused' | 'late' | 'often_off' | 'blocked' | 'unwatched'}` | 'has_item_problem',
+    boolean
+  >
+>;
+
+it.each(hostStates as [HostFacts, string][])('a host with %j is %s', (facts, state) => {
+  const nowMs = 60_000;
+  const store = storeOf({
+    host: 'a',
+    level: facts.level ? LEVELS.indexOf(facts.level) : NaN,
+    receivedMs: facts.is_late ? 0 : nowMs,
+    info: {
+      expected_offline: facts.is_often_off ?? false,
+      items: { failed: facts.has_item_problem ? 1 : 0, warning: 0, unknown: 0, unknown_lists: 0 },
+    },
+  });
+  store.statuses = new Map(facts.alerted ? [['a', facts.alerted]] : []);
+  store.paused = new Set(facts.is_paused ? ['a'] : []);
+  store.isAlerting = !facts.is_unwatched;
+  store.lateCountsFromMs = facts.is_blocked ? Infinity : -Infinity;
+  expect(store.status(0, nowMs)).toBe(state);
 });

@@ -25,7 +25,7 @@ export interface Picture {
   readonly thresholds: readonly ThresholdLine[];
   readonly palette: ChartPalette;
   /** The alerts whose duration is shaded. Active ones reach to the end of the chart. */
-  readonly alerts: readonly AlertEntry[];
+  readonly alerts: readonly Pick<AlertEntry, 'kind' | 'level' | 'since_ms' | 'cleared_ms'>[];
   /** The usual range of the first line, hour by hour. Hours without a usual range are left out. */
   readonly usual: readonly UsualHour[];
   readonly pinnedMs?: number | undefined;

@@ -1,5 +1,6 @@
 /** Converts between a check's settings table and the draft that its form edits. */
 
+import { OFF_WORDS } from '../generated/constants';
 import {
   isHidden,
   isMasked,
@@ -83,7 +84,8 @@ export function nameFor(url: string, taken: readonly string[], title = ''): stri
 function shown({ input, default: byDefault }: FormField, value: unknown): string {
   const values: unknown[] = value === undefined ? [] : [value].flat();
   const text = values.map(String).join(input === 'lines' ? '\n' : ', ');
-  if (input === 'switch') return String(!/^(false|off|no|0)$/i.test(text || byDefault));
+  if (input === 'switch')
+    return String(!OFF_WORDS.some((word) => word === (text || byDefault).trim().toLowerCase()));
   return input === 'choice' ? text.toLowerCase() : text;
 }
 
@@ -113,6 +115,15 @@ export function draftOf(stored: SettingsTable = {}): CheckDraft {
     else if (field.input !== 'conditions') draft.texts[key] = shown(field, stored[key]);
   }
   return draft;
+}
+
+/** The draft for a copy of `stored`, and the fields whose secrets it lacks. */
+export function draftOfCopy(stored: SettingsTable, title: string) {
+  const draft = draftOf(stored);
+  const lacking = FIELDS.filter(({ key }) => isHidden(draft.secrets[key]));
+  for (const { key } of lacking) draft.secrets[key] = undefined;
+  draft.texts.display_name = title;
+  return { draft, lacking };
 }
 
 const parts = (text: string, separator: string): string[] =>

@@ -1,11 +1,11 @@
 /** Lists the checks in the hub's settings, and saves the check form to the dashboard's file. */
 
-import type { Checks, CheckTrial } from '../generated';
+import type { Check, Checks, CheckTrial } from '../generated';
 import { DRAFT_ERRORS } from '../messages/check-form';
 import { send } from '../request';
 import { validationError } from '../settings/form.svelte';
 import type { Part } from '../settings/part.svelte';
-import { tableAt, type SettingsTable } from '../settings/values';
+import { isHidden, isMissing, tableAt, type SettingsTable } from '../settings/values';
 import { isName, nameFor, tableOf, urlOf, validate, type CheckDraft } from './draft';
 
 /**
@@ -34,6 +34,29 @@ export function hubChecks({ state }: Part, key: 'check' | 'job' = 'check'): HubC
   return all.sort((a, b) => a.title.localeCompare(b.title));
 }
 
+/** The check whose keys the form keeps unless they are changed. A copy has no name yet. */
+export type BaseCheck = Pick<HubCheck, 'table'> & { readonly name?: string };
+
+/** What a copy takes over from a check or a job: all but its secrets and its pause. */
+export const copyOf = ({ table }: HubCheck): BaseCheck => ({
+  table: Object.fromEntries(
+    Object.entries(table).filter(
+      ([key, value]) => key !== 'enabled' && !isHidden(value) && !isMissing(value),
+    ),
+  ),
+});
+
+/** Lists a check that no location has reported yet. */
+export const unreported = ({ name, title, table, isPaused }: HubCheck): Check => ({
+  name,
+  display_name: title,
+  ...(typeof table.group === 'string' && { group: table.group }),
+  verdict: 'unknown',
+  is_paused: isPaused,
+  in_maintenance: false,
+  places: [],
+});
+
 /**
  * Chooses the name of a new check. A typed name is used unchanged if it is valid and the hub has no
  * such check yet. If other hosts already run a check with that name, the hub then becomes one more
@@ -49,7 +72,7 @@ async function newName(part: Part, draft: CheckDraft): Promise<string> {
 }
 
 /** The name and the table under which the draft is stored. Throws `RequestError`. */
-async function entryOf(part: Part, draft: CheckDraft, edited?: HubCheck) {
+async function entryOf(part: Part, draft: CheckDraft, edited?: BaseCheck) {
   const error = validate(draft, edited?.table);
   if (error !== undefined) {
     const message = error.key === 'url' ? DRAFT_ERRORS.noAddress : DRAFT_ERRORS.header(error.line);
@@ -65,7 +88,7 @@ async function entryOf(part: Part, draft: CheckDraft, edited?: HubCheck) {
 export async function test(
   part: Part,
   draft: CheckDraft,
-  edited?: HubCheck,
+  edited?: BaseCheck,
 ): Promise<CheckTrial | undefined> {
   const { name, value } = await entryOf(part, draft, edited);
   const edit = { path: ['check', name], value: { ...value, enabled: true } };
@@ -75,7 +98,7 @@ export async function test(
 }
 
 /** Saves the draft, and returns the check's name. Throws `RequestError`. */
-export async function save(part: Part, draft: CheckDraft, edited?: HubCheck): Promise<string> {
+export async function save(part: Part, draft: CheckDraft, edited?: BaseCheck): Promise<string> {
   const { name, value } = await entryOf(part, draft, edited);
   await part.change([{ path: ['check', name], value }]);
   return name;

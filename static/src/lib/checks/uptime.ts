@@ -3,7 +3,7 @@
  * functions have no side effects.
  */
 
-import type { Period, PeriodUptime, Times, Uptime } from '../generated';
+import type { Outage, Period, PeriodUptime, Times, Uptime } from '../generated';
 
 export const PERIODS = ['24h', '7d', '30d', '365d'] as const satisfies Period[];
 
@@ -39,6 +39,16 @@ export const wholly = (part: BarPart): Times => ({
   ...{ up_ms: 0, down_ms: 0, unknown_ms: 0, maintenance_ms: 0 },
   [`${part}_ms`]: 1,
 });
+
+export const runningOutage = ({ outages: [newest] }: Uptime): Outage | undefined =>
+  newest?.until_ms === undefined ? newest : undefined;
+
+/** The times of a period, in which an outage that is still running is counted up to `nowMs`. */
+export function upToNow(uptime: Uptime, { period, total }: PeriodUptime, nowMs: number): Times {
+  const whole = uptime.periods.find((one) => one.period === period);
+  if (whole === undefined || runningOutage(uptime) === undefined) return total;
+  return { ...total, down_ms: total.down_ms + nowMs - (whole.from_ms + lengthOf(whole.total)) };
+}
 
 /** The uptime of a period. `firstMs` is set if the period was cut to begin at the first result. */
 export type RecordedUptime = PeriodUptime & { readonly firstMs?: number };

@@ -1,5 +1,6 @@
 /** Loads the server's forecasts of when disks will be full. */
 
+import { alerts } from '../alerts/alerts.svelte';
 import { HOUR_MS } from '../charts/range';
 import { clock } from '../clock.svelte';
 import type { Forecasts } from '../generated';
@@ -20,8 +21,10 @@ export function loadForecasts(scope: () => { host?: string } | undefined): Loade
     if (wanted === undefined || connection.history?.state === 'off') return undefined;
     return wanted.host ? `forecasts?host=${encodeURIComponent(wanted.host)}` : 'forecasts';
   };
-  // Forecasts are made from whole hours.
+  // Forecasts are made from whole hours, but a disk can fill up at any time.
   const version = () =>
-    fleet.known ? `${Math.floor(clock.serverNowMs / HOUR_MS)} ${fleet.membership}` : undefined;
+    fleet.known
+      ? `${Math.floor(clock.serverNowMs / HOUR_MS)} ${fleet.membership} ${alerts.total}`
+      : undefined;
   return new Loader(path, { version, minReloadMs: MIN_RELOAD_MS });
 }

@@ -5,6 +5,7 @@
  */
 
 import type { DiskForecast, HostStatus, Info } from '../generated';
+import { LATE_INTERVALS } from '../generated/constants';
 import { DEFAULT_INTERVAL_MS, FIELD } from '../live/rows';
 import { levelOfNumber } from './levels';
 import { MetricValues } from './metric-values';
@@ -45,9 +46,6 @@ export interface Columns {
 }
 
 export type Freshness = 'fresh' | 'late' | 'offline';
-
-/** After this many intervals without a message a host is late. */
-export const LATE_INTERVALS = 3;
 
 export interface Store {
   readonly columns: Columns;

@@ -91,6 +91,16 @@ export function gaugesOf(
       ...(!isLoadShared && cores && { filled: Math.min(100, (load[0] / cores) * 100) }),
     });
   }
+  const [hottest] = (analysis.temperatures ?? []).toSorted((a, b) => b.celsius - a.celsius);
+  if (hottest) {
+    gauges.push({
+      id: 'temperature',
+      name: GAUGES.temperature,
+      value: format.temperature(hottest.celsius),
+      note: hottest.label,
+      alert: alertLevelOf(alerts, 'temperature:'),
+    });
+  }
   const networks = (analysis.networks ?? []).filter(({ duplicate }) => !duplicate);
   if (networks.length > 0) {
     const total = (way: 'received' | 'transmitted') =>

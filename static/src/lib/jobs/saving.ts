@@ -3,9 +3,10 @@
 import { JOB, jobOf } from '../alerts/kinds';
 import { nameFor } from '../checks/draft';
 import { hubChecks, type HubCheck } from '../checks/saving';
+import type { Edit } from '../generated';
 import { JOB_FORM } from '../messages/jobs';
 import { validationError } from '../settings/form.svelte';
-import { PARTS } from '../settings/part.svelte';
+import { PARTS, type Part } from '../settings/part.svelte';
 import type { Path } from '../settings/values';
 import { newToken, tableOf, type JobDraft } from './draft';
 
@@ -35,15 +36,18 @@ function store(name: string, draft: JobDraft, stored: HubCheck['table']) {
   return PARTS.rules.change([{ path: [...homeOf(name).path], value }]);
 }
 
-/** Saves a new job with a new token. Like `editJob` and `replaceUrl`, it throws `RequestError`. */
-export async function addJob(draft: JobDraft): Promise<NewUrl> {
+/**
+ * Saves a new job with a new token, and with the other keys of `base`. Like `editJob` and
+ * `replaceUrl`, it throws `RequestError`.
+ */
+export async function addJob(draft: JobDraft, base: HubCheck['table'] = {}): Promise<NewUrl> {
   const title = draft.display_name.trim();
   if (title === '') throw validationError(['job', '', 'display_name'], JOB_FORM.noName);
   const taken = hubChecks(PARTS.rules, 'job').map(({ name }) => name);
   // `nameFor` derives a name from the title, or else from its first argument, which is normally a
   // check's URL. So a title without Latin letters or digits gives the name `job`.
   const [name, token] = [JOB + nameFor('job', taken, title), newToken()];
-  return { name, token, sinceMs: (await store(name, draft, { token })).at_ms };
+  return { name, token, sinceMs: (await store(name, draft, { ...base, token })).at_ms };
 }
 
 export const editJob = ({ name, table }: HubCheck, draft: JobDraft) => store(name, draft, table);
@@ -52,3 +56,27 @@ export async function replaceUrl(name: string): Promise<NewUrl> {
   const [token, path] = [newToken(), [...homeOf(name).path, 'token']];
   return { name, token, sinceMs: (await PARTS.rules.change([{ path, value: token }])).at_ms };
 }
+
+/**
+ * Saves the edits of several checks and jobs as one change. Their paths begin at the check. Throws
+ * `RequestError`.
+ */
+export function changeEach(checks: readonly HubCheck[], editsOf: (check: HubCheck) => Edit[]) {
+  const editsIn = (wanted: Part) =>
+    checks.flatMap((check) => {
+      const { part, path } = homeOf(check.name);
+      const edits = part === wanted ? editsOf(check) : [];
+      return edits.map((edit) => ({ ...edit, path: [...path, ...edit.path] }));
+    });
+  return PARTS.checks.changeWith(editsIn(PARTS.checks), PARTS.rules, editsIn(PARTS.rules));
+}
+
+export const setPaused = (checks: readonly HubCheck[], isPaused: boolean) =>
+  changeEach(checks, () => [{ path: ['enabled'], value: isPaused ? false : null }]);
+
+export const removeEach = (checks: readonly HubCheck[]) =>
+  changeEach(checks, () => [{ path: [], value: null }]);
+
+/** Whether the dashboard may change a check or a job. */
+export const isEditable = (check: HubCheck | undefined): check is HubCheck =>
+  check?.source === 'page' && !homeOf(check.name).part.isLocked;

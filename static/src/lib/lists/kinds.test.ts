@@ -37,5 +37,6 @@ it('an item is removed when history has it and a whole list lacks it', () => {
     { kind: 'container', name: 'old', lastHourMs: 5 },
   ]);
   expect(removedOf([hostListOf(OK, { unknown: 'stale' })], stored)).toEqual([]);
-  expect(removedOf([hostListOf(OK, {}, { omitted: 1 })], stored)).toEqual([]);
+  expect(removedOf([hostListOf(OK, { unknown_omitted: 1 }, { omitted: 1 })], stored)).toEqual([]);
+  expect(removedOf([hostListOf(OK, {}, { omitted: 1 })], stored)).toHaveLength(1);
 });

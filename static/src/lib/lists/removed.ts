@@ -20,8 +20,8 @@ export interface RemovedItem {
  * series for it (`stored`), but the host no longer reports it in `lists`. The host has one list for
  * each kind of item, such as containers.
  *
- * If a list cannot be read (`unknown`) or was truncated (`omitted`), an item that is missing from
- * it may still exist. No item of that kind counts as removed then.
+ * If a list cannot be read (`unknown`) or omits items of an unknown state, an item that is missing
+ * from it may still run. No item of that kind counts as removed then.
  */
 export function removedOf(
   lists: readonly HostList[],
@@ -34,7 +34,7 @@ export function removedOf(
   for (const { resource, last_hour_ms = 0 } of stored.filter((one) => isOfList(one.resource))) {
     const { kind, item: name = '' } = readMetric(resource);
     const [key, hostList] = [`${kind}:${name}`, listOf(kind, lists)];
-    if (listed.has(key) || hostList?.unknown !== undefined || hostList?.list.omitted) continue;
+    if (listed.has(key) || hostList?.unknown !== undefined || hostList?.unknown_omitted) continue;
     const lastHourMs = Math.max(last_hour_ms, removed.get(key)?.lastHourMs ?? 0);
     removed.set(key, { kind, name, lastHourMs });
   }

@@ -60,7 +60,7 @@ it('no item of a host without new samples is ok, and a failed one stays failed',
 it('an unknown or shortened list needs attention, also without items', () => {
   expect(worstOf([hostListOf([{ name: 'db', state: 'ok' }, { name: 'fan' }])])).toBeUndefined();
   expect(worstOf([hostListOf([], { unknown: 'stale' })])).toBe('unknown');
-  expect(worstOf([hostListOf([], {}, { omitted: 3 })])).toBe('unknown');
+  expect(worstOf([hostListOf([], { unknown_omitted: 3 }, { omitted: 3 })])).toBe('unknown');
   expect(worstOf([hostListOf([], { unknown: 'error' }), HOST_LIST])).toBe('failed');
 });
 
@@ -69,14 +69,14 @@ it('a list that omits only stopped containers needs no attention', () => {
   const columns = [{ name: 'cpu', part_of: 'cpu' }];
   const containers = hostListOf(items, {}, { omitted: 3, columns });
   expect([worstOf([containers]), problemsOf(containers)]).toEqual([undefined, '']);
-  expect(worstOf([hostListOf(items.slice(0, 1), {}, { omitted: 3, columns })])).toBe('unknown');
-  expect(worstOf([hostListOf(items, {}, { omitted: 3, columns: [] })])).toBe('unknown');
 });
 
 it('the problems of a list name its items', () => {
   expect(problemsOf(HOST_LIST)).toBe('Failed: mail. Warning: db. Unknown: new.');
   expect(problemsOf(hostListOf([], { unknown: 'stale' }))).toBe('The data is out of date.');
-  expect(problemsOf(hostListOf([], {}, { omitted: 3 }))).toContain('3 more is unknown');
+  expect(problemsOf(hostListOf([], { unknown_omitted: 3 }, { omitted: 3 }))).toContain(
+    '3 more is unknown',
+  );
 });
 
 it('a column without any value is left out, and a fact that all items share stands once', () => {

@@ -10,7 +10,6 @@ import { sortByName } from '../fleet/names';
 import type { AlertEntry, Column, FleetItem, HostList, ItemState } from '../generated';
 import type { Query } from '../route';
 import { itemOfResource } from './item-charts';
-import { unknownOmitted } from './omission';
 import { ITEM_STATES, shownState } from './states';
 
 /** An item of one host, in the same shape as the items that the server sends for the fleet. */
@@ -106,9 +105,9 @@ export function commonFacts([first, ...others]: readonly ItemRow[]): Record<stri
 
 /** The worst state in lists; `undefined` when nothing needs attention. */
 export function worstOf(lists: readonly HostList[]): ItemState | undefined {
-  const has = ({ list, unknown }: HostList, wanted: ItemState) =>
+  const has = ({ list, unknown, unknown_omitted = 0 }: HostList, wanted: ItemState) =>
     list.items.some(({ state }) => state === wanted) ||
-    (wanted === 'unknown' && (unknown !== undefined || unknownOmitted(list) > 0));
+    (wanted === 'unknown' && (unknown !== undefined || unknown_omitted > 0));
   return ITEM_STATES.find(
     (state) => state !== 'ok' && lists.some((hostList) => has(hostList, state)),
   );

@@ -1,6 +1,6 @@
 /** Defines the texts for acknowledging and silencing alerts, and for the list of silences. */
 
-import { checkOf, CHECKS_HOST } from '../alerts/kinds';
+import { checkOf, CHECKS_HOST, silencedGroup } from '../alerts/kinds';
 import type { SilenceGroup } from '../alerts/silence-groups';
 import * as format from '../format';
 import type { AlertEntry } from '../generated';
@@ -75,15 +75,6 @@ export const SILENCE = {
   customHint: (max: number) => `At most ${max}.`,
 } as const;
 
-export const TARGET = {
-  label: 'Host or label',
-  example: 'nas, or role=db',
-  labels: 'Labels',
-  choice: (label: string, count: number) => `${label}, ${hosts(count)}`,
-  unknown: (typed: string) => `No host or label is called “${typed}”`,
-  use: (name: string) => `Use ${name}`,
-} as const;
-
 export const SILENCES = {
   active: 'Active silences',
   none: {
@@ -96,16 +87,25 @@ export const SILENCES = {
   by: (by: string) => `by ${by}`,
   members: 'Show each silence',
   end: 'End',
+  endOnly: (name: string) => `End only for ${name}`,
   endOf: (name: string) => `End the silence of ${name}`,
   ended: (name: string) => `The silence of ${name} has ended.`,
   more: (count: number) => `Show ${format.count(count)} more`,
 } as const;
 
-/** `2 hosts`, `3 checks`, `1 host and 3 checks` */
+/** `2 hosts`, `3 checks`, `1 host, 3 checks and 2 groups` */
 function subjects(list: readonly Pick<AlertEntry, 'host' | 'resource'>[]): string {
   const checkCount = new Set(list.flatMap((one) => checkOf(one) ?? [])).size;
-  const others = new Set(list.flatMap((one) => (checkOf(one) ? [] : one.host))).size;
-  return [others && hosts(others), checkCount && checks(checkCount)].filter(Boolean).join(' and ');
+  const groups = list.filter(silencedGroup).length;
+  const others = new Set(
+    list.flatMap((one) => ((checkOf(one) ?? silencedGroup(one)) ? [] : one.host)),
+  ).size;
+  const parts = [
+    others && hosts(others),
+    checkCount && checks(checkCount),
+    groups && `${groups} ${groups === 1 ? 'group' : 'groups'}`,
+  ];
+  return new Intl.ListFormat('en-GB').format(parts.filter((part) => part !== 0).map(String));
 }
 
 /** Names the alerts that an action applies to: `nas: CPU at 93%`, `5 alerts of 4 hosts`. */
@@ -114,10 +114,10 @@ export const alertsName = (list: readonly AlertEntry[]): string =>
     ? `${subjectName(list[0])}: ${condition(list[0])}`
     : `${alerts(list.length)} of ${subjects(list)}`;
 
-/** `role=db, 12 hosts`, `3 hosts, 5 silences`, or the name of a single silence. */
+/** `role=db, 12 hosts`, `5 hosts, 7 silences`, or the names of a few silences. */
 export function groupName({ silences, label }: SilenceGroup): string {
   const [first] = silences;
-  if (silences.length === 1) return silenced(first);
+  if (silences.length <= 3 && label === undefined) return silences.map(silenced).sort().join(' · ');
   const name = [label, subjects(silences)].filter(Boolean).join(', ');
   const isOneRule = silences.every(
     ({ kind, resource }) => kind === first.kind && resource === first.resource,

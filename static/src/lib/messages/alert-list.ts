@@ -53,7 +53,7 @@ export const ROW = {
   ignore: 'Stop alerting on this',
   earlier: 'Earlier alerts',
   since: (atMs: number, nowMs: number) => `since ${moment(atMs, nowMs)}`,
-  lasted: (lengthMs: number) => `lasted ${format.age(lengthMs)}`,
+  lasted: (lengthMs: number) => `lasted ${format.length(lengthMs)}`,
   recurred: (lengthMs: number) => `recurred for ${format.age(lengthMs)}`,
   acknowledged: (by: string) => `Acknowledged by ${by}`,
   silencedUntil: (untilMs: number, nowMs: number) => `Silenced until ${moment(untilMs, nowMs)}`,

@@ -11,7 +11,7 @@ describe('an alert in words', () => {
     [alertOf(), 'CPU: threshold crossed'],
     [alertOf({ resource: 'disk:/var' }), 'Disk /var: threshold crossed'],
     [alertOf({ kind: 'failed', resource: 'check:job:backup' }), 'Job backup: down or failed'],
-    [alertOf({ resource: 'check:job:duration' }), 'Check job duration: threshold crossed'],
+    [alertOf({ resource: 'check:job:duration' }), 'Check job response time: threshold crossed'],
     [alertOf({ kind: 'failed', resource: 'hub-pings' }), 'Web server: down or failed'],
     [{ ...describeHostAlerts, kind: 'silent' as const }, 'Host offline'],
     [{ ...describeHostAlerts, kind: 'smoke' as never }, 'smoke'],

@@ -18,6 +18,7 @@ import {
   partsOf,
   PIPELINE_HOST,
   SHARED_NAME,
+  silencedGroup,
 } from '../alerts/kinds';
 import { isDormant } from '../alerts/recurrence';
 import { checkTitle, hostTitle } from '../fleet/display-names.svelte';
@@ -237,7 +238,10 @@ export function silenced({
   kind,
   resource,
 }: Pick<Silence, 'host' | 'kind' | 'resource'>): string {
-  if (host === CHECKS_HOST && resource !== undefined) return resourceName(resource);
+  if (host === CHECKS_HOST && resource !== undefined) {
+    const group = silencedGroup({ host, resource });
+    return group === undefined ? resourceName(resource) : `Group ${group}`;
+  }
   const part = kind
     ? rule({ kind, ...(resource && { resource }) })
     : resource && resourceName(resource);

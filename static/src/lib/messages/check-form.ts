@@ -1,8 +1,15 @@
 /** Defines the texts for adding and editing checks. */
 
+import * as format from '../format';
+
 export const CHECK_FORM = {
   add: 'Add check',
   edit: (name: string) => `Edit ${name}`,
+  copy: (name: string) => `Duplicate ${name}`,
+  copyName: (name: string) => `${name} (copy)`,
+  secretsAgain: (labels: readonly string[]) =>
+    `Secrets are not copied. Enter these again: ${labels.join(', ')}.`,
+  secretAgain: 'Enter this again, or save once more to go without it',
   address: 'Address',
   hiddenAddress: 'Part of the address is stored as a secret. Leave this empty to keep it.',
   kind: 'Type',
@@ -61,16 +68,32 @@ export const CHECK_ACTIONS = {
   silence: 'Silence…',
   maintenance: 'Plan maintenance…',
   edit: 'Edit…',
+  duplicate: 'Duplicate…',
   pause: 'Pause',
   resume: 'Resume',
   remove: 'Remove',
 } as const;
 
 export const HUB_CHECKS = {
-  heading: 'Checks',
-  text: 'The hub’s own checks and jobs. Checks that run on other hosts are set in their checks files.',
-  none: 'The hub has no checks or jobs yet.',
-  waiting: 'No result yet',
   isPaused: 'This check is paused on the hub.',
   isWaiting: 'Waiting for the first result…',
+} as const;
+
+export const SELECTION = {
+  label: 'Selected checks',
+  select: (name: string) => `Select ${name}`,
+  selectGroup: (name: string) => `Select all in ${name}`,
+  selectAll: 'Select all',
+  count: (count: number) => `${format.count(count)} selected`,
+  fixed: (count: number) =>
+    `${format.count(count)} ${count === 1 ? 'is' : 'are'} defined in a file, and can only be silenced.`,
+  more: 'More actions for the selected checks',
+  edit: 'Set group or interval…',
+  heading: (count: number) => `Edit ${format.count(count)} selected`,
+  clear: 'Clear the selection',
+  mixed: 'Unchanged',
+  noGroup: 'Take them out of their groups',
+  everyExample: 'For example 30s or 5m.',
+  everyHint: 'Jobs and domains keep their schedules.',
+  unchanged: 'Enter a group or an interval',
 } as const;

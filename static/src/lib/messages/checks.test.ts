@@ -60,7 +60,7 @@ describe('uptime in words', () => {
   it('names every part of the time, and how little of it counts', () => {
     const times = sampleTimes({ up_ms: 291_000, down_ms: 9_000, unknown_ms: 9e6, percent: 97 });
     const during = (total: typeof times) => plain(uptime.coverage(total));
-    expect(plain(uptime.summary(times))).toBe('97%: up 4.9 min, down 9 s, unknown 2.5 h');
+    expect(plain(uptime.summary(times))).toBe('97%: up 4 min, down 9 s, unknown 2.5 h');
     expect(during(times)).toBe('5 min of data');
     expect(during({ ...times, unknown_ms: 1_000 })).toBe('');
   });

@@ -33,6 +33,8 @@ export const NEVER_PASSED = {
 export const IN_MAINTENANCE = 'In maintenance';
 
 export const HEADINGS = {
+  select: 'Selected',
+  actions: 'Actions',
   state: 'State',
   name: 'Check',
   since: 'For',
@@ -126,7 +128,7 @@ export function agreement({ places: locations, places_needed: needed }: Check): 
     : rule;
 }
 
-export const since = (sinceMs: number, nowMs: number) => `for ${format.age(nowMs - sinceMs)}`;
+export const since = (sinceMs: number, nowMs: number) => `for ${format.length(nowMs - sinceMs)}`;
 
 export const ALL = {
   heading: 'Checks',
@@ -138,6 +140,7 @@ export const ALL = {
   list: 'these checks',
   moreActions: 'More actions',
   import: 'Import…',
+  download: 'Download as CSV',
   responseTimes: 'response times',
   listed: (shown: number, total: number) =>
     `${format.count(shown)} of ${format.count(total)} shown`,

@@ -44,6 +44,7 @@ export function withoutStop(reason: string): string {
 export const CSV = {
   short: 'CSV',
   label: (what: string) => `Download ${what} as CSV`,
+  entry: (what: string) => what.charAt(0).toUpperCase() + what.slice(1),
   notLoaded: 'The download failed. Reload the page and try again.',
   hosts: 'these hosts',
   processes: 'these processes',

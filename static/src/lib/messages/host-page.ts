@@ -122,6 +122,7 @@ export const GAUGES = {
   load: 'Load',
   earlierLoad: (fifteen: number) => `15 min: ${format.load(fifteen)}`,
   sharedLoad: 'may include other guests',
+  temperature: 'Temperature',
   network: 'Network in',
   transmitted: (rate: string) => `${rate} out`,
   levelFrom: (level: string, from: number) =>
@@ -129,10 +130,13 @@ export const GAUGES = {
   alert: 'Has an alert',
 };
 
-export const fullIn = ({ full_in }: DiskForecast) => `Full in ${full_in} at its recent rate`;
+export const fullIn = ({ full_in, full_in_ms }: DiskForecast) =>
+  full_in_ms === 0 ? 'Full now' : `Full in ${full_in} at its recent rate`;
 
-export const firstFull = ({ mount_point, full_in }: DiskForecast) =>
-  `Disk ${mount_point} will be full in ${full_in} at its recent rate.`;
+export const firstFull = ({ mount_point, full_in, full_in_ms }: DiskForecast) =>
+  full_in_ms === 0
+    ? `Disk ${mount_point} is full.`
+    : `Disk ${mount_point} will be full in ${full_in} at its recent rate.`;
 
 /** A host's uptime, rounded down to two units: `Up 12 d 3 h`, `Up 3 h 20 min`. */
 export function upFor(seconds: number): string {
@@ -480,13 +484,8 @@ export function spanUtc(fromMs: number, toMs: number): string {
   return `${format.utcTime(fromMs)} – ${format.utcTime(toMs)}`;
 }
 
-export function pendingAlert(
-  resource: string,
-  threshold: number,
-  dueMs: number,
-  nowMs: number,
-): string {
-  const beyond = `${resourceName(resource)} is beyond its threshold of ${format.amount(threshold, '%')}.`;
+export function pendingAlert(resource: string, dueMs: number, nowMs: number): string {
+  const beyond = `${resourceName(resource)} has crossed its threshold.`;
   const when = dueMs > nowMs ? ` in ${format.age(dueMs - nowMs)}, at ${moment(dueMs, nowMs)}` : '';
   return `${beyond} If that lasts, an alert follows${when}.`;
 }

@@ -12,7 +12,6 @@ export const ACTIONS = {
   pauseHint: 'Raises no alerts for this host until you resume them',
   resume: 'Resume alerts',
   edit: 'Edit name, labels and note…',
-  rename: 'Change host name…',
   remove: 'Remove…',
   paused: 'Alerts are paused for this host, even if it goes offline.',
 } as const;
@@ -194,6 +193,7 @@ export const EDIT = {
   heading: (host: string) => `Edit ${host}`,
   displayName: 'Display name',
   displayNameHint: 'Shown in the dashboard and in notifications. It can be in any language.',
+  hostName: 'Change host name…',
   labels: 'Labels',
   example: 'production\nrole=web',
   hint: 'One per line: a tag, or name=value. They appear with the host’s next sample.',

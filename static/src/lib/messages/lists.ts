@@ -3,7 +3,6 @@
 import * as format from '../format';
 import type { HostList, ItemState, UnknownReason } from '../generated';
 import { titleOf } from '../lists/kinds';
-import { unknownOmitted } from '../lists/omission';
 import { hosts, withoutStop } from './common';
 import { columnName } from './metrics';
 
@@ -123,7 +122,7 @@ export const PROBLEMS_LABEL = 'Problems without an alert';
 const MAX_NAMED = 3;
 
 /** `Failed: mail, queue. Warning: db.` */
-export function problemsOf({ list, unknown }: HostList): string {
+export function problemsOf({ list, unknown, unknown_omitted }: HostList): string {
   if (unknown !== undefined) return UNKNOWN_REASONS[unknown];
   const sentences = (['failed', 'warning', 'unknown'] as const).flatMap((wanted) => {
     const names = list.items.filter(({ state }) => state === wanted).map(({ name }) => name);
@@ -131,7 +130,7 @@ export function problemsOf({ list, unknown }: HostList): string {
     const named = names.slice(0, MAX_NAMED).join(', ');
     return names.length === 0 ? [] : [`${STATE_NAMES[wanted]}: ${named}${more}.`];
   });
-  if (unknownOmitted(list) > 0) sentences.push(PANEL.omitted(unknownOmitted(list)));
+  if (unknown_omitted) sentences.push(PANEL.omitted(unknown_omitted));
   return sentences.join(' ');
 }
 

@@ -1,9 +1,10 @@
 /** Defines the texts of notification channels. The texts of each service are in `services.json`. */
 
-import { hostTitle } from '../fleet/display-names.svelte';
-import { typedDuration } from '../format';
-import type { TrialResult } from '../generated';
+import { duration, typedDuration } from '../format';
+import type { CheckChannel, TrialResult } from '../generated';
+import type { RouteScope } from '../notifications/scope';
 import type { RequestError } from '../request';
+import { subjectsName } from './subjects';
 
 export const NOTIFICATIONS = {
   heading: 'Notification channels',
@@ -66,44 +67,39 @@ export const SCOPE = {
     high: 'Only High usage',
     down: 'Only when a host or check is down',
     offline: 'Only when a host is offline',
-    hosts: 'Alerts of specific hosts',
-    label: 'Alerts of hosts with a label',
     filter: 'Custom filter',
   },
   highHint: 'High CPU, memory, swap or disk usage. Nothing is sent when a host or check is down.',
-  fields: {
-    hosts: {
-      label: 'Hosts',
-      example: 'web-1, db-*',
-      hint: 'Separate names with commas; * stands for any text.',
-      wrong: 'Enter host names, such as web-1, db-*',
-    },
-    label: {
-      label: 'Label',
-      example: 'role=db',
-      hint: 'Includes hosts that get this label later.',
-      wrong: 'Enter a label such as role=db, or a tag such as prod',
-    },
-    filter: {
-      label: 'Filter',
-      example: 'host=db-* resource=disk:*',
-      hint: 'All terms must match.',
-      wrong: 'Enter a filter, such as host=db-* level=HIGH',
-    },
+  filter: {
+    label: 'Filter',
+    example: 'host=db-* resource=disk:*',
+    hint: 'All terms must match. Use the names of hosts and checks, not their display names.',
+    wrong: 'Enter a filter, such as host=db-* level=HIGH',
   },
   filters: 'Filter syntax',
-  unknown: (names: readonly string[]) => `No host matches ${names.join(', ')} now.`,
-  /** Each text completes the sentence "Receives …". */
-  summary: {
-    all: () => 'all alerts',
-    high: () => 'alerts about High usage',
-    down: () => 'alerts about hosts and checks that are down',
-    offline: () => 'alerts about offline hosts',
-    hosts: (text: string) => `alerts of ${text.split(', ').map(hostTitle).join(', ')}`,
-    label: (text: string) => `alerts of hosts with ${text}`,
-    filter: (text: string) => `alerts matching ${text}`,
-  },
 } as const;
+
+const SENT = {
+  all: 'all alerts',
+  high: 'alerts about High usage',
+  down: 'alerts about hosts and checks that are down',
+  offline: 'alerts about offline hosts',
+} as const;
+
+/** Completes the sentence "Receives …". */
+export function scopeText({ kind, subjects, text }: RouteScope): string {
+  if (kind === 'filter') return `alerts matching ${text}`;
+  if (subjects.some((one) => one.kind === 'everything')) return SENT[kind];
+  return `${kind === 'all' ? 'alerts of' : `${SENT[kind]}, for`} ${subjectsName(subjects)}`;
+}
+
+/** Says who is notified when a check fails. */
+export function notified(channels: readonly CheckChannel[]): string {
+  const names = channels.map(({ name, after_ms }) =>
+    after_ms > 0 ? `${name} (after ${duration(after_ms)})` : name,
+  );
+  return names.length > 0 ? `Notifies ${names.join(', ')}` : 'Notifies nobody';
+}
 
 export const EXTRAS = {
   after: 'Escalation delay (minutes)',

@@ -6,7 +6,6 @@ export const SECTIONS = {
   notifications: 'Notifications',
   limits: 'Thresholds',
   machines: 'Hosts',
-  checks: 'Checks',
   status: 'Status page',
   people: 'Users',
   account: 'Account',

@@ -38,9 +38,8 @@ export const PAGES = {
 
 export const OPTIONS = {
   language: 'Language',
-  languages: { en: 'English', de: 'German', fr: 'French', es: 'Spanish' } as Readonly<
-    Record<string, string>
-  >,
+  languageName: (code: string) =>
+    new Intl.DisplayNames('en', { type: 'language' }).of(code) ?? code,
   unreviewed: 'No native speaker has reviewed this translation.',
   private: 'Private: only people with a secret link can open it',
   domainsHint:
@@ -141,4 +140,11 @@ export const NOTES = {
   /** A time without an offset is in the zone of the status page, and stays as it is written. */
   time: (at: string) =>
     /(Z|[+-]\d\d:\d\d)$/i.test(at) ? format.localTime(Date.parse(at)) : at.replace('T', ' '),
+} as const;
+
+export const BADGE = {
+  copy: 'Copy badge',
+  copied: 'The badge is copied as Markdown.',
+  copiedSecret: 'The badge is copied as Markdown. It contains the page’s secret link.',
+  refused: 'The browser did not allow copying.',
 } as const;

@@ -3,12 +3,16 @@
 import { hostTitle } from '../fleet/display-names.svelte';
 import { labelText } from '../fleet/label';
 import * as format from '../format';
-import type { ThresholdReplay, EffectiveThreshold, ThresholdTarget } from '../generated';
+import type {
+  OfflineSettings,
+  ThresholdReplay,
+  EffectiveThreshold,
+  ThresholdTarget,
+} from '../generated';
 import { familyUnit } from '../metrics';
 import type { SettingsTable } from '../settings/values';
 import type { ThresholdPart } from '../thresholds/api';
 import { isOn, numberOf, textOf } from '../thresholds/draft';
-import type { Offline } from '../thresholds/offline';
 import { isPattern, type Scope } from '../thresholds/target';
 import { hosts } from './common';
 import { metricName } from './metrics';
@@ -82,15 +86,15 @@ export const OFFLINE = {
   allOftenOff: 'All hosts are often switched off',
   oftenOffHint: 'For laptops and desktops. No offline alert is raised, and an open one ends.',
   delay: { label: 'Alert after', hint: 'Such as 5 min. Ten samples must also be missing.' },
-  shutdownDelay: { label: 'After a shutdown', hint: 'Leave time for a reboot.' },
+  shutdown_delay: { label: 'After a shutdown', hint: 'Leave time for a reboot.' },
 } as const;
 
-export function offlineText(offline: Offline): string {
-  if (offline.isOftenOff) return 'Often switched off: no offline alert';
+export function offlineText(offline: OfflineSettings): string {
+  if (offline.is_often_off) return 'Often switched off: no offline alert';
   const parts = [
-    offline.isEnabled && `at least ${format.typedDuration(offline.delay)} after the last sample`,
-    offline.isEnabledForShutdown &&
-      `${format.typedDuration(offline.shutdownDelay)} after a shutdown`,
+    offline.is_enabled && `at least ${format.typedDuration(offline.delay)} after the last sample`,
+    offline.is_enabled_for_shutdown &&
+      `${format.typedDuration(offline.shutdown_delay)} after a shutdown`,
   ].filter(Boolean);
   return parts.length > 0 ? `Alerts ${parts.join(', or ')}` : 'Turned off';
 }

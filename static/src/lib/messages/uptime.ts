@@ -49,15 +49,10 @@ export function percent({ percent: value, up_ms, down_ms }: Times): string {
   return `${(thousandths - (thousandths % step)) / 1_000}%`;
 }
 
-/** `12 s`, `90 min`, `2.5 h` */
-export function length(milliseconds: number): string {
-  return milliseconds < 60_000 ? format.age(milliseconds) : format.seconds(milliseconds / 1_000);
-}
-
-/** `99.5%: up 29.9 min, down 9 s` */
+/** `99.5%: up 29 min, down 9 s` */
 export function summary(times: Times): string {
   const parts = NAMED_PARTS.filter((part) => timeIn(times, part) > 0)
-    .map((part) => `${PART_NAMES[part].toLowerCase()} ${length(timeIn(times, part))}`)
+    .map((part) => `${PART_NAMES[part].toLowerCase()} ${format.length(timeIn(times, part))}`)
     .join(', ');
   return times.percent === undefined ? parts || UNKNOWN : `${percent(times)}: ${parts}`;
 }
@@ -87,9 +82,9 @@ export const MEANING = 'Unknown time and maintenance count as neither up nor dow
 
 export const CSV = {
   menu: 'Options for Uptime',
-  lastMonth: 'Download last month’s uptime as CSV',
-  uptime: (period: Period) => `Download uptime (${PERIOD_NAMES[period].long}) as CSV`,
-  outages: (period: Period) => `Download outages (${PERIOD_NAMES[period].long}) as CSV`,
+  lastMonth: 'last month’s uptime',
+  uptime: (period: Period) => `uptime (${PERIOD_NAMES[period].long})`,
+  outages: (period: Period) => `outages (${PERIOD_NAMES[period].long})`,
 } as const;
 
 export const NO_HISTORY = 'History is off on this server, so there is no uptime.';
@@ -119,7 +114,9 @@ export const OUTAGES = {
   locations: (hosts: readonly string[]) => `from ${hosts.join(', ')}`,
   none: 'No outages',
   length: ({ from_ms, until_ms }: Outage, nowMs: number) =>
-    until_ms === undefined ? `${length(nowMs - from_ms)} so far` : length(until_ms - from_ms),
+    until_ms === undefined
+      ? `${format.length(nowMs - from_ms)} so far`
+      : format.length(until_ms - from_ms),
   showAll: (count: number) => `Show all ${format.count(count)}`,
   omitted: (count: number) =>
     `${format.count(count)} older ${count === 1 ? 'outage is' : 'outages are'} only in the CSV file.`,

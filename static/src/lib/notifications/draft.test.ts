@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { EVERYTHING, type Subject } from '../alerts/subjects';
 import {
   channelsOf,
   editsOf,
@@ -8,7 +9,7 @@ import {
   singleScopeOf,
   valuesOf,
 } from './draft';
-import { filterOf, scopeOf, type RouteScope } from './scope';
+import { ALL_ALERTS, routeFilters, scopeOf, type RouteScope } from './scope';
 import { serviceOf } from './services';
 import { proposedZone } from './zone';
 
@@ -27,28 +28,37 @@ const tables = {
 const sent = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 describe('the scope of a notification', () => {
-  it.each<[RouteScope, string]>([
-    [{ kind: 'all', text: '' }, ''],
-    [{ kind: 'down', text: '' }, 'kind=down'],
-    [{ kind: 'offline', text: '' }, 'kind=silent|stopped|pipeline'],
-    [{ kind: 'hosts', text: 'web-1, db-*' }, 'host=web-1|db-*'],
-    [{ kind: 'label', text: 'k8s.io/role=db' }, 'labels.k8s.io/role=db'],
-    [{ kind: 'label', text: 'team=a|b "c*"' }, 'labels.team="a|b \\"c\\*\\""'],
-    [{ kind: 'label', text: 'prod' }, 'label:prod'],
-    [{ kind: 'filter', text: 'labels.role=db level=HIGH' }, 'labels.role=db level=HIGH'],
-    [{ kind: 'filter', text: 'labels.role="d*"' }, 'labels.role="d*"'],
-  ])('%o is read back from its filter', (scope, filter) => {
-    expect(filterOf(scope)).toBe(filter);
-    expect(scopeOf(filter)).toEqual(scope);
+  const of = (kind: Subject['kind'], ...names: string[]) => names.map((name) => ({ kind, name }));
+
+  it.each<[RouteScope['kind'], Subject[], string[]]>([
+    ['all', [EVERYTHING], ['']],
+    ['down', [EVERYTHING], ['kind=down']],
+    ['offline', [EVERYTHING], ['kind=silent|stopped|pipeline']],
+    ['all', of('host', 'web-1', 'db'), ['host=web-1|db']],
+    ['all', of('label', 'k8s.io/role=db', 'prod'), ['labels.k8s.io/role=db', 'label:prod']],
+    ['all', of('label', 'team=a|b "c*"'), ['labels.team="a|b \\"c\\*\\""']],
+    [
+      'down',
+      [...of('group', 'Home & TV', 'Media'), ...of('check', 'job:dump')],
+      ['kind=down labels.group="Home & TV"|Media', 'kind=down check=job:dump'],
+    ],
+  ])('%s of %j is read back from its filters', (kind, subjects, filters) => {
+    expect(routeFilters({ kind, subjects, text: '' })).toEqual(filters);
+    expect(scopeOf(filters)).toEqual({ kind, subjects, text: '' });
   });
 
-  it.each<RouteScope>([
-    { kind: 'hosts', text: ' , ' },
-    { kind: 'hosts', text: 'a level=HIGH' },
-    { kind: 'label', text: 'two words' },
-    { kind: 'filter', text: ' ' },
-  ])('%o is refused, and does not stand for every alert', (scope) => {
-    expect(() => filterOf(scope)).toThrow(/^Enter/);
+  it.each([
+    'labels.role=db level=HIGH',
+    'labels.role="d*"',
+    'host=db-*',
+    'kind=down|clock',
+    'role=db',
+  ])('%s stays a custom filter', (text) => {
+    expect(scopeOf([text])).toEqual({ ...ALL_ALERTS, kind: 'filter', text });
+  });
+
+  it('is refused with an empty filter, which would stand for every alert', () => {
+    expect(() => routeFilters({ ...ALL_ALERTS, kind: 'filter', text: ' ' })).toThrow(/^Enter/);
   });
 });
 
@@ -74,7 +84,7 @@ describe('the edits of a notification', () => {
   it('leave the routes of other notifications', () => {
     const [entry] = tables.page.route;
     const unrouted = { path: ['route'], entry, value: { ...entry, to: ['b'] } };
-    const edits = editsOf({ ...draft, scope: { kind: 'all', text: '' } }, a, tables, HERE);
+    const edits = editsOf({ ...draft, scope: ALL_ALERTS }, a, tables, HERE);
     expect(sent(edits.slice(1))).toEqual([
       unrouted,
       { path: ['route'], entry: {}, value: { to: ['a'], group: '0s' } },

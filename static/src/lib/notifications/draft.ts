@@ -11,14 +11,15 @@ import { validationError } from '../settings/form.svelte';
 import {
   isHidden,
   isMissing,
+  isSame,
   isTable,
   tableAt,
   valueAt,
   type SettingsTable,
   type StoredSecret,
 } from '../settings/values';
-import { filterOf, scopeOf, type RouteScope } from './scope';
-import { serviceOf, takesSummary, type Service, type ServiceField } from './services';
+import { routeFilters, scopeOf, type RouteScope } from './scope';
+import { serviceOf, type Service, type ServiceField } from './services';
 
 export type Tables = Pick<PartSettings, 'own' | 'page'>;
 
@@ -111,9 +112,9 @@ export function destinationOf({ table }: Channel): string {
   return textOf(to ?? chat ?? room) || (isHidden(url) ? (url.hint ?? '') : '');
 }
 
-/** A channel's scope; `undefined` unless exactly one route leads to it. */
-export const singleScopeOf = ({ filters: [first, second] }: Channel): RouteScope | undefined =>
-  first === undefined || second !== undefined ? undefined : scopeOf(first);
+/** A channel's scope; `undefined` unless a single one describes all of its routes. */
+export const singleScopeOf = ({ filters, delays }: Channel): RouteScope | undefined =>
+  new Set(delays).size === 1 ? scopeOf(filters) : undefined;
 
 export function valuesOf({ fields }: Service, table: SettingsTable = {}): ChannelValues {
   const typed = (value: unknown) => (isHidden(value) ? value : textOf(value));
@@ -128,7 +129,7 @@ export const extrasOf = (stored: Channel | undefined): Extras => ({
 });
 
 function keysOf({ hasLogLines, summary, summaryAt }: Extras, service: Service): SettingsTable {
-  const period = (takesSummary(service) && summary) || undefined;
+  const period = (service.takes_summary && summary) || undefined;
   return {
     log_lines: hasLogLines || undefined,
     summary: period,
@@ -167,8 +168,33 @@ function routeRemovals(dashboardFile: SettingsTable, name: string): Edit[] {
 }
 
 /**
- * The edits that save `draft`. Keys without a field keep their values from `before`. Of the route,
- * only what differs from `before` is changed, so that another user's change remains.
+ * The edits that give the channel `name` a route for each of `filters`. Only what differs from
+ * `before` is changed, so that another user's change remains.
+ */
+function routeEdits(
+  dashboardFile: SettingsTable,
+  name: string,
+  before: Channel | undefined,
+  filters: readonly string[],
+  after: string,
+): Edit[] {
+  const stored = routesTo(dashboardFile, name);
+  const loaded = stored.length > 0 ? before && singleScopeOf(before) : undefined;
+  const keepsFilters = loaded !== undefined && isSame(routeFilters(loaded), filters);
+  const keepsDelay = loaded !== undefined && after === before?.delays[0];
+  if (keepsFilters && keepsDelay) return [];
+  const routes = keepsFilters
+    ? stored
+    : filters.map((filter) => ({ ...stored[0], where: filter || undefined }));
+  const changes = { to: [name], ...(!keepsDelay && { after: after || undefined }) };
+  return [
+    ...routeRemovals(dashboardFile, name),
+    ...routes.map((route) => ({ path: ['route'], entry: {}, value: { ...route, ...changes } })),
+  ];
+}
+
+/**
+ * The edits that save `draft`. Keys without a field keep their values from `before`.
  * Throws `RequestError` for errors that the observer cannot detect, such as a name that is taken.
  */
 export function editsOf(
@@ -193,21 +219,11 @@ export function editsOf(
     table[key] = inner === undefined ? value : { ...tableAt(table, [key]), [inner]: value };
   }
   const edits: Edit[] = [{ path: ['reaction', name], value: table }];
-  const filter = scope && filterOf(scope);
   const after = extras.after
     .trim()
     .replace(/^0+$/, '')
     .replace(/^[\d.]+$/, '$&m');
-  const loaded =
-    before?.filters.length === 1 && routesTo(tables.page, name)[0] ? before : undefined;
-  const changes = {
-    ...(filter !== loaded?.filters[0] && { where: filter === '' ? undefined : filter }),
-    ...(after !== loaded?.delays[0] && { after: after || undefined }),
-  };
-  if (filter !== undefined && Object.keys(changes).length > 0) {
-    const route = { ...routesTo(tables.page, name)[0], to: [name], ...changes };
-    edits.push(...routeRemovals(tables.page, name), { path: ['route'], entry: {}, value: route });
-  }
+  if (scope) edits.push(...routeEdits(tables.page, name, before, routeFilters(scope), after));
   if (
     (tables.page.page_url ?? tables.own.page_url) === undefined ||
     isMissing(tables.page.page_url)

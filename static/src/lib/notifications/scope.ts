@@ -1,66 +1,54 @@
 /**
- * Converts between the form's choice of which alerts a channel gets, and the filter of its route.
+ * Converts between the form's choice of which alerts a channel gets, and the filters of its routes.
  */
 
-import { readLabel } from '../fleet/label';
+import { EVERYTHING, filtersOf, subjectsOf, type Subject } from '../alerts/subjects';
 import { SCOPE } from '../messages/notifications';
 import { validationError } from '../settings/form.svelte';
 
-export const SCOPES = ['all', 'high', 'down', 'offline', 'hosts', 'label', 'filter'] as const;
+export const SCOPES = ['all', 'high', 'down', 'offline', 'filter'] as const;
 
 export interface RouteScope {
-  kind: (typeof SCOPES)[number];
-  /** The typed hosts, label or filter. */
-  text: string;
+  readonly kind: (typeof SCOPES)[number];
+  /** Whose alerts are sent, unless the kind is `filter`. */
+  readonly subjects: readonly Subject[];
+  /** The typed filter of the kind `filter`. */
+  readonly text: string;
 }
+
+export const ALL_ALERTS: RouteScope = { kind: 'all', subjects: [EVERYTHING], text: '' };
 
 /** The settings path at which errors in the filter are reported. */
 export const FILTER_PATH = ['route', '*', 'where'];
 
-const FILTERS = {
-  all: '',
+/** The filter term of each kind. */
+export const TERMS = {
   high: 'level=HIGH',
   down: 'kind=down',
   offline: 'kind=silent|stopped|pipeline',
+  all: '',
 } as const;
 
-const HOST = /^[\w.*?-]+$/;
-
 /**
- * The route filter for a scope; empty for all alerts. Throws `RequestError` for an invalid text.
+ * The filter of each route that a scope needs; an empty one takes all alerts. Throws `RequestError`
+ * for an empty typed filter.
  */
-export function filterOf({ kind, text }: RouteScope): string {
-  if (kind === 'hosts') {
-    const hosts = text.split(/[\s,]+/).filter(Boolean);
-    if (hosts.length > 0 && hosts.every((host) => HOST.test(host))) {
-      return `host=${hosts.join('|')}`;
-    }
-  } else if (kind === 'label') {
-    const [, name, value] = /^([\w./-]+)(?:=(.+))?$/.exec(readLabel(text)) ?? [];
-    if (name !== undefined) return value ? `labels.${name}=${quoted(value)}` : `label:${name}`;
-  } else if (kind === 'filter') {
-    if (text.trim() !== '') return text.trim();
-  } else {
-    return FILTERS[kind];
-  }
-  throw validationError(FILTER_PATH, SCOPE.fields[kind].wrong);
+export function routeFilters({ kind, subjects, text }: RouteScope): string[] {
+  if (kind !== 'filter') return filtersOf(subjects).map((one) => `${TERMS[kind]} ${one}`.trim());
+  if (text.trim() === '') throw validationError(FILTER_PATH, SCOPE.filter.wrong);
+  return [text.trim()];
 }
 
-/** Quotes a value that has characters with a special meaning in filters. */
-const quoted = (value: string) =>
-  /^[\w./-]+$/.test(value) ? value : `"${value.replace(/["\\*?]/g, '\\$&')}"`;
-
-/** The scope that produces `filter`; the inverse of `filterOf`. */
-export function scopeOf(filter: string): RouteScope {
-  const kind = (['all', 'high', 'down', 'offline'] as const).find((one) => FILTERS[one] === filter);
-  if (kind !== undefined) return { kind, text: '' };
-  const hosts = /^host=(.+)$/.exec(filter)?.[1]?.split('|');
-  if (hosts?.every((host) => HOST.test(host))) return { kind: 'hosts', text: hosts.join(', ') };
-  const [, tag] = /^label:([\w./-]+)$/.exec(filter) ?? [];
-  if (tag !== undefined) return { kind: 'label', text: tag };
-  const [, name, written = ''] = /^labels\.([\w./-]+)=(.+)$/.exec(filter) ?? [];
-  const value = written.replace(/^"(.*)"$/, '$1').replace(/\\(.)/g, '$1');
-  return name !== undefined && value !== '' && quoted(value) === written && value === value.trim()
-    ? { kind: 'label', text: `${name}=${value}` }
-    : { kind: 'filter', text: filter };
+/** The scope that produces these filters, if there is one; the inverse of `routeFilters`. */
+export function scopeOf(filters: readonly string[]): RouteScope | undefined {
+  const [first, second] = filters;
+  if (first === undefined) return undefined;
+  for (const [kind, term] of Object.entries(TERMS) as [keyof typeof TERMS, string][]) {
+    const lists = filters.map((filter) =>
+      filter.startsWith(term) ? subjectsOf(filter.slice(term.length).trim()) : undefined,
+    );
+    if (lists.every((list) => list !== undefined))
+      return { kind, subjects: lists.flat(), text: '' };
+  }
+  return second === undefined ? { ...ALL_ALERTS, kind: 'filter', text: first } : undefined;
 }

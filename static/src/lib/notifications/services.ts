@@ -21,6 +21,8 @@ export interface ServiceField {
 export interface Service {
   readonly type: string;
   readonly name: string;
+  /** Whether it can receive summary reports. */
+  readonly takes_summary: boolean;
   readonly fields: readonly ServiceField[];
 }
 
@@ -28,11 +30,9 @@ export const SERVICES: readonly Service[] = services;
 
 /** The service of a channel type. A type without a form, such as `exec`, has no fields. */
 export const serviceOf = (type: string): Service =>
-  SERVICES.find((one) => one.type === type.toLowerCase()) ?? { type, name: type, fields: [] };
-
-/**
- * Whether a service can receive summary reports. Paging services cannot, because they would open an
- * incident for each report.
- */
-export const takesSummary = ({ type }: Service): boolean =>
-  !['pagerduty', 'opsgenie', 'jsm', 'alertmanager'].includes(type);
+  SERVICES.find((one) => one.type === type.toLowerCase()) ?? {
+    type,
+    name: type,
+    takes_summary: true,
+    fields: [],
+  };

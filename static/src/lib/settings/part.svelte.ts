@@ -73,10 +73,28 @@ export class Part {
 
   /** Resolves when the edits are active and `state` includes them. Throws `RequestError`. */
   async change(edits: readonly Edit[]): Promise<Change> {
-    const seen = this.#seen ?? this.state?.revision;
-    const change = await this.#changing<Change>('changes', { seen, edits: this.#rebased(edits) });
+    const change = await this.#save(edits);
     announce(() => this.undo(change.id), change.warnings);
     return change;
+  }
+
+  /** Saves `edits` together with the edits of another part: both or neither, with one undo. */
+  async changeWith(edits: readonly Edit[], other: Part, more: readonly Edit[]): Promise<Change> {
+    if (edits.length === 0) return other.change(more);
+    if (more.length === 0) return this.change(edits);
+    const first = await this.#save(edits);
+    const undo = () => this.undo(first.id).then(() => other.load());
+    const second = await other.#save(more, [this.name, first.id]).catch(async (error: unknown) => {
+      await undo();
+      throw error;
+    });
+    announce(undo, [...(first.warnings ?? []), ...(second.warnings ?? [])]);
+    return first;
+  }
+
+  #save(edits: readonly Edit[], belongs_to?: [SettingsPart, number]): Promise<Change> {
+    const seen = this.#seen ?? this.state?.revision;
+    return this.#changing('changes', { seen, edits: this.#rebased(edits), belongs_to });
   }
 
   /** Saves a threshold. Returns `undefined` when there was nothing to change. */

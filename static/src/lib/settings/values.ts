@@ -64,3 +64,9 @@ export function rebased(opened: unknown, edited: unknown, newest: unknown): unkn
   const entries = keysOf(edited, newest).map((key) => [key, at(key)] as const);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
+
+/** 128 random bits, for a secret or an id. */
+export const randomHex = (): string =>
+  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) =>
+    byte.toString(16).padStart(2, '0'),
+  ).join('');

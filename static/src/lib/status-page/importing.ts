@@ -1,11 +1,12 @@
 /** Prepares the status pages of an import for its preview, and publishes the chosen ones. */
 
+import { MAIN_PAGE } from '../generated/constants';
 import type { Edit, ImportedPage } from '../generated';
 import { PARTS } from '../settings/part.svelte';
 import { keysOf } from '../settings/values';
 import { checksOf, entriesOf, type StatusEntry } from './entries';
 import { newZone } from './options';
-import { freeName, MAIN_PAGE, pagesOf, type Page } from './pages';
+import { freeName, pagesOf, type Page } from './pages';
 
 export interface PageRow extends ImportedPage {
   /** The name to save it under. It differs from `name` if the hub already uses that. */

@@ -1,16 +1,15 @@
 /** Gives access to one of the status pages, which share a part of the settings. */
 
-import type { Change, Edit } from '../generated';
+import type { Change, Edit, PageAddress } from '../generated';
+import { MAIN_PAGE, PAGE_PATHS } from '../generated/constants';
 import { PAGES } from '../messages/status-page';
 import type { Part } from '../settings/part.svelte';
-import { keysOf, valueAt } from '../settings/values';
+import { keysOf, randomHex, valueAt } from '../settings/values';
 import { entriesOf, type StatusEntry } from './entries';
 
-/** The name of the main page, whose keys are at the top level of the settings. */
-export const MAIN_PAGE = 'default';
-
-/** The path of the page with this name or secret. */
-export const pathOf = (key: string) => (key === MAIN_PAGE ? 'status/' : `status/p/${key}/`);
+/** The path that a page with this name will get. */
+export const pathOf = (name: string) =>
+  name === MAIN_PAGE ? PAGE_PATHS[0] : PAGE_PATHS[1].replace('NAME', name);
 
 export class Page {
   readonly part: Part;
@@ -51,21 +50,22 @@ export class Page {
     return [this.part.value(this.path('domains')) ?? []].flat().map(String);
   }
 
+  get address(): PageAddress | undefined {
+    return this.part.state?.addresses?.[this.name];
+  }
+
   get isPrivate(): boolean {
-    return this.part.value(this.path('private')) === true || this.text('secret') !== undefined;
+    return this.address?.is_private ?? false;
   }
 
   /** The address on the dashboard's server; `undefined` while nobody can open the page. */
   get url(): string | undefined {
-    const key = this.isPrivate ? this.text('secret') : this.name;
-    if (key === undefined || this.entries.length === 0) return undefined;
-    return new URL(pathOf(key), document.baseURI).href;
+    return this.address?.path ? new URL(this.address.path, document.baseURI).href : undefined;
   }
 
   /** The addresses on the page's own domains. */
   get domainUrls(): string[] {
-    const path = this.isPrivate ? `p/${this.text('secret') ?? ''}/` : '';
-    return this.domains.map((domain) => `https://${domain}/${path}`);
+    return this.domains.map((domain) => `https://${domain}/${this.address?.domain_path ?? ''}`);
   }
 
   /** Saves `edits`, whose paths begin at the page. */
@@ -87,13 +87,8 @@ export function freeName(title: string, taken: readonly string[]): string {
     .replaceAll('ß', 'ss')
     .normalize('NFKD')
     .replace(/\p{M}/gu, '');
-  const stem = letters.slice(0, 60).match(/\w+/g)?.join('-') ?? `page-${newSecret().slice(0, 6)}`;
+  const stem = letters.slice(0, 60).match(/\w+/g)?.join('-') ?? `page-${randomHex().slice(0, 6)}`;
   let name = stem;
   for (let count = 2; taken.includes(name); count += 1) name = `${stem}-${count}`;
   return name;
 }
-
-export const newSecret = (): string =>
-  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) =>
-    byte.toString(16).padStart(2, '0'),
-  ).join('');

@@ -38,18 +38,9 @@ const FORMATS: Readonly<Record<ComparedName, (value: number) => string>> = {
 /** The columns whose cells are a single value. */
 export type ValueColumn = Exclude<HostColumn | LabelColumn, 'name' | 'level' | 'chart'>;
 
-/** From here on, the usage of a disk is shown as 100.0%. */
-const FULL_PERCENTAGE = 99.95;
-
-/** When the first disk of a host will be full. One that is full already has no forecast. */
-export function soonestFull(
-  store: Store,
-  index: number,
-): (Pick<DiskForecast, 'full_in' | 'full_in_ms'> & Partial<DiskForecast>) | undefined {
-  if ((store.columns.disk[index] ?? NaN) >= FULL_PERCENTAGE)
-    return { full_in: FULL_NOW, full_in_ms: 0 };
-  return store.forecasts.get(store.info(index)?.host ?? '');
-}
+/** The disk of a host that will be full first. */
+export const soonestFull = (store: Store, index: number): DiskForecast | undefined =>
+  store.forecasts.get(store.info(index)?.host ?? '');
 
 /** The text of a cell; empty when the host does not report it. Only `age` needs the time. */
 export function cellText(
@@ -66,7 +57,10 @@ export function cellText(
     const level = levelOfNumber(columns.level[index]);
     return level === undefined ? '' : LEVEL_NAMES[level];
   }
-  if (column === 'full') return soonestFull(store, index)?.full_in ?? '';
+  if (column === 'full') {
+    const forecast = soonestFull(store, index);
+    return forecast?.full_in_ms === 0 ? FULL_NOW : (forecast?.full_in ?? '');
+  }
   if (column === 'age') return write(serverNowMs - (columns.receivedMs[index] ?? NaN));
   if (column === 'uptime')
     return write((columns.timestampMs[index] ?? NaN) - (info?.booted_ms ?? NaN));
