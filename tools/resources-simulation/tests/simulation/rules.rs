@@ -32,7 +32,8 @@ fn rules_file(setup: &Setup, settings: &Settings) -> String {
     let (reminder, group) = (seconds("repeat", setup.reminder), seconds("group", setup.group));
     let (escalation, grace) = (setup.escalation, Job::GRACE);
     let period = if settings.has_long_period { 7 * DAY } else { Job::Sync.period() };
-    let pager_route = if settings.lacks_route { "" } else { "[[route]]\nto = ['pager']" };
+    let pager_route =
+        if settings.lacks_route { "" } else { "[[route]]\nto = ['pager']\nwhere = 'group!=Tests'" };
     let name = |host: Host| host.name(settings.renames[host as usize]);
     let clock = |time: u64| format!("'{:02}:{:02}'", time / HOUR, time % HOUR / MINUTE);
     let summary = setup.summary.map(|at| format!("summary = 'daily'\nsummary_at = {}", clock(at)));

@@ -302,6 +302,16 @@ fn a_restore_resolves_an_incident_whose_route_is_gone() {
 }
 
 #[test]
+fn the_alert_of_a_check_follows_it_into_and_out_of_a_group() {
+    for moved in ["day 1 02:50:00 for 1800 s", "day 1 03:10:00 for 7200 s"] {
+        assert_holds(&format!(
+            "day 1 03:00:00 for 3600 s: check 0 fails
+             {moved}: check 0 is in a group without the pager"
+        ));
+    }
+}
+
+#[test]
 fn one_long_incident_does_not_hide_the_next() {
     assert_holds(
         "day 1 02:00:00 for 1200 s: the CPU of nas is full

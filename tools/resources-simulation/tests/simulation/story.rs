@@ -143,6 +143,8 @@ pub(crate) enum EventKind {
     LengthenPeriod,
     PauseCheck,
     RemoveRoute,
+    /// Moves check 0 to a group that the pager's route leaves out.
+    MoveCheck,
 
     Kill(Component),
     StopServices,
@@ -181,7 +183,7 @@ impl EventKind {
             [Self::RaiseThreshold, Self::RaiseDiskThreshold, Self::LengthenHold]
                 .into_iter()
                 .flat_map(all)
-                .chain([Self::RemoveRoute, Self::LengthenPeriod, Self::PauseCheck])
+                .chain([Self::RemoveRoute, Self::LengthenPeriod, Self::PauseCheck, Self::MoveCheck])
                 .collect(),
             Component::ALL.map(Self::Kill).into(),
             vec![
@@ -369,6 +371,7 @@ impl fmt::Display for EventKind {
             Self::LengthenHold(host) => write!(f, "the CPU hold of {host} is longer"),
             Self::LengthenPeriod => f.write_str("the job sync has a longer period"),
             Self::PauseCheck => f.write_str("check 0 is paused"),
+            Self::MoveCheck => f.write_str("check 0 is in a group without the pager"),
             Self::RemoveRoute => f.write_str("the pager has no route"),
             Self::Kill(Component::Observer) => f.write_str("the observer is killed"),
             Self::Kill(Component::Web) => f.write_str("the web server is killed"),

@@ -130,12 +130,14 @@ impl Tracker {
             let CheckResult { fails, since_ms, read_ms } = *result;
             // The text keeps changing, so that the alert has updates that wait to be stored.
             let status = 500 + read_ms / 30_000 % 5;
+            let is_moved = number == 0 && state.settings.is_check_moved;
+            let facts = format!(r#"{{"group":"{}"}}"#, if is_moved { "Tests" } else { "Sites" });
             let state = match fails {
                 true => &format!(r#""failed","text":"status {status}""#),
                 false => r#""ok""#,
             };
             format!(
-                r#"{{"name":"site{number}","state":{state},"since_ms":{since_ms},"read_ms":{read_ms}}}"#
+                r#"{{"name":"site{number}","state":{state},"since_ms":{since_ms},"read_ms":{read_ms},"facts":{facts}}}"#
             )
         };
         let expires_ms = now_ms + DAY * if state.is_domain_due { 14_500 } else { 365_000 };

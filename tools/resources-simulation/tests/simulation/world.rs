@@ -75,6 +75,7 @@ pub(crate) struct Settings {
     pub(crate) has_long_hold: [bool; 4],
     pub(crate) has_long_period: bool,
     pub(crate) is_check_paused: bool,
+    pub(crate) is_check_moved: bool,
     pub(crate) lacks_route: bool,
 }
 
@@ -248,6 +249,7 @@ impl State {
             EventKind::LengthenHold(host) => self.settings.has_long_hold[host as usize] = true,
             EventKind::LengthenPeriod => self.settings.has_long_period = true,
             EventKind::PauseCheck => self.settings.is_check_paused = true,
+            EventKind::MoveCheck => self.settings.is_check_moved = true,
             EventKind::RemoveRoute => self.settings.lacks_route = true,
             EventKind::HubDiskIsFull => self.disk_fault = Some(DiskFault::Full),
             EventKind::HubDiskIsReadOnly => self.disk_fault = Some(DiskFault::ReadOnly),

@@ -93,7 +93,8 @@ pub(super) fn reachable(
 ) -> Spans {
     let world = oracle.world;
     let is_routed = |state: &State| {
-        let lacks_route = channel == Channel::Pager && state.settings.lacks_route;
+        let is_moved = subject == Subject::Check(0) && state.settings.is_check_moved;
+        let lacks_route = channel == Channel::Pager && (state.settings.lacks_route || is_moved);
         !subject.is_muted(state) && !lacks_route
     };
     let spans = within(spans, &world.spans(is_routed), 0);

@@ -139,6 +139,7 @@ impl Author {
             (EventKind::FullDisk(host), EventKind::RaiseDiskThreshold(host)),
             (EventKind::JobDoesNotRun(Job::Sync), EventKind::LengthenPeriod),
             (EventKind::CheckFails(0), EventKind::PauseCheck),
+            (EventKind::CheckFails(0), EventKind::MoveCheck),
         ]);
         let run = problem.job().map(|job| job.next_run(start, self.story.setup.zone));
         self.add(run.unwrap_or(start), run.map_or(40 * MINUTE, |_| Job::RUN), problem);
