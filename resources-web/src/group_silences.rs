@@ -1,8 +1,8 @@
 //! Copies the silence of a group of checks for each of its members, and ends a copy when its check
 //! leaves the group or the group's silence ends.
 //!
-//! So no other reader of silences needs to know groups, and a later change of a group does not alter
-//! past uptime. Several servers may each publish a copy, which does no harm.
+//! So uptime and status pages need not know groups, and a later change of a group does not alter
+//! the past. Several servers may each publish a copy, which does no harm.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

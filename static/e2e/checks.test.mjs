@@ -120,7 +120,9 @@ describe('checks', () => {
     await bars.press('Home');
     assert.match(await bars.getAttribute('aria-valuetext'), /, unknown \d/);
     await page.getByRole('button', { name: 'More actions' }).click();
+    await page.getByRole('button', { name: 'Download as CSV…' }).click();
     const file = await page.getByRole('link', { name: 'Outages' }).getAttribute('href');
+    await page.getByRole('button', { name: 'Close' }).click();
     assert.match(await (await fetch(file)).text(), /shop.*status 503/);
 
     await page.getByRole('searchbox', { name: 'Search checks' }).fill('onerror');

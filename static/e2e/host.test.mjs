@@ -201,6 +201,7 @@ describe('the page of a host', () => {
         'Swap 5% 0.1 / 2.0 GiB',
         'Disk / 20% 20.0 / 100 GiB',
         'Load 0.50 15 min: 0.30',
+        'Temperature 42 °C Package id 0',
         'Network in 90.0 kB/s 30.0 kB/s out',
       ],
     );

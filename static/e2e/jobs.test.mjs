@@ -140,8 +140,9 @@ describe('jobs', () => {
     await button('Resume').click();
     await shows('waiting for its next run');
     await choose('sync', 'Remove');
-    await shows('There is no job with this name');
+    await until(() => stage.page.url().endsWith('#/checks'));
     await button('Undo').click();
+    await stage.page.getByRole('link', { name: 'sync', exact: true }).click();
     await ping(second);
     await verdict('up');
 

@@ -53,8 +53,9 @@ describe('30 checks in four groups', () => {
   before(async () => {
     const server = createServer(async (request, response) => {
       const text = (await request.toArray()).join('');
-      const [, check] = /check:([\w-]+)/.exec(text) ?? [];
-      if (text.includes('"raised"')) notifications.push([request.url.slice(1), check]);
+      for (const { state, resource } of text ? JSON.parse(text).alerts : []) {
+        if (state === 'raised') notifications.push([request.url.slice(1), resource]);
+      }
       response.writeHead(failing.has(request.url) ? 503 : 200).end('{}');
     });
     await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -118,7 +119,7 @@ describe('30 checks in four groups', () => {
     await until(() => sentTo(hands.way).length > 0 && sentTo('ops').length > 0);
     failing.clear();
     await until(async () => (await api('counts')).checks.down === 0);
-    const expected = [`${hands.way} ${nameOf(title)}`, `ops ${nameOf(other)}`];
+    const expected = [`${hands.way} check:${nameOf(title)}`, `ops check:${nameOf(other)}`];
     assert.deepEqual(notifications.map((pair) => pair.join(' ')).sort(), expected);
   });
 
@@ -251,6 +252,25 @@ describe('30 checks in four groups', () => {
     await control('checkbox', 'Select all in Old').waitFor({ state: 'detached' });
     await undo();
     assert.deepEqual(await both(), edited);
+  });
+
+  it('renames a group with its channels, and warns of a group that is gone', async () => {
+    const where = 'labels.group=Home|Gone';
+    await edit('rules', [
+      { path: ['reaction', 'family'], value: { type: 'webhook', url: `${target}/family` } },
+      { path: ['route'], entry: {}, value: { to: ['family'], where } },
+    ]);
+    await hub.open('admin', '#/checks');
+    await control('checkbox', 'Select all in Home').check();
+    await button('More actions for the selected checks').click();
+    await button('Set group or interval…').click();
+    await control('combobox', 'Group').fill('Other');
+    await button('Save').click();
+    await control('checkbox', 'Select all in Other').waitFor();
+    await control('link', 'Settings').click();
+    const row = stage.page.locator('[data-notification="family"]');
+    await row.getByText('Receives alerts of group Other, group Gone').waitFor();
+    await row.getByText('Nothing matches group Gone now.').waitFor();
   });
 
   it('exports the groups and display names as metrics', async () => {

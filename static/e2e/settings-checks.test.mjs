@@ -117,8 +117,9 @@ describe('checks and the status page in the settings', () => {
     await button('Resume').click();
     await verdict('down');
     await choose('api', 'Remove');
-    await shows('No location runs a check with this name');
+    await control('heading', 'Checks').waitFor();
     await button('Undo').click();
+    await control('link', 'api').click();
     await verdict('down');
   });
 
@@ -215,7 +216,7 @@ describe('checks and the status page in the settings', () => {
     await until(async () => (await hub.api('admin', 'GET', 'checks/own')).status === 200);
     await hub.open('admin', '#/settings?tab=checks');
     const own = page.locator('[data-check="own"]');
-    await own.getByText('from checks.toml').waitFor();
+    await own.getByText('from checks.toml').waitFor({ state: 'attached' });
     await button('Actions for own').click();
     assert.deepEqual(await page.locator(':popover-open button').allInnerTexts(), [
       'Duplicate…',
@@ -281,6 +282,13 @@ describe('checks and the status page in the settings', () => {
     await hands.use(button('Publish'));
     await control('link', `${hub.url}status/`).waitFor();
     await until(async () => (await published()).entries?.at(-1).name === name);
+    await stage.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await button(`Copy badge: ${name}`).click();
+    await shows('The badge is copied');
+    const [, badge] = /\((.*?)\)/.exec(
+      await stage.page.evaluate(() => navigator.clipboard.readText()),
+    );
+    assert.match(await (await fetch(badge)).text(), new RegExp(`<svg.*${name}`, 's'));
     if (hands.way === 'mouse') await stage.isAccessible('settings-status', { inBothThemes: true });
   });
 

@@ -6,8 +6,8 @@
 
 use crate::contract::{Alert, AlertKind, AlertMessage, HostName, Level};
 
-/// The `resource` prefix of the silence of a group of checks. It covers no alert itself: the web
-/// server copies it for each check in the group.
+/// The `resource` prefix of the silence of a group of checks. The web server copies such a silence for
+/// each check in the group.
 pub const GROUP_RESOURCE: &str = "group:";
 
 /// The group of checks that the silence of `host` and `resource` is about, if any.

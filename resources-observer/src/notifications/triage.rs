@@ -182,7 +182,7 @@ impl Triage {
             episode.announced.retain(|_| !alert.progress().is_dormant());
             return;
         }
-        if self.silences.cover(&episode.raised, step.now_ms) {
+        if self.silences.cover(episode.current(), step.now_ms) {
             return;
         }
         if episode.is_dormant() {
@@ -308,8 +308,8 @@ impl Triage {
             return Vec::new();
         }
         let is_released = |episode: &&Episode| {
-            ended.iter().any(|silence| silences::applies_to(silence, &episode.raised))
-                && !self.silences.cover(&episode.raised, now_ms)
+            ended.iter().any(|silence| silences::may_have_held(silence, &episode.raised))
+                && !self.silences.cover(episode.current(), now_ms)
         };
         let mut released: Vec<Episode> = self.episodes.all().filter(is_released).cloned().collect();
         // Sort the episodes, as they come from hash maps, and the same input must give the same

@@ -1,6 +1,8 @@
 //! Says whose alerts a route's filter matches (`/api/v1/matches`), and who is notified of a check.
 //! `resources-rules` decides both, as it does for the observer.
 
+use std::collections::BTreeSet;
+
 use axum::Json;
 use resources_core::service::now_ms;
 use resources_model::alert_subject::hub_host;
@@ -43,14 +45,19 @@ pub(super) async fn matches(cx: Context) -> ApiResult<Json<Matches>> {
     let (all, locations) =
         (cx.state.live.fleet(|it| it.labels()), cx.state.live.locations(now_ms()));
     let find = move || {
+        let mut unmatched: BTreeSet<usize> = (0..filters.len()).collect();
+        let mut any = |matches: &dyn Fn(&Filter) -> bool| {
+            unmatched.retain(|at| !matches(&filters[*at]));
+            filters.iter().any(matches)
+        };
         let hosts = all.into_iter().chain([(hub_host(), Labels::default())]);
-        let hosts = hosts.filter(|(host, labels)| {
-            filters.iter().any(|filter| may_match_host(filter, host.as_str(), labels))
-        });
+        let hosts =
+            hosts.filter(|(host, labels)| any(&|it| may_match_host(it, host.as_str(), labels)));
         let hosts: Vec<_> = hosts.map(|(host, _)| host).collect();
         let mut checks = locations.checks();
-        checks.retain(|check| filters.iter().any(|filter| routed(check).may_match(filter)));
+        checks.retain(|check| any(&|it| routed(check).may_match(it)));
         Matches {
+            unmatched: unmatched.into_iter().collect(),
             total: hosts.len() + checks.len(),
             hosts: hosts.into_iter().take(MAX_NAMED).collect(),
             checks: checks.into_iter().take(MAX_NAMED).map(|check| check.name).collect(),
@@ -67,14 +74,12 @@ pub(super) async fn channels(
     let check = cx.state.live.locations(now_ms()).check(&name);
     let check = check.ok_or_else(|| Subject::Check(name).unknown())?;
     if published(&cx.state, Part::Rules).await?.operator.is_null() {
-        return Err(ApiError::unavailable(
-            "the routes are unknown, as the observer shares no --settings-dir with the web server",
-        ));
+        return Ok(Json(CheckChannels { channels: None }));
     }
     let routes = tables(&cx.state, Part::Rules).await?.routes().map_err(edit_error)?;
     let channels = routed(&check).channels(&routes).into_iter();
     let channels = channels.map(|(name, after_ms)| CheckChannel { name: name.into(), after_ms });
-    Ok(Json(CheckChannels { channels: channels.collect() }))
+    Ok(Json(CheckChannels { channels: Some(channels.collect()) }))
 }
 
 #[cfg(test)]
@@ -93,5 +98,4 @@ pub(super) fn describe_channels() -> Operation {
         .path("check", "The name of the check.", "shop")
         .json::<CheckChannels>(200, "The channels.")
         .status(404, "No location reports this check.")
-        .status(503, "The observer shares no settings directory with the web server.")
 }

@@ -13,14 +13,17 @@ pub(crate) struct Matches {
     pub(crate) checks: Vec<Box<str>>,
     /// How many hosts, checks and jobs match in all.
     pub(crate) total: usize,
+    /// The positions of the filters that match nothing, from 0.
+    pub(crate) unmatched: Vec<usize>,
 }
 
 /// `GET /api/v1/checks/{check}/channels`.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema, ts_rs::TS))]
 pub(crate) struct CheckChannels {
-    /// The channels, soonest first.
-    pub(crate) channels: Vec<CheckChannel>,
+    /// The channels, soonest first. They are `null`, for unknown, unless the observer shares a
+    /// settings directory with the web server.
+    pub(crate) channels: Option<Vec<CheckChannel>>,
 }
 
 /// A channel that is notified when a check fails.

@@ -66,13 +66,17 @@ async fn names(dashboard: &Dashboard, host: &str) -> String {
     names.collect::<Vec<_>>().join(" ")
 }
 
-/// Whether the scrape has nothing about `host` but its last-seen time and this value of `silent`.
+/// Whether the scrape has nothing about `host` but its info, its last-seen time and this value of `silent`.
 async fn has_no_values(dashboard: &Dashboard, host: &str, silent: f64) -> bool {
     let mut samples = scrape(dashboard).await.samples;
     samples.retain(|sample| sample.labels.get("host") == Some(host));
-    let names = ["resources_host_silent", "resources_host_last_seen_timestamp_seconds"];
+    let names = [
+        "resources_host_info",
+        "resources_host_silent",
+        "resources_host_last_seen_timestamp_seconds",
+    ];
     samples.iter().map(|sample| &sample.metric).eq(names)
-        && samples[0].value == prometheus_parse::Value::Gauge(silent)
+        && samples[1].value == prometheus_parse::Value::Gauge(silent)
 }
 
 #[tokio::test]
@@ -99,7 +103,7 @@ async fn a_host_with_only_custom_metrics_has_no_level_and_no_cpu() {
     let dashboard = Dashboard::start(&[]).await;
     let body = r#"{"cpu_result":"LOW","figures":[{"name":"queue","value":3}]}"#;
     crate::dashboard::publish_raw(&dashboard.bus, "script.analysis", body).await;
-    let expected = "figure silent last_seen_timestamp_seconds";
+    let expected = "figure info silent last_seen_timestamp_seconds";
     eventually("it is there", async || names(&dashboard, "script").await == expected).await;
     dashboard.stop().await;
 }

@@ -95,7 +95,12 @@ export class Api {
       const none = { items: [], groups: [], hosts: [], kinds: [], unknown_lists: [] };
       return { server_time_ms: Date.now(), total: 0, ...none };
     });
-    this.on<Matches>('GET matches', () => ({ hosts: ['web-1'], checks: [], total: 1 }));
+    this.on<Matches>('GET matches', () => ({
+      hosts: ['web-1'],
+      checks: [],
+      total: 1,
+      unmatched: [],
+    }));
     this.on<CheckChannels>('GET checks/*/channels', () => ({ channels: [] }));
     this.on<OfflineAlerts>('GET offline-alerts', ({ query: { host } }) => {
       const all = { effective: OFFLINE_DEFAULTS, inherited: OFFLINE_DEFAULTS };

@@ -32,7 +32,7 @@
     width: fit-content;
     max-width: 100%;
     margin: var(--gap-small) auto 0;
-    padding-block: var(--gap-small);
+    padding: var(--gap-small) var(--gap);
     border-color: var(--line-strong);
     box-shadow: var(--shadow);
   }

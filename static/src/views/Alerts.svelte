@@ -11,6 +11,7 @@
   import { oneOrFirst, TABS } from '../lib/alerts/list';
   import type { CsvFile } from '../lib/csv';
   import { fleet } from '../lib/fleet/fleet.svelte';
+  import { grouped } from '../lib/alerts/silence-groups';
   import { readLabel } from '../lib/fleet/label';
   import * as format from '../lib/format';
   import { connection } from '../lib/live/connection.svelte';
@@ -44,7 +45,7 @@
   const counts = $derived({
     active: alerts.urgentCount,
     history: 0,
-    silences: alerts.silencesOf().filter(({ copy_of }) => copy_of === undefined).length,
+    silences: grouped(alerts.silencesOf(), new Map()).length,
   });
   const tabs = $derived(
     TABS.map((one) => ({

@@ -13,12 +13,14 @@
   import OrderNote from '../components/OrderNote.svelte';
   import PartNotice from '../components/settings/PartNotice.svelte';
   import {
+    ATTENTION,
     CHECK_STATES,
     found,
     lastKnown,
     needsAttention,
     STATE_TONES,
     stateOf,
+    UNGROUPED,
     worstFirst,
     type CheckState,
   } from '../lib/checks/checks';
@@ -84,7 +86,7 @@
   const defined = $derived(
     new Map(
       (isAdmin ? [...hubChecks(part), ...hubJobs()] : [])
-        .toReversed()
+        .sort((a, b) => Number(a.source === 'page') - Number(b.source === 'page'))
         .map((one) => [one.name, one]),
     ),
   );
@@ -120,7 +122,7 @@
       needingAttention = new Set(sorted.filter(needsAttention).map(({ name }) => name));
     if (!sorted.some(({ group }) => group !== undefined)) return undefined;
     return ({ name, group }: Check) =>
-      needingAttention.has(name) ? messages.ALL.attention : (group ?? messages.ALL.ungrouped);
+      needingAttention.has(name) ? ATTENTION : (group ?? UNGROUPED);
   });
 
   const strips = detailsOf(

@@ -1,8 +1,8 @@
 /** These tests cover the list of checks, and the page of one. */
 
 import { expect, it } from 'vitest';
-import { sampleCheck } from '../lib/checks/fixtures';
-import type { Checks } from '../lib/generated';
+import { sampleCheck, sampleTimes } from '../lib/checks/fixtures';
+import type { Checks, Uptime } from '../lib/generated';
 import {
   all,
   button,
@@ -96,4 +96,27 @@ it('the form for the first check outlives the empty list, and leads to the new c
   expect(all('[data-check]')).toHaveLength(1);
   await submit();
   expect(hash()).toBe('#/checks/site');
+});
+
+it('a running outage has one duration, and the chart opens on a range that shows it', async () => {
+  const [lengthMs, fromMs] = [100.5 * 60_000, NOW_MS - 24 * HOUR_MS];
+  const total = sampleTimes({ up_ms: 24 * HOUR_MS - lengthMs, down_ms: lengthMs });
+  const uptime: Uptime = {
+    first_ms: 0,
+    periods: [{ period: '24h', from_ms: fromMs, step_ms: 24 * HOUR_MS, total, bars: [total] }],
+    outages: [{ from_ms: NOW_MS - lengthMs, cause: 'refused', places: [] }],
+    omitted_outages: 0,
+    months: [],
+    time_zone: 'UTC',
+  };
+  const check = sampleCheck([{ vote: 'down' }], { verdict: 'down', since_ms: NOW_MS - HOUR_MS });
+  await open('#/checks/shop', {
+    routes: (api) => {
+      api.on('GET checks/shop', () => check);
+      api.on('GET checks/shop/uptime', () => uptime);
+    },
+  });
+  await pass(45_000);
+  expect(text().match(/[\d.]{1,3} min/g)).toEqual(['101 min', '101 min', '101 min']);
+  expect(text(button(/^Time range/))).toBe('Last 6 hours');
 });

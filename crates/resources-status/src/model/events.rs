@@ -143,6 +143,9 @@ fn newest_first<'a>(
     notes
 }
 
+/// Windows of maintenance count as one if their times are closer than this.
+const SAME_TIME_MS: u64 = 10_000;
+
 /// Returns the current and planned maintenance, with one item for all entries that share a window.
 /// For maintenance that repeats, only the current or the next occurrence is shown.
 /// The status page announces each maintenance window with its public notice.
@@ -150,15 +153,27 @@ pub(super) fn maintenance<'a>(
     entries: impl Iterator<Item = (&'a str, &'a Observed)>,
     now_ms: u64,
 ) -> Vec<StatusMaintenance> {
-    let mut windows = BTreeMap::<&MaintenanceWindow, Vec<&str>>::new();
-    for (name, observed) in entries {
-        for window in observed.maintenance.iter().filter(|window| window.until_ms > now_ms) {
-            let about = windows.entry(window).or_default();
-            if !about.contains(&name) {
-                about.push(name);
-            }
+    let mut all = Vec::new();
+    for (position, (name, observed)) in entries.enumerate() {
+        let open = observed.maintenance.iter().filter(|window| window.until_ms > now_ms);
+        all.extend(open.map(|window| (window, (position, name))));
+    }
+    all.sort_unstable();
+    // The silences of one action begin moments apart, and a check may join a running one.
+    let is_same = |one: &MaintenanceWindow, other: &MaintenanceWindow| {
+        one.notice == other.notice
+            && one.until_ms.abs_diff(other.until_ms) < SAME_TIME_MS
+            && one.from_ms.max(now_ms).abs_diff(other.from_ms.max(now_ms)) < SAME_TIME_MS
+    };
+    let mut windows = Vec::<(&MaintenanceWindow, BTreeSet<(usize, &str)>)>::new();
+    for (window, entry) in all {
+        match windows.iter_mut().rfind(|(known, _)| is_same(known, window)) {
+            Some((_, about)) => about.extend([entry]),
+            None => windows.push((window, [entry].into())),
         }
     }
+    let windows =
+        windows.into_iter().map(|(it, about)| (it, about.iter().map(|it| it.1).collect()));
     let (mut ids, mut seen) = (Ids::default(), BTreeSet::new());
     let is_first = |(window, about): &(&'a MaintenanceWindow, Vec<&'a str>)| {
         !window.repeats
@@ -171,7 +186,7 @@ pub(super) fn maintenance<'a>(
         notice: window.notice.clone(),
         about: about.into_iter().map(str::to_owned).collect(),
     };
-    windows.into_iter().filter(is_first).take(MAX_STATUS_EVENTS).map(public).collect()
+    windows.filter(is_first).take(MAX_STATUS_EVENTS).map(public).collect()
 }
 
 /// Makes ids from times, and numbers the events that have the same time.

@@ -144,6 +144,16 @@ fn maintenance_is_shown_once_for_all_entries_and_repeats() {
 }
 
 #[test]
+fn an_entry_that_joins_a_running_maintenance_is_announced_with_it() {
+    let first = maintained(Verdict::Up, &[NOW - 30_000]);
+    let mut joined = maintained(Verdict::Up, &[NOW - 29_900]);
+    joined.maintenance[0].from_ms = NOW - 1;
+    let page = page("", &[joined, first]);
+    let found: Vec<_> = page.maintenance.iter().map(|one| (one.from_ms, one.about.len())).collect();
+    assert_eq!(found, [(NOW - 30_000, 2)]);
+}
+
+#[test]
 fn an_entry_of_several_checks_is_degraded_while_enough_are_up() {
     let held = Observed { is_within_hold: true, ..observed(Verdict::Down) };
     for (other, expected) in [

@@ -245,7 +245,7 @@ impl Episodes {
     ) -> Vec<(AlertMessage, Option<TraceParent>)> {
         let is_due = |episode: &&Episode| {
             episode.beginnings.of(receiver) == Some(Beginning::Due)
-                && !silences.cover(&episode.raised, now_ms)
+                && !silences.cover(episode.current(), now_ms)
         };
         let mut due: Vec<&Episode> = self.active.values().filter(is_due).collect();
         due.sort_unstable_by_key(|episode| (episode.raised.timestamp_ms, &episode.raised.id));

@@ -104,5 +104,5 @@ fn is_waiting(episode: &Episode, silences: &Silences, now_ms: u64) -> bool {
         && !episode.acknowledged
         && !episode.is_dormant()
         && !is_forecast(&episode.raised)
-        && !silences.cover(&episode.raised, now_ms)
+        && !silences.cover(episode.current(), now_ms)
 }

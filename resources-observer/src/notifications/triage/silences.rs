@@ -8,8 +8,10 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use resources_model::alert_subject::silenced_group;
 use resources_model::calendar::DAY_MS;
-use resources_model::contract::{Alert, HostName, Silence, SilenceMessage};
+use resources_model::checks::GROUP;
+use resources_model::contract::{Alert, AlertMessage, HostName, Silence, SilenceMessage};
 use resources_model::silences::{KnownSilence, Merged, SilenceSet};
 use resources_model::zone::Zone;
 use resources_store::ClockStep;
@@ -81,13 +83,26 @@ impl Silences {
     }
 
     /// Whether a silence or a maintenance window covers `alert` now, and mutes its notifications.
-    pub(super) fn cover(&self, alert: &Alert, now_ms: u64) -> bool {
+    pub(super) fn cover(&self, alert: &AlertMessage, now_ms: u64) -> bool {
         self.known.iter().any(|known| {
             let earliest_ms = if known.state.has_begun { known.message().from_ms } else { 0 };
             !known.state.over
-                && applies_to(known, alert)
+                && (applies_to(known, alert) || self.awaits_copy(known.message(), alert))
                 && known.running_at(now_ms.max(earliest_ms)).is_some()
         })
+    }
+
+    /// Whether `silence` is that of the group of the alert's check, and has no copy for it yet. A new
+    /// check can fail before the web server has made that copy.
+    fn awaits_copy(&self, silence: &SilenceMessage, alert: &AlertMessage) -> bool {
+        let group = alert.labels.as_deref().and_then(|labels| labels.get(GROUP));
+        let is_copy = |it: &KnownSilence<State>| {
+            it.message().copy_of.as_ref() == Some(&silence.id) && applies_to(it, alert)
+        };
+        group.is_some()
+            && silenced_group(&silence.host, silence.resource.as_deref()) == group
+            && alert.host == silence.host
+            && !self.known.iter().any(is_copy)
     }
 
     /// See [`SilenceSet::shift`].
@@ -179,12 +194,19 @@ impl Silences {
 }
 
 /// Whether a silence applies to `alert`, under either name of a renamed host.
-pub(super) fn applies_to(known: &KnownSilence<State>, alert: &Alert) -> bool {
+fn applies_to(known: &KnownSilence<State>, alert: &Alert) -> bool {
     let silence = known.message();
     let former = silence.former_host.as_ref().filter(|_| alert.since_ms <= silence.timestamp_ms);
     let is_renamed = [former, known.state.successor.as_ref()].contains(&Some(&alert.host));
     let host = if is_renamed { &silence.host } else { &alert.host };
     silence.covers(host, alert.resource.as_deref(), alert.kind)
+}
+
+/// Whether a silence may have held back `alert`. A check may have left a silenced group since.
+pub(super) fn may_have_held(known: &KnownSilence<State>, alert: &Alert) -> bool {
+    let Silence { host, resource, .. } = &known.message().silence;
+    applies_to(known, alert)
+        || (alert.host == *host && silenced_group(host, resource.as_deref()).is_some())
 }
 
 /// Until when a silence must stay known, even if it ends earlier.

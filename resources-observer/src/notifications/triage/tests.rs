@@ -136,6 +136,31 @@ fn a_silence_holds_notifications_back_until_it_ends() {
 }
 
 #[test]
+fn the_silence_of_a_group_covers_a_member_until_its_copy_takes_over() {
+    let of_checks = |id: &str, resource: &str, until_ms| {
+        let (host, resource) = (HostName::new(Alert::CHECKS).unwrap(), Some(resource.into()));
+        SilenceMessage::from(Silence { host, resource, ..silence(id, 10, until_ms) })
+    };
+    let mut triage = Triage::new(0);
+    triage.silences.receive(of_checks("s", "group:Media", 1_000), 10);
+    for (id, group, sent) in
+        [("check:a", "Media", 0), ("check:b", "Media", 0), ("check:c", "Web", 1)]
+    {
+        let mut failure = AlertMessage::from(alert(id, Alert::CHECKS, Raised, 20));
+        failure.labels = Some(resources_model::checks::group_labels(Some(group)).into());
+        assert_eq!(triage.receive_alert(failure, None, 20).len(), sent, "{id}");
+    }
+    // This copy ends early, as when its check leaves the group.
+    let mut copy = of_checks("copy", "check:a", 1_000);
+    copy.copy_of = Some("s".into());
+    triage.silences.receive(copy.clone(), 30);
+    copy.end_at(500);
+    triage.silences.receive(copy, 500);
+    assert_eq!(ticked(&mut triage, 500), [("check:a".to_owned(), Raised, None)]);
+    assert_eq!(ticked(&mut triage, 1_000), [("check:b".to_owned(), Raised, None)]);
+}
+
+#[test]
 fn a_silence_ended_early_does_not_begin_again() {
     let mut triage = Triage::new(0);
     let whole = silence("s", 10, 1_000);

@@ -143,7 +143,7 @@
   <ul class="card entries" aria-label={isPlanned ? LIST.planned : SILENCES.active}>
     {#each groups.slice(0, rows) as group (group.silences[0].id)}
       {@const { id, from_ms, until_ms, repeat, maintenance, by, reason, notice } =
-        group.silences[0]}
+        group.silences.find((one) => one.maintenance) ?? group.silences[0]}
       {@const atMs = isPlanned ? from_ms : endOf(group)}
       {@const nowMs = clock.serverNowMs}
       {@const [own, ...ownOthers] = group.silences.filter(isMeant)}

@@ -5,7 +5,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { nearest } from '../../lib/alerts/nearest';
-  import { EVERYTHING, filtersOf, keyOf, type Subject } from '../../lib/alerts/subjects';
+  import { EVERYTHING, keyOf, type Subject } from '../../lib/alerts/subjects';
   import { targets } from '../../lib/alerts/targets.svelte';
   import { wordsTest } from '../../lib/filter/search-words';
   import { readLabel } from '../../lib/fleet/label';
@@ -25,8 +25,7 @@
   let { chosen = $bindable(), terms = '' }: Props = $props();
 
   const KINDS = Object.keys(PICKER.kinds) as Subject['kind'][];
-  /** A longer list of one kind shows only its first few, until the user searches. */
-  const [MAX_OF_KIND, FEW] = [9, 4];
+  const MAX_OF_KIND = 10;
   const PATH = ['subjects'];
 
   const listed = new Loader<Checks>(() => 'checks');
@@ -75,10 +74,7 @@
     const ofKind = found.filter((one) => one.kind === kind);
     const earlier = kept.filter((one) => one.kind === kind);
     const shown = new Map(
-      [
-        ...ofKind.slice(0, ofKind.length > MAX_OF_KIND && typed === '' ? FEW : MAX_OF_KIND),
-        ...earlier,
-      ].map((it) => [keyOf(it), it]),
+      [...ofKind.slice(0, MAX_OF_KIND), ...earlier].map((it) => [keyOf(it), it]),
     );
     return { shown, more: ofKind.filter((one) => !shown.has(keyOf(one))).length };
   }
@@ -169,9 +165,7 @@
 </details>
 <div role="status">
   {#if chosen.some(({ kind }) => kind === 'group' || kind === 'label') || (isOpen && chosen.length > 0)}
-    <MatchNote filters={filtersOf(chosen).map((filter) => `${terms} ${filter}`.trim())}>
-      {chosen.some(({ kind }) => kind === 'group') ? PICKER.later : ''}
-    </MatchNote>
+    <MatchNote subjects={chosen} {terms} />
   {/if}
 </div>
 

@@ -93,7 +93,7 @@
 
   const routed = new Loader<CheckChannels>(
     () => (newest.response ? `${path}/channels` : undefined),
-    { version: () => check?.group ?? '', isTemporary: ({ status }) => status === undefined },
+    { version: () => check?.group ?? '' },
   );
 
   const isDomain = $derived(newest.response?.domain !== undefined);
@@ -173,7 +173,7 @@
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
       {#if title !== (job ?? name)}<small>{messages.ONE.id(name)}</small>{/if}
       {#if hubCheck?.source === 'file'}<Origin {part} source="file" />{/if}
-      {#if routed.response}
+      {#if routed.response?.channels}
         {@const text = notified(routed.response.channels)}
         <span data-notified
           >{#if isAdmin}<a href={link('settings', { tab: 'notifications' })}>{text}</a

@@ -5,6 +5,7 @@
 <script lang="ts">
   import type { SvelteSet } from 'svelte/reactivity';
   import {
+    ATTENTION,
     certificateOf,
     needsAttention,
     passing,
@@ -12,6 +13,7 @@
     stateOf,
     targetsOf,
     titleOf,
+    UNGROUPED,
   } from '../../lib/checks/checks';
   import { targetOf } from '../../lib/checks/draft';
   import { isQuiet } from '../../lib/checks/live-loader.svelte';
@@ -113,9 +115,11 @@
   {groupOf}
   hasCards
 >
-  {#snippet groupHeading(heading: string)}
+  {#snippet groupHeading(key: string)}
+    {@const heading =
+      key === ATTENTION ? messages.ALL.attention : key === UNGROUPED ? messages.ALL.ungrouped : key}
     <label class="form-choice">
-      {#if ticked}{@render checkbox(SELECTION.selectGroup(heading), under(heading))}{/if}
+      {#if ticked}{@render checkbox(SELECTION.selectGroup(heading), under(key))}{/if}
       <bdi>{heading}</bdi>
     </label>
   {/snippet}
@@ -201,11 +205,12 @@
 
       :global(.wide) {
         --bars-height: 1rem;
-        flex: 1 1 50%;
+        flex: 1 1 35%;
       }
 
       :global(.number) {
-        flex: 0 0 3.2rem;
+        flex: none;
+        min-width: 3.2rem;
         text-align: right;
       }
     }

@@ -52,7 +52,7 @@
 </script>
 
 {#snippet resume()}
-  <button type="button" onclick={() => change(() => setPaused(paused, false))}
+  <button type="button" class="small" onclick={() => change(() => setPaused(paused, false))}
     >{ACTIONS.resume}</button
   >
 {/snippet}
@@ -63,14 +63,16 @@
   note={fixed > 0 ? SELECTION.fixed(fixed) : ''}
 >
   {#if running.length > 0}
-    <button type="button" onclick={() => change(() => setPaused(running, true))}
+    <button type="button" class="small" onclick={() => change(() => setPaused(running, true))}
       >{ACTIONS.pause}</button
     >
   {:else if paused.length > 0}
     {@render resume()}
   {/if}
-  <button type="button" onclick={() => finish(openSilence(subjects()))}>{ACTIONS.silence}</button>
-  <Menu label={SELECTION.more}>
+  <button type="button" class="small" onclick={() => finish(openSilence(subjects()))}
+    >{ACTIONS.silence}</button
+  >
+  <Menu label={SELECTION.more} class="quiet small">
     {#if running.length > 0 && paused.length > 0}{@render resume()}{/if}
     <button type="button" onclick={() => finish(openSilence(subjects(), true))}
       >{ACTIONS.maintenance}</button
@@ -78,7 +80,7 @@
     {#if editable.length > 0}
       <button
         type="button"
-        onclick={() => finish(openDialog(SeveralDialog, { checks: editable, groups }))}
+        onclick={() => finish(openDialog(SeveralDialog, { checks: editable, all }))}
         >{SELECTION.edit}</button
       >
       <hr />
@@ -89,7 +91,7 @@
   </Menu>
   <button
     type="button"
-    class="quiet"
+    class="quiet small"
     aria-label={SELECTION.clear}
     title={SELECTION.clear}
     onclick={clear}><Icon name="close" /></button

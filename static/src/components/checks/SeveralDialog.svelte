@@ -4,19 +4,21 @@
   import { FIELDS } from '../../lib/checks/fields';
   import { draftOf } from '../../lib/checks/draft';
   import type { HubCheck } from '../../lib/checks/saving';
+  import type { Check } from '../../lib/generated';
   import { changeEach } from '../../lib/jobs/saving';
   import { CHECK_FORM, SELECTION } from '../../lib/messages/check-form';
+  import { groupRenames } from '../../lib/notifications/draft';
   import { validationError } from '../../lib/settings/form.svelte';
+  import { PARTS } from '../../lib/settings/part.svelte';
   import Dialog from '../../ui/Dialog.svelte';
   import Field from '../../ui/Field.svelte';
 
   interface Props {
     checks: readonly HubCheck[];
-    /** The groups to suggest. */
-    groups: readonly string[];
+    all: readonly Check[];
     closed: (isDone: boolean) => void;
   }
-  const { checks, groups, closed }: Props = $props();
+  const { checks, all, closed }: Props = $props();
 
   const id = $props.id();
   const interval = FIELDS.find(({ key }) => key === 'every');
@@ -24,16 +26,39 @@
   let hasNoGroup = $state(false);
   let every = $state('');
 
+  const groups = $derived(new Set(all.flatMap((check) => check.group ?? [])));
+  const newGroup = $derived(hasNoGroup ? null : group.trim());
+  /** The groups that the change takes checks out of. */
+  const left = $derived(
+    [...groups].filter(
+      (name) =>
+        newGroup !== '' && newGroup !== name && checks.some(({ table }) => table.group === name),
+    ),
+  );
+  /** The group that is renamed: all of its checks, and no others, get a name that is not in use. */
+  const renamed = $derived.by(() => {
+    const members = all.filter((check) => check.group === left[0]);
+    const isWhole =
+      members.length === checks.length && checks.every(({ table }) => table.group === left[0]);
+    return newGroup && !groups.has(newGroup) && isWhole ? left[0] : undefined;
+  });
+
   const hasInterval = ({ name, table }: HubCheck) =>
     jobOf(name) === undefined && interval?.kinds.includes(draftOf(table).kind);
 
   function submit() {
-    const [newGroup, newEvery] = [hasNoGroup ? null : group.trim(), every.trim()];
+    const newEvery = every.trim();
+    const routes =
+      renamed && newGroup ? groupRenames(PARTS.rules.state?.page ?? {}, renamed, newGroup) : [];
     if (newGroup === '' && newEvery === '') throw validationError([], SELECTION.unchanged);
-    return changeEach(checks, (check) => [
-      ...(newGroup === '' ? [] : [{ path: ['group'], value: newGroup }]),
-      ...(newEvery !== '' && hasInterval(check) ? [{ path: ['every'], value: newEvery }] : []),
-    ]);
+    return changeEach(
+      checks,
+      (check) => [
+        ...(newGroup === '' ? [] : [{ path: ['group'], value: newGroup }]),
+        ...(newEvery !== '' && hasInterval(check) ? [{ path: ['every'], value: newEvery }] : []),
+      ],
+      routes,
+    );
   }
 </script>
 
@@ -54,6 +79,11 @@
     <label class="form-choice">
       <input type="checkbox" bind:checked={hasNoGroup} />{SELECTION.noGroup}
     </label>
+  {/if}
+  {#if renamed}
+    <p class="callout">{SELECTION.renames(renamed)}</p>
+  {:else if left.length > 0}
+    <p class="soft">{SELECTION.leave(left)}</p>
   {/if}
   {#if interval && checks.some(hasInterval)}
     <Field

@@ -143,6 +143,11 @@
       line-height: 1.2;
     }
 
+    /* A third row would push the first chart off the screen. */
+    dl:has(> :nth-child(7)) > [data-gauge='swap']:not([data-level]) {
+      display: none;
+    }
+
     strong {
       font-size: var(--text-large);
     }

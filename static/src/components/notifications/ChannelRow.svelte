@@ -17,7 +17,7 @@
     singleScopeOf,
     type Channel,
   } from '../../lib/notifications/draft';
-  import { scopeOf } from '../../lib/notifications/scope';
+  import { scopeOf, TERMS } from '../../lib/notifications/scope';
   import { Form } from '../../lib/settings/form.svelte';
   import type { Part } from '../../lib/settings/part.svelte';
   import Badge from '../../ui/Badge.svelte';
@@ -42,11 +42,11 @@
   const canSendRequests = $derived(part.state?.is_present === true && !part.isLocked);
   /** These channels run a program or publish a message on the hub, and get no test button. */
   const actsOnHub = $derived(['exec', 'publish'].includes(service.type.toLowerCase()));
-  const scopes = $derived.by(() => {
+  const routed = $derived.by(() => {
     const single = singleScopeOf(channel);
-    const all = single ? [single] : filters.flatMap((filter) => scopeOf([filter]) ?? []);
-    return all.map((scope, at) => scopeText(scope) + EXTRAS.delayed(delays[at]));
+    return single ? [single] : filters.flatMap((filter) => scopeOf([filter]) ?? []);
   });
+  const scopes = $derived(routed.map((scope, at) => scopeText(scope) + EXTRAS.delayed(delays[at])));
   const { hasLogLines, summary, summaryAt } = $derived(extrasOf(channel));
 
   const status = $derived(connection.alerting.targets.find((target) => target.name === name));
@@ -98,7 +98,9 @@
         .filter(Boolean)
         .join(' · ')}
     </p>
-    {#if filters.length > 0 && !filters.includes('')}<MatchNote {filters} onlyWarns />{/if}
+    {#each filters.includes('') ? [] : routed as { kind, subjects, text }, at (at)}
+      <MatchNote {subjects} terms={kind === 'filter' ? text : TERMS[kind]} onlyWarns />
+    {/each}
     {#if hasFailed && status?.last_failure}<p class="form-problem">{status.last_failure}</p>{/if}
     <TestResult {result} />
     <FormProblem {form} />

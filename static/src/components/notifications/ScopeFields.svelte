@@ -52,7 +52,10 @@
     bind:value={() => scope?.text ?? '', (text: string) => change({ text })}
   />
   <div class="stack" role="status">
-    {#if scope.text.trim() !== ''}<MatchNote filters={[scope.text]} />{/if}
+    {#if scope.text.trim() !== ''}<MatchNote
+        subjects={ALL_ALERTS.subjects}
+        terms={scope.text}
+      />{/if}
     <a href={manualLink('reference/search', 'route-filters')} target="_blank">{SCOPE.filters}</a>
   </div>
 {:else if scope}

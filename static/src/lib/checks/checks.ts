@@ -148,3 +148,7 @@ export function drawnLocations(hosts: readonly string[], chosen: string, max: nu
   const first = hosts.slice(0, max);
   return first.includes(chosen) ? first : [...first.slice(0, max - 1), chosen];
 }
+
+/** The keys of the two headings in the list that are no groups. No group has a line break. */
+export const ATTENTION = '\nattention';
+export const UNGROUPED = '\nungrouped';

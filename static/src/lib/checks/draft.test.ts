@@ -153,3 +153,7 @@ describe('the form of a check', () => {
     }
   });
 });
+
+it('a switch is off with every word that the checker takes for that', () => {
+  expect(draftOf({ verify: 'Disabled' }).texts.verify).toBe('false');
+});

@@ -122,7 +122,8 @@ export function draftOfCopy(stored: SettingsTable, title: string) {
   const draft = draftOf(stored);
   const lacking = FIELDS.filter(({ key }) => isHidden(draft.secrets[key]));
   for (const { key } of lacking) draft.secrets[key] = undefined;
-  draft.texts.display_name = title;
+  // A typed date of expiry belongs to the original's domain.
+  Object.assign(draft.texts, { display_name: title, expires: '' });
   return { draft, lacking };
 }
 

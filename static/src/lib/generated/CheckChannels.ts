@@ -6,6 +6,7 @@ import type { CheckChannel } from "./CheckChannel";
  */
 export type CheckChannels = { 
 /**
- * The channels, soonest first.
+ * The channels, soonest first. They are `null`, for unknown, unless the observer shares a
+ * settings directory with the web server.
  */
-channels: Array<CheckChannel>, };
+channels: Array<CheckChannel> | null, };

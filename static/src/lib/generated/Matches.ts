@@ -16,4 +16,8 @@ checks: Array<string>,
 /**
  * How many hosts, checks and jobs match in all.
  */
-total: number, };
+total: number, 
+/**
+ * The positions of the filters that match nothing, from 0.
+ */
+unmatched: Array<number>, };

@@ -25,6 +25,14 @@ describe('the gauges of a host', () => {
     ]);
   });
 
+  it('show the hottest sensor', () => {
+    const temperatures = [
+      { label: 'NVMe', celsius: 40 },
+      { label: 'CPU', celsius: 98 },
+    ];
+    expect(gaugesWith({ temperatures })).toMatchObject([{ value: '98\u00a0°C', note: 'CPU' }]);
+  });
+
   it('say from which usage their level starts', () => {
     const analysis = { cpu_percentage: 34, cpu_result: 'MEDIUM', resources: [] };
     const levelThresholds = [{ resource: 'cpu', medium: 25, high: 75 }];

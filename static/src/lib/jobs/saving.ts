@@ -58,17 +58,24 @@ export async function replaceUrl(name: string): Promise<NewUrl> {
 }
 
 /**
- * Saves the edits of several checks and jobs as one change. Their paths begin at the check. Throws
- * `RequestError`.
+ * Saves the edits of several checks and jobs as one change. Their paths begin at the check.
+ * `ofRules` are further edits of the rules. Throws `RequestError`.
  */
-export function changeEach(checks: readonly HubCheck[], editsOf: (check: HubCheck) => Edit[]) {
+export function changeEach(
+  checks: readonly HubCheck[],
+  editsOf: (check: HubCheck) => Edit[],
+  ofRules: readonly Edit[] = [],
+) {
   const editsIn = (wanted: Part) =>
     checks.flatMap((check) => {
       const { part, path } = homeOf(check.name);
       const edits = part === wanted ? editsOf(check) : [];
       return edits.map((edit) => ({ ...edit, path: [...path, ...edit.path] }));
     });
-  return PARTS.checks.changeWith(editsIn(PARTS.checks), PARTS.rules, editsIn(PARTS.rules));
+  return PARTS.checks.changeWith(editsIn(PARTS.checks), PARTS.rules, [
+    ...editsIn(PARTS.rules),
+    ...ofRules,
+  ]);
 }
 
 export const setPaused = (checks: readonly HubCheck[], isPaused: boolean) =>

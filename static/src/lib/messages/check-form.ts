@@ -93,6 +93,10 @@ export const SELECTION = {
   clear: 'Clear the selection',
   mixed: 'Unchanged',
   noGroup: 'Take them out of their groups',
+  renames: (group: string) =>
+    `This renames the group ${group}, also in the channels that apply to it. Its silences, and routes in the rules file, keep the old name and no longer apply.`,
+  leave: (groups: readonly string[]) =>
+    `Channels and silences of ${groups.join(', ')} will no longer apply to these checks.`,
   everyExample: 'For example 30s or 5m.',
   everyHint: 'Jobs and domains keep their schedules.',
   unchanged: 'Enter a group or an interval',

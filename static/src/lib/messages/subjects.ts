@@ -46,5 +46,6 @@ export const PICKER = {
   later: 'A group includes checks that join it later.',
   matches: ({ hosts, checks, total }: Matches) =>
     `Matches now: ${some([...hosts.map(hostName), ...checks.map(checkTitle)], total)}.`,
+  unmatched: (subjects: readonly Subject[]) => `Nothing matches ${subjectsName(subjects)} now.`,
   noMatch: 'This matches no host, check or job now.',
 } as const;

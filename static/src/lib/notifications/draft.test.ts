@@ -157,3 +157,12 @@ it.each([
   expect(proposedZone({ own: rules, page: {} }, 'Asia/Tokyo')).toBe(zone);
   expect(proposedZone({ own: {}, page: rules }, 'Asia/Tokyo')).toBe(zone);
 });
+
+it('routes that differ in more than their filters are not edited as one', () => {
+  const route = [
+    { to: ['a'], where: 'host=nas', group: '5m' },
+    { to: ['a'], where: 'check=shop' },
+  ];
+  const channels = channelsOf({ own: {}, page: { reaction: { a: { type: 'log' } }, route } });
+  expect(channels.map(singleScopeOf)).toEqual([undefined]);
+});

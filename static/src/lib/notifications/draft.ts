@@ -5,6 +5,7 @@
  * dashboard writes (`page`). In both, a channel is a `reaction`.
  */
 
+import type { Subject } from '../alerts/subjects';
 import type { Edit, PartSettings } from '../generated';
 import { NOTIFICATION_FORM as MESSAGES } from '../messages/notifications';
 import { validationError } from '../settings/form.svelte';
@@ -32,6 +33,8 @@ export interface Channel {
   readonly filters: readonly string[];
   /** The `after` of each of these routes; empty without a delay. */
   readonly delays: readonly string[];
+  /** Whether these routes differ only in their filters and their other channels. */
+  readonly hasLikeRoutes: boolean;
 }
 
 /** The form's fields that are the same for all services. */
@@ -101,7 +104,11 @@ export function channelsOf({ own: operatorFile, page: dashboardFile }: Tables): 
       const table = tableAt(file, ['reaction', name]);
       const filters = routesTo(file, name).map((route) => textOf(route.where));
       const delays = routesTo(file, name).map((route) => textOf(route.after));
-      return { name, source, table, filters, delays, service: serviceFor(table) };
+      const rests = routesTo(file, name).map((route) =>
+        JSON.stringify({ ...route, to: undefined, where: undefined }),
+      );
+      const hasLikeRoutes = new Set(rests).size === 1;
+      return { name, source, table, filters, delays, hasLikeRoutes, service: serviceFor(table) };
     });
   return [...of('page', dashboardFile), ...of('file', operatorFile)];
 }
@@ -113,8 +120,8 @@ export function destinationOf({ table }: Channel): string {
 }
 
 /** A channel's scope; `undefined` unless a single one describes all of its routes. */
-export const singleScopeOf = ({ filters, delays }: Channel): RouteScope | undefined =>
-  new Set(delays).size === 1 ? scopeOf(filters) : undefined;
+export const singleScopeOf = ({ filters, hasLikeRoutes }: Channel): RouteScope | undefined =>
+  hasLikeRoutes ? scopeOf(filters) : undefined;
 
 export function valuesOf({ fields }: Service, table: SettingsTable = {}): ChannelValues {
   const typed = (value: unknown) => (isHidden(value) ? value : textOf(value));
@@ -235,4 +242,19 @@ export function editsOf(
 
 export function removalOf(name: string, { page: dashboardFile }: Tables): Edit[] {
   return [{ path: ['reaction', name], value: null }, ...routeRemovals(dashboardFile, name)];
+}
+
+/** The edits by which the dashboard's routes follow a group of checks to its new name. */
+export function groupRenames(dashboardFile: SettingsTable, former: string, name: string): Edit[] {
+  const isFormer = (one: Subject) => one.kind === 'group' && one.name === former;
+  return routesOf(dashboardFile).flatMap((entry) => {
+    const scope = scopeOf([textOf(entry.where)]);
+    if (!scope?.subjects.some(isFormer)) return [];
+    const subjects = scope.subjects.map((one) => (isFormer(one) ? { ...one, name } : one));
+    return {
+      path: ['route'],
+      entry,
+      value: { ...entry, where: routeFilters({ ...scope, subjects })[0] },
+    };
+  });
 }

@@ -88,7 +88,8 @@ export class Part {
       await undo();
       throw error;
     });
-    announce(undo, [...(first.warnings ?? []), ...(second.warnings ?? [])]);
+    const warnings = [first, second].flatMap((change) => change.warnings?.[0] ?? []);
+    announce(undo, warnings.length > 0 ? [warnings.join('; ')] : []);
     return first;
   }
 

@@ -683,8 +683,9 @@ fn the_end_of_a_job_that_is_paused_or_removed_says_so() {
 #[test]
 fn the_alert_of_a_job_follows_its_group_without_a_notification() {
     let mut hub = job_at(200, false);
-    assert_eq!(hub.edit(&format!("{EVERY}\ngroup = 'Backups'")), [""; 0]);
+    hub.reload(rules(&format!("{EVERY}\ngroup = 'Backups'")));
     hub.until(210);
+    assert!(!hub.alerts.iter().any(AlertMessage::notifies));
     let labels = hub.alerts.last().and_then(|alert| alert.labels.as_deref());
     assert_eq!(labels.and_then(|labels| labels.get("group")), Some("Backups"));
 }

@@ -126,7 +126,7 @@ async fn an_offline_host_has_unknown_lists_and_no_values() {
 #[tokio::test]
 async fn the_info_of_a_host_has_its_labels_and_a_tag_gets_a_value() {
     let live = live(Duration::ZERO);
-    live.receive_now("a", 1, json!({"labels": {"k8s.io/role": "d\"b", "prod": ""}}));
+    live.receive_now("a", 1, json!({"system": {}, "labels": {"k8s.io/role": "d\"b", "prod": ""}}));
     let info = r#"info{display_name="a",label_k8s_io_role="d\"b",label_prod="true"} 1"#;
     assert!(lines(&live).await.iter().any(|line| line == info));
 }
