@@ -154,9 +154,11 @@ describe('jobs', () => {
     await shows('Replaced the ping URL of the job sync.');
     await shows('Removed the job sync (interval: 24 h, POST-only mode: on).');
     await stage.picture('job-changes');
-    await control('navigation', 'Settings sections').getByRole('link', { name: 'Checks' }).click();
+    await control('navigation', 'Main')
+      .getByRole('link', { name: /^Checks/ })
+      .click();
     await button('Actions for sync').waitFor();
-    await stage.picture('job-settings');
+    await stage.picture('job-list');
   });
 
   it('shows a late job from the rules file, and offers no way to change it', async () => {
