@@ -186,7 +186,7 @@
 <style>
   @media print, (width > 60rem) {
     div {
-      width: clamp(12rem, 26vw, 34rem);
+      width: clamp(12rem, 21vw, 34rem);
     }
 
     .coverage {
