@@ -58,7 +58,7 @@ class ChangedCrates(unittest.TestCase):
         for file, crates in [
             ("resources-web/src/lib.rs", ["resources-web"]),
             ("crates/resources-model/src/deleted.rs", ["resources-model"]),
-            ("static/src/lib/cases/filters.json", ["resources-observer"]),
+            ("static/src/lib/cases/filters.json", ["resources-rules"]),
             ("static/src/lib/generated/Login.ts", ["resources-web"]),
             ("static/src/App.svelte", []),
             ("README.md", []),
