@@ -22,14 +22,14 @@
   let shown = $state(AT_A_TIME);
   /** The API route of the entry that the user last tried to undo. That entry shows any error. */
   let tried = $state('');
-  let head: { focus: () => void };
+  let head: { focus: () => void } | null;
 
   async function undo({ route }: LogEntry) {
     tried = route;
     await form.run(async () => {
       const response = await send<Partial<InstallCommand>>('POST', route);
       log.reload();
-      head.focus();
+      head?.focus();
       // To undo a rename, the user must run an install command on that host.
       const former = route.startsWith('machines/') ? response.asked?.former_host : undefined;
       if (former === undefined) confirm(SAVED.undone);

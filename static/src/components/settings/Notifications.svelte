@@ -27,7 +27,7 @@
   const form = provideForm(new Form());
   const here = new URL('.', document.baseURI);
 
-  let head: { focus: () => void };
+  let head: { focus: () => void } | null;
   let edited: Channel | undefined = $state.raw();
 
   const channels = $derived(part.state ? channelsOf(part.state) : []);
@@ -56,7 +56,7 @@
     if (text.trim() === storedZone) return;
     const edit = { path: ZONE_PATH, value: text.trim() || null };
     // The button disappears once the zone is saved, so move the focus to the heading.
-    if (await form.run(() => part.change([edit]))) head.focus();
+    if (await form.run(() => part.change([edit]))) head?.focus();
   }
 
   /** At the hub's own URL nothing is stored, so that links follow its next change. */
@@ -96,7 +96,7 @@
       {channel}
       edit={() => (edited = channel)}
       removed={() => {
-        head.focus();
+        head?.focus();
       }}
     />
   {/each}

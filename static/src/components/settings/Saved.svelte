@@ -22,7 +22,7 @@
   let isUndone = $state(false);
   /** The text is set after mounting, because screen readers announce only changes to an element. */
   let isAnnounced = $state(false);
-  let closer: HTMLButtonElement;
+  let closer: HTMLButtonElement | null;
 
   onMount(() => {
     isAnnounced = true;
@@ -34,7 +34,7 @@
 
   async function takeBack() {
     isUndone = await form.run(() => undo?.());
-    if (isUndone) closer.focus();
+    if (isUndone) closer?.focus();
   }
 </script>
 

@@ -26,7 +26,7 @@
   const part = untrack(() => settingsOf(topic));
   const { heading, help, add, condition } = untrack(() => messages.SECTION[topic]);
   const form = new Form();
-  let head: { focus: () => void };
+  let head: { focus: () => void } | null;
 
   const list = new Loader<{ thresholds: EffectiveThreshold[] }>(
     () => `settings/${topic}/thresholds`,
@@ -52,7 +52,7 @@
 
   async function remove(target: Target) {
     // The button disappears with its row, so move the focus to the heading.
-    if (await form.run(() => save(target, { [topic]: null }))) head.focus();
+    if (await form.run(() => save(target, { [topic]: null }))) head?.focus();
   }
 </script>
 
