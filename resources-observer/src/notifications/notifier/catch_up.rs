@@ -107,8 +107,10 @@ fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &Pub
     let AlertDelivery { id, channel, at_ms, .. } = delivery;
     let is_delivered = |listed: &ListedAlert| {
         let mut own = listed.delivery(channel, *at_ms, false);
-        own.episode_ms = delivery.episode_ms.map(|_| listed.alert.episode_ms());
-        own == *delivery
+        own.episode_ms = delivery.episode_ms;
+        // A delivery that names no episode is about the alert's first one.
+        let episode_ms = delivery.episode_ms.unwrap_or(listed.alert.since_ms);
+        own == *delivery && episode_ms == listed.alert.episode_ms()
     };
     // Messages about earlier episodes were delivered, or dropped because the receiver had refused
     // their beginning. An end among them would now read as an all-clear.

@@ -76,6 +76,20 @@ fn a_delivery_also_stands_for_the_earlier_messages_of_its_alert() {
 }
 
 #[test]
+fn the_delivery_of_one_episode_does_not_stand_for_a_later_one() {
+    let latest_ms = MINUTE_MS + 1;
+    let recurrence = json!({"episodes": 2, "first_ms": MINUTE_MS, "latest_ms": latest_ms});
+    for (episode_ms, left) in [(None, 1), (Some(MINUTE_MS), 1), (Some(latest_ms), 0)] {
+        let mut stage = restored(&hook("one"));
+        replay(&mut stage, "a", json!({"progress": {"revision": 2, "recurrence": recurrence}}));
+        let mut delivery = delivered("one", "a", json!({}));
+        delivery.episode_ms = episode_ms;
+        report(&mut stage, [delivery]);
+        assert_eq!(stage.calls().len(), left, "{episode_ms:?}");
+    }
+}
+
+#[test]
 fn a_delivery_that_is_reported_before_its_alert_is_in_the_stream_counts() {
     for has_end in [false, true] {
         let mut stage = restored(&hook("one"));
