@@ -1,6 +1,12 @@
 //! Compares the hourly means of a metric with those at the same time of day on earlier days. Charts
 //! draw the resulting range, and the rule `unusual` raises an alert for a [`Deviation`].
 //!
+//! An hour's range is learned from that hour and its two neighbours on each earlier day. It reaches
+//! from the 5th to the 95th percentile of their means, plus half of that width on each side.
+//!
+//! A daily peak is a mean well above the median, within the same three hours of each earlier day.
+//! It is missing if no mean in those hours or their neighbours reaches half of its lowest height.
+//!
 //! Days follow the hub's time zone. A host may schedule its jobs in another zone, so each comparison
 //! also allows for a shift of one hour, as a change of the clocks causes.
 

@@ -1,6 +1,10 @@
 //! Anomaly detection: raises an alert when a metric leaves its usual range, by its moving average
 //! over either a few minutes or an hour, or when its last hours deviate from earlier days.
 //!
+//! An average counts as unusual only while a value itself has left the range in the last hour, or,
+//! while the hold time runs, in the last half of that time. A metric that has always had the same
+//! value, and has no margin, must stay unusual for 15 minutes, unless a script sends it.
+//!
 //! Four weeks of hourly values would not fit into the state of a host. So the engine only
 //! accumulates the current hour. `alerts/hours` stores each hour that ends, and returns the usual
 //! ranges, or *bands*, for the next, with any deviation.
