@@ -1,4 +1,8 @@
 //! Checks when a domain's registration expires. The hub raises the alert from the date.
+//!
+//! A renewal is unconfirmed if the registry reports it as automatic, or if the date has moved while
+//! the registrar gives none. A registry that neither reports that nor names the registrar's server
+//! is believed.
 
 pub(crate) mod rdap;
 pub(crate) mod record;
