@@ -1,4 +1,6 @@
-//! Puts the filter of `frames` between a connection and lapin.
+//! Puts the filter of `frames` between a connection and lapin, and paces its reads.
+
+mod pace;
 
 use std::io::{self, IoSlice};
 use std::net::SocketAddr;
@@ -15,6 +17,7 @@ use futures_util::Stream;
 use lapin::tcp::AsyncTcpStream;
 use tokio::net::TcpStream;
 
+use self::pace::{PAUSE, Pace};
 use super::frames::FrameFilter;
 
 /// A connection to the broker, with or without TLS.
@@ -29,12 +32,13 @@ pub(super) struct Socket {
     /// The frames from one read, of which lapin has taken the first `taken` bytes.
     filtered: Vec<u8>,
     taken: usize,
+    pace: Pace,
 }
 
 impl Socket {
     pub(super) fn new(stream: BrokerStream) -> Self {
-        let (filter, incomplete, filtered) = Default::default();
-        Self { stream, filter, incomplete, filtered, taken: 0 }
+        let (filter, incomplete, filtered, pace) = Default::default();
+        Self { stream, filter, incomplete, filtered, taken: 0, pace }
     }
 }
 
@@ -47,10 +51,16 @@ impl AsyncRead for Socket {
         context: &mut Context<'_>,
         buffer: &mut [u8],
     ) -> Poll<io::Result<usize>> {
-        let Self { stream, filter, incomplete, filtered, taken } = self.get_mut();
+        let Self { stream, filter, incomplete, filtered, taken, pace } = self.get_mut();
+        if pace.is_due(Instant::now()) {
+            // This blocks no runtime, as lapin polls each connection on a thread of its own.
+            std::thread::sleep(PAUSE);
+        }
         while *taken == filtered.len() {
             let room = buffer.len().min(READ_BYTES);
-            let read = ready!(Pin::new(&mut *stream).poll_read(context, &mut buffer[..room]))?;
+            let polled = Pin::new(&mut *stream).poll_read(context, &mut buffer[..room]);
+            pace.record_read(Instant::now(), polled.is_ready());
+            let read = ready!(polled)?;
             if read == 0 {
                 return Poll::Ready(Ok(0));
             }
@@ -72,6 +82,7 @@ impl AsyncWrite for Socket {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
+        self.pace.record_write();
         Pin::new(&mut self.stream).poll_write(context, bytes)
     }
 
@@ -80,6 +91,7 @@ impl AsyncWrite for Socket {
         context: &mut Context<'_>,
         slices: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
+        self.pace.record_write();
         Pin::new(&mut self.stream).poll_write_vectored(context, slices)
     }
 
