@@ -3,7 +3,6 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::bail;
 use resources_core::test_support::{Nats, RabbitMq};
 
 use crate::{amqp, nats};
@@ -43,14 +42,6 @@ impl Broker {
         match self {
             Self::RabbitMq(node) => node.process_id(),
             Self::Nats(server) => server.process_id(),
-        }
-    }
-
-    /// The RabbitMQ node, for benchmarks that cannot run over NATS.
-    pub(crate) fn node(&self) -> anyhow::Result<&RabbitMq> {
-        match self {
-            Self::RabbitMq(node) => Ok(node),
-            Self::Nats(_) => bail!("this figure needs RabbitMQ"),
         }
     }
 

@@ -17,7 +17,7 @@ use tokio::process::Command;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
 
-use self::targets::Targets;
+pub(crate) use self::targets::{Targets, certificate};
 use crate::context::Context;
 use crate::http;
 use crate::process::Program;

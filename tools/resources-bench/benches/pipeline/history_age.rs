@@ -7,7 +7,6 @@ use resources_core::service::now_ms;
 use serde::Deserialize;
 use tokio::time::sleep;
 
-use super::plan::Plan;
 use crate::http;
 
 /// The number of hosts whose samples are counted. They are spread evenly over the fleet.
@@ -49,10 +48,14 @@ struct Run {
 ///
 /// The wait ends when a batch is written, so the age does not include the time for collecting a
 /// batch.
-pub(super) async fn measure(address: SocketAddr, plan: &Plan) -> anyhow::Result<Option<Duration>> {
-    let (due_ms, begun) = (now_ms() - plan.spec.send_seconds * 1_000, Instant::now());
+pub(crate) async fn measure(
+    address: SocketAddr,
+    count: usize,
+    send_seconds: u64,
+) -> anyhow::Result<Option<Duration>> {
+    let (due_ms, begun) = (now_ms() - send_seconds * 1_000, Instant::now());
     let Hosts { hosts } = http::json(address, "/api/v1/hosts").await?;
-    if hosts.len() < plan.spec.hosts {
+    if hosts.len() < count {
         return Ok(None);
     }
     let mut worst_ms = 0;

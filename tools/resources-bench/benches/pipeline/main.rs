@@ -16,7 +16,9 @@ mod fan_out;
 mod fleet;
 mod hardware;
 mod history;
+mod history_age;
 mod http;
+mod hub;
 mod latency;
 mod load;
 mod nats;
@@ -40,6 +42,7 @@ use crate::broker::Broker;
 use crate::context::Context;
 use crate::fleet::FleetArgs;
 use crate::history::HistoryArgs;
+use crate::hub::HubArgs;
 use crate::report::Report;
 use crate::role::Role;
 
@@ -72,6 +75,9 @@ struct Args {
     bench: bool,
 
     #[command(flatten)]
+    hub: HubArgs,
+
+    #[command(flatten)]
     fleet: FleetArgs,
 
     #[command(flatten)]
@@ -86,7 +92,9 @@ struct Args {
 enum Benchmark {
     /// The size of a host in history, and the CPU of writing and packing it.
     History,
-    /// A whole hub on both brokers, beside Prometheus.
+    /// The default hub with 5 and 1,000 real trackers on both brokers, beside Prometheus.
+    Hub,
+    /// Simulated fleets, up to the limit of the machine.
     Fleet,
     /// Tracker and inspector with 50 containers, beside `docker stats` and netdata.
     Containers,
@@ -170,7 +178,9 @@ async fn run_benchmarks(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Resul
         report::say(&format!("measuring: {}", benchmark.name()));
         report.begin(&benchmark.name());
         let broker = match benchmark {
-            Benchmark::Containers
+            Benchmark::Hub
+            | Benchmark::Fleet
+            | Benchmark::Containers
             | Benchmark::Checks
             | Benchmark::Nats
             | Benchmark::History
@@ -185,7 +195,8 @@ async fn run_benchmarks(args: &Args, node: &LazyCell<RabbitMq>) -> anyhow::Resul
             Benchmark::Analyzer | Benchmark::Nats => analyzer::measure(context, &mut report).await,
             Benchmark::Latency => latency::measure(context, &mut report).await,
             Benchmark::Alert => alert::measure(context, &mut report).await,
-            Benchmark::Fleet => fleet::measure(context, &args.fleet, packing_us, &mut report).await,
+            Benchmark::Hub => hub::measure(context, &args.hub, packing_us, &mut report).await,
+            Benchmark::Fleet => fleet::measure(context, &args.fleet, &mut report).await,
             Benchmark::Offline => alert::offline::measure(context, &mut report).await,
             Benchmark::FanOut => fan_out::measure(context, &mut report).await,
             Benchmark::Dashboard => dashboard::measure(context, &mut report).await,

@@ -1,6 +1,8 @@
 //! Starts and stops the programs under measurement, and reads their CPU time and memory from
 //! `/proc`.
 
+pub(crate) mod family;
+
 use std::collections::HashMap;
 use std::path::PathBuf;
 use std::process::{ExitStatus, Stdio};
@@ -37,9 +39,14 @@ pub(crate) struct Memory {
 impl Program {
     /// Starts `command`. Its standard error is shown.
     pub(crate) fn start(name: &str, mut command: Command) -> anyhow::Result<Self> {
+        command.stdout(Stdio::piped());
+        Self::start_with_output(name, command)
+    }
+
+    /// Like [`Self::start`], but leaves the standard output as `command` has it.
+    pub(crate) fn start_with_output(name: &str, mut command: Command) -> anyhow::Result<Self> {
         let child = command
             .stdin(Stdio::null())
-            .stdout(Stdio::piped())
             .kill_on_drop(true)
             .spawn()
             .with_context(|| format!("cannot start {name}"))?;
@@ -67,15 +74,18 @@ impl Program {
     }
 
     /// Sends SIGTERM and waits for the program to end. Fails unless it exits successfully.
-    pub(crate) async fn end(mut self) -> anyhow::Result<()> {
+    pub(crate) async fn end(self) -> anyhow::Result<()> {
+        let (name, status) = (self.name.clone(), self.terminate().await?);
+        ensure!(status.success(), "{name} ended with {status}");
+        Ok(())
+    }
+
+    /// Sends SIGTERM and waits for the program to end.
+    pub(crate) async fn terminate(mut self) -> anyhow::Result<ExitStatus> {
         self.must_run()?;
         let killed = Command::new("kill").arg(self.id().to_string()).status().await?;
         ensure!(killed.success(), "cannot signal {}", self.name);
-        let status = timeout(EXIT_TIMEOUT, self.child.wait())
-            .await
-            .with_context(|| format!("{} did not end within {EXIT_TIMEOUT:?}", self.name))??;
-        ensure!(status.success(), "{} ended with {status}", self.name);
-        Ok(())
+        self.wait(EXIT_TIMEOUT).await
     }
 
     /// Waits until the program ends by itself.

@@ -19,6 +19,9 @@ pub(crate) enum Role {
     /// Sends a constant text to every WebSocket client at a fixed interval.
     #[command(hide = true)]
     Broadcast(broadcast::BroadcastArgs),
+    /// Is no baseline, but runs one measurement of the benchmark `hub` in its namespaces.
+    #[command(hide = true)]
+    Machine { task: String },
 }
 
 impl Role {
@@ -27,6 +30,7 @@ impl Role {
             Self::Reader => reader::run(),
             Self::Forwarder(args) => runtime()?.block_on(forwarder::run(args)),
             Self::Broadcast(args) => runtime()?.block_on(broadcast::run(args)),
+            Self::Machine { task } => runtime()?.block_on(crate::hub::run_task(&task)),
         }
     }
 }

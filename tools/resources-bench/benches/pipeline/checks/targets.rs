@@ -14,7 +14,7 @@ use tokio::process::Command;
 use crate::http;
 use crate::process::Program;
 
-pub(super) struct Targets {
+pub(crate) struct Targets {
     _nginx: Program,
     dir: TempDir,
     port: u16,
@@ -23,17 +23,12 @@ pub(super) struct Targets {
 }
 
 impl Targets {
-    pub(super) async fn start() -> anyhow::Result<Self> {
+    pub(crate) async fn start() -> anyhow::Result<Self> {
         let dir = tempfile::tempdir()?;
         let write = |name: &str, text: String| std::fs::write(dir.path().join(name), text);
-        let mut ca = CertificateParams::new([])?;
-        ca.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        ca.distinguished_name.push(DnType::CommonName, "Benchmark");
-        let ca = CertifiedIssuer::self_signed(ca, KeyPair::generate()?)?;
-        let key = KeyPair::generate()?;
-        let leaf = CertificateParams::new(["localhost".to_owned()])?.signed_by(&key, &ca)?;
-        write("authority.pem", ca.pem())?;
-        write("server.pem", leaf.pem() + &key.serialize_pem())?;
+        let (authority, identity) = certificate()?;
+        write("authority.pem", authority)?;
+        write("server.pem", identity)?;
 
         let [tls, plain]: [SocketAddr; 2] = [http::free_address()?, http::free_address()?];
         let body = "x".repeat(1_000);
@@ -61,24 +56,24 @@ impl Targets {
         Ok(Self { _nginx: nginx, dir, port: tls.port(), hanging })
     }
 
-    pub(super) fn dir(&self) -> &Path {
+    pub(crate) fn dir(&self) -> &Path {
         self.dir.path()
     }
 
-    pub(super) fn ca_file(&self) -> PathBuf {
+    pub(crate) fn ca_file(&self) -> PathBuf {
         self.dir().join("authority.pem")
     }
 
-    pub(super) fn url(&self, caller: &str, number: u32) -> String {
+    pub(crate) fn url(&self, caller: &str, number: u32) -> String {
         format!("https://localhost:{}/{caller}/{number}", self.port)
     }
 
-    pub(super) fn hanging_url(&self) -> anyhow::Result<String> {
+    pub(crate) fn hanging_url(&self) -> anyhow::Result<String> {
         Ok(format!("https://{}/", self.hanging.local_addr()?))
     }
 
     /// The times of the requests of `caller`, by path.
-    pub(super) fn requests(&self, caller: &str) -> anyhow::Result<HashMap<String, Vec<Duration>>> {
+    pub(crate) fn requests(&self, caller: &str) -> anyhow::Result<HashMap<String, Vec<Duration>>> {
         let mut requests: HashMap<_, Vec<_>> = HashMap::new();
         for line in std::fs::read_to_string(self.dir().join("requests.log"))?.lines() {
             let (time, path) = line.split_once(" /").context("a line of the log has no path")?;
@@ -91,4 +86,15 @@ impl Targets {
         }
         Ok(requests)
     }
+}
+
+/// The PEM texts of a new CA, and of its P-256 certificate for `localhost` with the key.
+pub(crate) fn certificate() -> anyhow::Result<(String, String)> {
+    let mut ca = CertificateParams::new([])?;
+    ca.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    ca.distinguished_name.push(DnType::CommonName, "Benchmark");
+    let ca = CertifiedIssuer::self_signed(ca, KeyPair::generate()?)?;
+    let key = KeyPair::generate()?;
+    let leaf = CertificateParams::new(["localhost".to_owned()])?.signed_by(&key, &ca)?;
+    Ok((ca.pem(), leaf.pem() + &key.serialize_pem()))
 }

@@ -11,6 +11,7 @@ use tokio::process::Command;
 use tokio::time::{sleep, sleep_until};
 
 use crate::context::WAIT_TIMEOUT;
+use crate::process::family::{Family, Stat, all_processes};
 use crate::process::{Process, Program};
 
 const NAME: &str = "resources-bench";
@@ -151,19 +152,13 @@ pub(super) async fn netdata(
         sleep(Duration::from_secs(2)).await;
     }
     sleep(time / 2).await;
-    let cpu = || {
-        anyhow::Ok(family(program.id())?.iter().map(|it| it.own + it.children).sum::<Duration>())
-    };
-    let (begun, before) = (Instant::now(), cpu()?);
+    let family = || Family::each([&[program.id()]]);
+    let (begun, [before]) = (Instant::now(), family()?);
     engine.begin()?;
     sleep(time).await;
-    let own = cpu()?.saturating_sub(before).as_secs_f64() / begun.elapsed().as_secs_f64();
-    let memories =
-        family(program.id())?.into_iter().filter_map(|it| Process::new(it.id).memory().ok());
-    let cost = Cost {
-        cores: own + engine.extra_cores()?,
-        memory_bytes: memories.map(|it| it.resident_bytes).sum(),
-    };
+    let [after] = family()?;
+    let own = after.cpu.saturating_sub(before.cpu).div_duration_f64(begun.elapsed());
+    let cost = Cost { cores: own + engine.extra_cores()?, memory_bytes: after.resident_bytes };
     program.end().await?;
     Ok(cost)
 }
@@ -183,43 +178,4 @@ async fn output(program: &str, arguments: &[&str]) -> anyhow::Result<String> {
     let output = Command::new(program).args(arguments).output().await?;
     ensure!(output.status.success(), "{program}: {}", String::from_utf8_lossy(&output.stderr));
     Ok(String::from_utf8(output.stdout)?)
-}
-
-/// A line of `/proc/PID/stat`.
-struct Stat {
-    id: u32,
-    name: String,
-    parent: u32,
-    /// The CPU time of the process itself.
-    own: Duration,
-    /// The CPU time of its children that have ended.
-    children: Duration,
-}
-
-impl Stat {
-    fn of(id: u32) -> Option<Self> {
-        let text = fs::read_to_string(format!("/proc/{id}/stat")).ok()?;
-        let (name, fields) = text.split_once('(')?.1.rsplit_once(") ")?;
-        let fields: Vec<u32> = fields.split(' ').map(|it| it.parse().unwrap_or(0)).collect();
-        let time =
-            |at: usize| Some(Duration::from_millis(10) * fields.get(at..at + 2)?.iter().sum());
-        Some(Self {
-            id,
-            name: name.to_owned(),
-            parent: *fields.get(1)?,
-            own: time(11)?,
-            children: time(13)?,
-        })
-    }
-}
-
-fn all_processes() -> anyhow::Result<Vec<Stat>> {
-    let ids =
-        fs::read_dir("/proc")?.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
-    Ok(ids.filter_map(Stat::of).collect())
-}
-
-/// The process `id` and its children.
-fn family(id: u32) -> anyhow::Result<Vec<Stat>> {
-    Ok(all_processes()?.into_iter().filter(|it| it.id == id || it.parent == id).collect())
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::plan::Plan;
-use crate::statistics::number;
 
 /// A hub keeps up if it lags by at most this much more than the time between two messages of a
 /// host.
@@ -33,12 +32,6 @@ pub(super) struct PartCost {
 impl Cost {
     pub(super) fn cores(&self) -> f64 {
         self.parts.values().map(|part| part.cores).sum()
-    }
-
-    /// The CPU time that `part` needs per sample. The result is too low unless the hub keeps up.
-    pub(super) fn microseconds(&self, part: &str) -> f64 {
-        let cores = self.parts.get(part).map_or(f64::NAN, |part| part.cores);
-        cores * 1e6 / number(self.plan.spec.hosts)
     }
 
     /// Whether all samples were processed in time.

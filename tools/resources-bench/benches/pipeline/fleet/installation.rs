@@ -14,15 +14,15 @@ use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
 use super::cost::{Cost, PartCost};
+use super::dashboard_age;
 use super::plan::{Plan, RowSpec, Senders};
-use super::{dashboard_age, history_age};
 use crate::analyzer::Worker;
 use crate::context::{Context, WAIT_TIMEOUT};
-use crate::http;
 use crate::process::{Process, Program};
 use crate::report::say;
 use crate::statistics::number;
 use crate::web_server::WebServer;
+use crate::{history_age, http};
 
 /// A measurement begins this long after an analysis arrives. By then the samples that aligned hosts
 /// sent together are processed.
@@ -51,7 +51,7 @@ pub(super) async fn run(context: &Context, plan: &Plan) -> anyhow::Result<Cost> 
     let arguments = ["--history", &history, "--max-hosts", &plan.spec.hosts.to_string()];
     let web = WebServer::start(context, &exchange, &arguments).await?;
     context.broker.wait_for_consumer(&exchange).await?;
-    let senders = start_senders(context, &exchange, &plan.spec).await?;
+    let senders = start_senders(context, &exchange, &plan.spec)?;
 
     let ids = [
         ("broker", context.broker.process_id()),
@@ -64,7 +64,7 @@ pub(super) async fn run(context: &Context, plan: &Plan) -> anyhow::Result<Cost> 
     let cost =
         Hub { bus: &bus, web: web.address, observer: metrics, processes }.measure(plan).await;
     // Check the programs first: one that has ended early is the cause of any other error.
-    for mut program in senders.into_iter().chain([analyzer, observer, web.program]) {
+    for mut program in [senders, analyzer, observer, web.program] {
         program.must_run()?;
     }
     bus.close().await;
@@ -83,17 +83,19 @@ impl Hub<'_> {
         let time = Duration::from_secs(plan.seconds);
         self.analysed().await?;
         sleep(UNTIL_QUIET).await;
-        let (observed_before, begun) = (self.observed().await?, Instant::now());
+        let (observed_before, begun) = (observed(self.observer).await?, Instant::now());
         let dashboard = plan.has_open_dashboard.then(|| dashboard_age::watch(self.web, time));
         let (parts, dashboard_age) = tokio::join!(self.usage(time), OptionFuture::from(dashboard));
-        let per_second =
-            number(self.observed().await? - observed_before) / begun.elapsed().as_secs_f64();
-        let unobserved = number(self.analysed().await?.saturating_sub(self.observed().await?));
+        let per_second = number(observed(self.observer).await? - observed_before)
+            / begun.elapsed().as_secs_f64();
+        let unobserved =
+            number(self.analysed().await?.saturating_sub(observed(self.observer).await?));
         Ok(Cost {
             plan: *plan,
             parts: parts?,
             dashboard_age: dashboard_age.transpose()?,
-            history_age: history_age::measure(self.web, plan).await?,
+            history_age: history_age::measure(self.web, plan.spec.hosts, plan.spec.send_seconds)
+                .await?,
             observer_delay: Duration::from_secs_f64(unobserved / per_second.max(1.0)),
         })
     }
@@ -117,14 +119,6 @@ impl Hub<'_> {
         Ok(parts)
     }
 
-    /// The number of analyses that the observer has received.
-    async fn observed(&self) -> anyhow::Result<usize> {
-        const COUNTER: &str = "resources_messages_received_total{kind=\"analysis\"} ";
-        let metrics = http::get(self.observer, "/metrics").await?;
-        let count = metrics.lines().find_map(|line| line.strip_prefix(COUNTER));
-        Ok(count.context("the observer does not count analyses")?.parse()?)
-    }
-
     /// The number of analyses that the stream has received, which is the offset of the next one.
     async fn analysed(&self) -> anyhow::Result<usize> {
         let mut analyses = self.bus.subscribe(Source::Analyses(Start::Next), NonZeroU16::MIN);
@@ -133,11 +127,15 @@ impl Hub<'_> {
     }
 }
 
-async fn start_senders(
-    context: &Context,
-    exchange: &str,
-    spec: &RowSpec,
-) -> anyhow::Result<Vec<Program>> {
+/// The number of analyses that the observer with this metrics address has received.
+pub(crate) async fn observed(observer: SocketAddr) -> anyhow::Result<usize> {
+    const COUNTER: &str = "resources_messages_received_total{kind=\"analysis\"} ";
+    let metrics = http::get(observer, "/metrics").await?;
+    let count = metrics.lines().find_map(|line| line.strip_prefix(COUNTER));
+    Ok(count.context("the observer does not count analyses")?.parse()?)
+}
+
+fn start_senders(context: &Context, exchange: &str, spec: &RowSpec) -> anyhow::Result<Program> {
     let hosts = spec.hosts;
     let mut pace = vec!["--interval=1s".to_owned()];
     if spec.is_auto {
@@ -145,20 +143,8 @@ async fn start_senders(
     } else if spec.send_seconds > 1 {
         pace.push(format!("--send-every={}s", spec.send_seconds));
     }
-    if spec.senders == Senders::Trackers {
-        let mut trackers = Vec::new();
-        for host in 0..hosts {
-            let mut command = context.program("resources-tracker", exchange);
-            // Otherwise each tracker would read the processes of all the others.
-            command.args([&format!("--host=host-{host}"), "--top-processes=0"]).args(&pace);
-            trackers.push(Program::start("resources-tracker", command)?);
-            // If all trackers connected at once, their logins would outlast the warm-up.
-            sleep(Duration::from_millis(25)).await;
-        }
-        return Ok(trackers);
-    }
     let mut command = context.program("resources", exchange);
     command.args(["simulate", &format!("--hosts={hosts}")]).args(pace).stderr(Stdio::null());
     command.args((spec.senders == Senders::Aligned).then_some("--aligned"));
-    Ok(vec![Program::start("resources simulate", command)?])
+    Program::start("resources simulate", command)
 }

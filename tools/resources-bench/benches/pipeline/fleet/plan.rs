@@ -5,6 +5,7 @@ use std::num::{NonZeroU64, NonZeroUsize};
 use std::str::FromStr;
 
 use resources_tracker::SendEvery;
+use serde::{Deserialize, Serialize};
 
 /// A fleet, and how long it is measured.
 #[derive(Debug, Clone, Copy)]
@@ -22,11 +23,9 @@ pub(super) enum Senders {
     Spread,
     /// One simulation, whose hosts sample at the same moment.
     Aligned,
-    /// A tracker for each host, with a connection of its own.
-    Trackers,
 }
 
-/// One value of `--rows`, such as `nats-1000-5s` or `rabbitmq-1000-1s-trackers`. Its hosts sample
+/// One value of `--rows`, such as `nats-1000-5s` or `rabbitmq-1000-1s-spread`. Its hosts sample
 /// every second.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RowSpec {
@@ -39,10 +38,19 @@ pub(crate) struct RowSpec {
     pub(super) senders: Senders,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Transport {
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Transport {
     RabbitMq,
     Nats,
+}
+
+impl Display for Transport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::RabbitMq => "RabbitMQ",
+            Self::Nats => "NATS",
+        })
+    }
 }
 
 impl Display for RowSpec {
@@ -50,13 +58,8 @@ impl Display for RowSpec {
         let senders = match self.senders {
             Senders::Spread => "spread hosts",
             Senders::Aligned => "hosts",
-            Senders::Trackers => "real trackers",
         };
-        let broker = match self.transport {
-            Transport::RabbitMq => "RabbitMQ",
-            Transport::Nats => "NATS",
-        };
-        write!(f, "{} {senders} over {broker}", self.hosts)?;
+        write!(f, "{} simulated {senders} over {}", self.hosts, self.transport)?;
         match self.send_seconds {
             _ if self.is_auto => write!(f, ", `--send-every auto`"),
             1 => Ok(()),
@@ -80,7 +83,6 @@ impl RowSpec {
         let senders = match words.next() {
             None => Senders::Aligned,
             Some("spread") => Senders::Spread,
-            Some("trackers") => Senders::Trackers,
             Some(_) => return None,
         };
         words.next().is_none().then_some(Self { transport, hosts, send_seconds, is_auto, senders })
@@ -93,7 +95,7 @@ impl FromStr for RowSpec {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         Self::parse(text).ok_or(
             "write broker, hosts and the time between messages, such as `rabbitmq-1000-1s` or \
-             `nats-3000-auto`; `-spread` or `-trackers` may follow",
+             `nats-3000-auto`; `-spread` may follow",
         )
     }
 }
