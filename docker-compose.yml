@@ -122,6 +122,7 @@ services:
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_BATCH_INTERVAL:
+      RESOURCES_THRESHOLDS:
       RESOURCES_HOSTS_FILE: /etc/resources/hosts.toml
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       # Within the network of these services only.
@@ -168,6 +169,11 @@ services:
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       STATE_DIRECTORY: /var/lib/resources
       RESOURCES_HISTORY: /var/lib/resources/history.sqlite
+      RESOURCES_HISTORY_KEEP_RAW:
+      RESOURCES_HISTORY_KEEP_10S:
+      RESOURCES_HISTORY_KEEP_1M:
+      RESOURCES_HISTORY_KEEP_1H:
+      RESOURCES_HISTORY_MAX_SIZE:
       RESOURCES_USERS: /var/lib/resources/users.sqlite
       RESOURCES_LISTEN: 0.0.0.0:8888
       RESOURCES_LOCAL_SOCKET: /run/resources-web/api
@@ -197,7 +203,9 @@ services:
       RESOURCES_OIDC_CA_FILE:
       # Prometheus uses the last name.
       RESOURCES_ALLOWED_HOST: ${RESOURCES_ALLOWED_HOST:-localhost},resources-web
+      RESOURCES_ALLOWED_ORIGIN:
       RESOURCES_TRUSTED_PROXY:
+      RESOURCES_USER_HEADER:
       RESOURCES_STATUS_PAGE: /etc/resources/status.toml
       RESOURCES_STATUS_LISTEN:
       RESOURCES_RELAY:
@@ -248,6 +256,8 @@ services:
       RESOURCES_SPOOL_DIR: /var/lib/resources-tracker
       RESOURCES_COLLECTORS_INCLUDE:
       RESOURCES_COLLECTORS_EXCLUDE:
+      RESOURCES_DISKS_EXCLUDE:
+      RESOURCES_NETWORKS_EXCLUDE:
       RESOURCES_SERVICES_WANTED:
       RESOURCES_NUT_ADDRESS:
       RESOURCES_TRAFFIC_QUOTA:

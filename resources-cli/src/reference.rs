@@ -5,6 +5,7 @@
 //! `telemetry.md`.
 
 mod commands;
+mod compose;
 mod metrics;
 mod rules;
 mod variables;
