@@ -108,7 +108,8 @@ fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &Pub
     let is_delivered = |listed: &ListedAlert| {
         let mut own = listed.delivery(channel, *at_ms, false);
         own.episode_ms = delivery.episode_ms;
-        // A delivery that names no episode is about the alert's first one.
+        // A delivery that names no episode is about the alert's first one. Version 0.5.0 never names
+        // one, so what it delivered about later episodes is repeated rather than lost.
         let episode_ms = delivery.episode_ms.unwrap_or(listed.alert.since_ms);
         own == *delivery && episode_ms == listed.alert.episode_ms()
     };

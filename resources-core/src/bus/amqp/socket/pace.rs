@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 /// How long the data of a burst gathers. Data that follows a read sooner than this is a burst.
 pub(super) const PAUSE: Duration = Duration::from_millis(2);
 
-/// Recognises a burst: data that keeps arriving unasked. So a single message never waits, and
-/// neither does a reader that must acknowledge one message to get the next.
+/// Recognises a burst: data that keeps arriving unasked. So what arrives after a quiet time, or in
+/// response to a write, is read at once.
 #[derive(Debug, Default)]
 pub(super) struct Pace {
     /// The time of the last read that had data, unless something was written since.
