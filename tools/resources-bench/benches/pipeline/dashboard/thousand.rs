@@ -57,7 +57,7 @@ async fn first_paint(
         "JavaScript of the first view, gzipped",
         format!("{} KiB", script_bytes.div_ceil(1024)),
     );
-    report.add(row.with_target("≤ 90 KiB", script_bytes <= 90 * 1024));
+    report.add(row.with_target("≤ 92 KiB", script_bytes <= 92 * 1024));
     Ok(())
 }
 

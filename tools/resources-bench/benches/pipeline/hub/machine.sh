@@ -3,11 +3,11 @@
 # `machine.sh DIRECTORY COMMAND…`. All state goes to a new ext4 file system at /var/lib, whose image is in
 # the empty DIRECTORY. The host's own files stay as they are.
 set -euo pipefail
-if [ $$ != 1 ]; then
-  exec unshare --mount --net --uts --pid --mount-proc --kill-child bash "$0" "$@"
+if [ "$1" != --inside ]; then
+  exec unshare --mount --net --uts --pid --mount-proc --kill-child bash "$0" --inside "$@"
 fi
-scratch=$1
-shift
+scratch=$2
+shift 2
 
 mkdir "$scratch"/{etc,work}
 mount -t overlay -o "lowerdir=/etc,upperdir=$scratch/etc,workdir=$scratch/work" overlay /etc
@@ -24,7 +24,7 @@ echo '127.0.0.1 localhost hub' >/etc/hosts
 rm -rf /etc/{rabbitmq,resources}
 for user in rabbitmq nats resources resources-page; do
   groupadd --system --force $user
-  id $user &>/dev/null || useradd --system --gid $user $user
+  id $user &>/dev/null || useradd --system --no-log-init --gid $user $user
 done
 mkdir -p /etc/rabbitmq/conf.d /etc/resources/{broker,settings/machines} /var/lib/{rabbitmq,resources}
 install -d -o nats -g nats /var/lib/resources-nats
