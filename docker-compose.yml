@@ -122,7 +122,6 @@ services:
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_BATCH_INTERVAL:
-      RESOURCES_THRESHOLDS:
       RESOURCES_HOSTS_FILE: /etc/resources/hosts.toml
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
       # Within the network of these services only.
