@@ -332,3 +332,40 @@ async fn a_simulation_sends_a_measure_of_each_host_per_interval() {
     let (status, rest) = listener.terminate().await;
     assert_eq!((status.code(), rest), (Some(0), Vec::new()));
 }
+
+#[tokio::test]
+async fn the_ca_of_a_nats_server_suffices_if_those_of_the_system_are_unreadable() {
+    let dir = tempfile::tempdir().expect("a folder");
+    let write = |name: &str, pem: String| {
+        let path = dir.path().join(name);
+        std::fs::write(&path, pem).expect("a file");
+        path.display().to_string()
+    };
+    let [own, other] = [(); 2]
+        .map(|()| rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a key"));
+    let (ca, key) = (write("ca", own.cert.pem()), write("key", own.signing_key.serialize_pem()));
+    let server = Nats::start_with(&format!(
+        "tls {{ cert_file: {ca:?}, key_file: {key:?}, ca_file: {ca:?}, verify: true, timeout: 60 }}"
+    ));
+    let url = format!("tls://127.0.0.1:{}", server.port());
+    let identity = ["--broker-cert-file", &ca, "--broker-key-file", &key];
+    let first_line_with = async |trusted: &[&str], words: &str| {
+        let arguments =
+            [&["listen", "#.analysis", "--broker-url", &url], &identity[..], trusted].concat();
+        let mut command = resources(&arguments);
+        let mut listener = Running::spawn(command.env("SSL_CERT_DIR", dir.path().join("missing")));
+        loop {
+            let line = listener.error_line().await;
+            if line.contains(words) {
+                return line;
+            }
+        }
+    };
+
+    first_line_with(&["--broker-ca-file", &ca], "listening to ").await;
+    let other_ca = write("other", other.cert.pem());
+    let refusal = first_line_with(&["--broker-ca-file", &other_ca], "cannot connect").await;
+    assert!(refusal.contains("invalid peer certificate"), "{refusal}");
+    let advice = first_line_with(&[], "cannot connect").await;
+    assert!(advice.contains("missing") && advice.contains("--broker-ca-file"), "{advice}");
+}

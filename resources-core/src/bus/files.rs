@@ -16,9 +16,9 @@ use super::tls::{Identity, TlsFiles, holds_certificates, holds_private_key};
 #[derive(Debug, Clone, Default)]
 pub struct BusFiles {
     url: Option<PathBuf>,
-    ca_file: Option<PathBuf>,
+    pub(super) ca_file: Option<PathBuf>,
     /// Certificate chain and private key.
-    identity: Option<(PathBuf, PathBuf)>,
+    pub(super) identity: Option<(PathBuf, PathBuf)>,
     last: Arc<Mutex<LastRead>>,
 }
 

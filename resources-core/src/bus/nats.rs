@@ -25,6 +25,7 @@ mod store;
 mod stream;
 mod subjects;
 mod subscription;
+mod tls;
 mod wildcards;
 
 use std::net::SocketAddr;

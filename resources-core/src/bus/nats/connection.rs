@@ -100,7 +100,8 @@ impl Connection {
         });
         let (name, shared_state) =
             (format!("{} {purpose}", config.application), Arc::clone(&state));
-        let client = log_in(&access, &name, move |event| shared_state.handle_event(event)).await?;
+        let on_event = move |event| shared_state.handle_event(event);
+        let client = log_in(&access, &config.files, &name, on_event).await?;
         let inbox = state.new_inbox();
         let replies = client.subscribe(format!("{inbox}.*")).await.map_err(|_| state.reason())?;
         let dispatcher =

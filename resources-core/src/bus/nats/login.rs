@@ -12,6 +12,8 @@ use resources_model::remedy;
 use tokio::time::{sleep, timeout};
 
 use super::headers::HEADER_BYTES;
+use super::tls;
+use crate::bus::BusFiles;
 use crate::bus::access::Access;
 use crate::bus::broker_url::ServerUrl;
 use crate::bus::host::Host;
@@ -63,6 +65,7 @@ pub(super) fn prefix_of(url: &ServerUrl) -> String {
 /// so that the nodes of a cluster share the load.
 pub(super) async fn log_in(
     access: &Access,
+    files: &BusFiles,
     name: &str,
     on_event: impl Fn(Event) + Clone + Send + Sync + 'static,
 ) -> Result<Client, SessionError> {
@@ -83,7 +86,7 @@ pub(super) async fn log_in(
     let mut retries = 0;
     while let Some((host, node)) = nodes.pop() {
         let on_event = on_event.clone();
-        let options = options(access)?.name(name).event_callback(move |event| {
+        let options = options(access, files)?.name(name).event_callback(move |event| {
             on_event(event);
             ready(())
         });
@@ -145,13 +148,18 @@ fn explain(message: &str) -> String {
         "the server closed the connection before its greeting".to_owned()
     } else if message.contains("expected INFO") || message.contains("invalid server operation") {
         format!("the server does not greet as NATS does; {IS_IT_NATS}")
+    } else if let Some(cause) = message.strip_prefix("could not load platform certs: ") {
+        remedy::join(
+            &format!("the system's CA certificates cannot all be read: {cause}"),
+            "repair that path, or name the broker's CA with --broker-ca-file",
+        )
     } else {
         message.split_once("; tls_").map_or(message, |(cause, _)| cause).to_owned()
     }
 }
 
-fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
-    let Access { url, tls } = access;
+fn options(access: &Access, files: &BusFiles) -> Result<ConnectOptions, SessionError> {
+    let url = &access.url;
     let mut credentials = Auth::new();
     match url.user() {
         Some(user) => {
@@ -176,14 +184,7 @@ fn options(access: &Access) -> Result<ConnectOptions, SessionError> {
         .ignore_discovered_servers()
         .connection_timeout(ADDRESS_TIMEOUT)
         .ping_interval(PING_INTERVAL);
-    if !url.tls && tls.authorities.is_none() && tls.identity.is_none() {
-        return Ok(options);
-    }
-    let config = access.client_config();
-    let config =
-        config.map_err(|reason| SessionError::unreachable(format_args!("TLS: {reason}")))?;
-    let options = options.tls_client_config(config);
-    Ok(if url.tls { options.require_tls(true) } else { options.tls_optional() })
+    tls::configure(options, access, files)
 }
 
 fn check_version(version: &str) -> Result<(), SessionError> {
