@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use resources_model::contract::{AlertState, EndReason};
 
-use super::reported::REFUSED_RETRY;
+use super::reported::{REFUSED_RETRY, raised, windows, within};
 use super::subject::Subject;
 use super::truth::{after, covers};
 use super::{Findings, Notified, Oracle, first_excuse, subject_of_entry};
@@ -17,6 +17,10 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
         let notified = oracle.notified(channel);
         check_channel(oracle, channel, &notified, findings);
         notified.iter().for_each(|it| check_end(oracle, it, findings));
+        // The pager's ends name their incident, so it cannot take one for another's.
+        if channel != Channel::Pager {
+            check_all_clears(oracle, channel, &notified, findings);
+        }
     }
 }
 
@@ -142,4 +146,35 @@ fn check_end(
     let since = oracle.truths[&subject].believed_since(raised_at.min(ended_at));
     let lasts = covers(&oracle.truths[&subject].present, &(since..ended_at));
     findings.require("3: no alert ends while its problem lasts", !lasts, at, (subject, reason));
+}
+
+/// Checks that the end of an earlier problem does not arrive while the subject is down again. A
+/// channel that catches up after a failure may get it, if the new problem follows.
+fn check_all_clears(
+    oracle: &Oracle<'_>,
+    channel: Channel,
+    notified: &[Notified<'_>],
+    findings: &mut Findings,
+) {
+    let delivery = oracle.delivery_time(channel);
+    let is_all_clear = |it: &Notified<'_>| {
+        it.listed.stays_open || it.listed.alert.end_reason() == Some(EndReason::Recovered)
+    };
+    for &subject in oracle.truths.keys().filter(|it| it.is_outage()) {
+        let open = raised(subject, &windows(oracle, subject));
+        let known = within(&open, &open, delivery);
+        let about_subject: Vec<_> = notified.iter().filter(|it| it.subject == subject).collect();
+        for &&Notified { at, listed, .. } in about_subject.iter().filter(|it| is_all_clear(it)) {
+            let is_down = known.iter().any(|span| span.contains(&at));
+            let is_corrected = about_subject
+                .iter()
+                .any(|it| (at..=at + delivery).contains(&it.at) && !is_all_clear(it));
+            findings.require(
+                "3: no all-clear arrives while its subject is down again",
+                !is_down || is_corrected,
+                at,
+                (subject, channel, &listed.alert.id),
+            );
+        }
+    }
 }
