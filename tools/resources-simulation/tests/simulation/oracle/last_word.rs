@@ -165,7 +165,14 @@ fn check_all_clears(
         let known = within(&open, &open, delivery);
         let about_subject: Vec<_> = notified.iter().filter(|it| it.subject == subject).collect();
         for &&Notified { at, listed, .. } in about_subject.iter().filter(|it| is_all_clear(it)) {
-            let is_down = known.iter().any(|span| span.contains(&at));
+            // A hub that has just started may not see the problem yet, but knows what it has sent.
+            let is_announced = about_subject.iter().any(|it| {
+                it.at < at
+                    && it.listed.alert.episode_ms() > listed.alert.episode_ms()
+                    && !is_all_clear(it)
+                    && covers(&oracle.truths[&subject].present, &(it.at..at))
+            });
+            let is_down = is_announced || known.iter().any(|span| span.contains(&at));
             let is_corrected = about_subject
                 .iter()
                 .any(|it| (at..=at + delivery).contains(&it.at) && !is_all_clear(it));
