@@ -318,6 +318,10 @@ impl Notifier {
     }
 
     fn adopt_heartbeat(&mut self, heartbeat: &Heartbeat) {
+        // After a step of the clock, the times of our own deliveries may look like a predecessor's.
+        if heartbeat.instance.as_deref() == Some(&self.other_observers.own) {
+            return;
+        }
         let mut router = Router::new(&self.config, &mut self.triage, &mut self.receivers);
         let queue = &self.hub.publish_queue;
         self.catch_up.adopt_heartbeat(heartbeat, self.started_ms, &mut router, queue);
