@@ -349,23 +349,24 @@ async fn the_ca_of_a_nats_server_suffices_if_those_of_the_system_are_unreadable(
     ));
     let url = format!("tls://127.0.0.1:{}", server.port());
     let identity = ["--broker-cert-file", &ca, "--broker-key-file", &key];
-    let first_line_with = async |trusted: &[&str], words: &str| {
+    let outcome_with = async |trusted: &[&str]| {
         let arguments =
             [&["listen", "#.analysis", "--broker-url", &url], &identity[..], trusted].concat();
         let mut command = resources(&arguments);
         let mut listener = Running::spawn(command.env("SSL_CERT_DIR", dir.path().join("missing")));
         loop {
             let line = listener.error_line().await;
-            if line.contains(words) {
+            if line.starts_with("listening to ") || line.contains("cannot connect") {
                 return line;
             }
         }
     };
 
-    first_line_with(&["--broker-ca-file", &ca], "listening to ").await;
+    let start = outcome_with(&["--broker-ca-file", &ca]).await;
+    assert!(start.starts_with("listening to "), "{start}");
     let other_ca = write("other", other.cert.pem());
-    let refusal = first_line_with(&["--broker-ca-file", &other_ca], "cannot connect").await;
+    let refusal = outcome_with(&["--broker-ca-file", &other_ca]).await;
     assert!(refusal.contains("invalid peer certificate"), "{refusal}");
-    let advice = first_line_with(&[], "cannot connect").await;
-    assert!(advice.contains("missing") && advice.contains("--broker-ca-file"), "{advice}");
+    let advice = outcome_with(&[]).await;
+    assert!(advice.contains("missing") && advice.contains("correct SSL_CERT_DIR"), "{advice}");
 }

@@ -169,6 +169,7 @@ pub(super) fn advice(reason: &str, trust: &'static str) -> Option<&'static str> 
         ("invalid peer certificate", CHECK_CERTIFICATES),
         ("invalid certificate revocation list", CHECK_CERTIFICATES),
         ("peer sent no certificates", CHECK_CERTIFICATES),
+        ("system's CA certificates", CHECK_CERTIFICATES),
     ];
     causes.into_iter().find_map(|(words, advice)| reason.contains(words).then_some(advice))
 }

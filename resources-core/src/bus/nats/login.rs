@@ -148,11 +148,8 @@ fn explain(message: &str) -> String {
         "the server closed the connection before its greeting".to_owned()
     } else if message.contains("expected INFO") || message.contains("invalid server operation") {
         format!("the server does not greet as NATS does; {IS_IT_NATS}")
-    } else if let Some(cause) = message.strip_prefix("could not load platform certs: ") {
-        remedy::join(
-            &format!("the system's CA certificates cannot all be read: {cause}"),
-            "repair that path, or name the broker's CA with --broker-ca-file",
-        )
+    } else if let Some(errors) = message.strip_prefix("could not load platform certs: ") {
+        tls::unreadable_system_ca(errors.lines().next().unwrap_or_default())
     } else {
         message.split_once("; tls_").map_or(message, |(cause, _)| cause).to_owned()
     }

@@ -7,6 +7,7 @@
 use std::sync::Once;
 
 use async_nats::ConnectOptions;
+use resources_model::remedy;
 use rustls_native_certs::load_native_certs;
 
 use crate::bus::BusFiles;
@@ -24,19 +25,15 @@ pub(super) fn configure(
         return Ok(options);
     }
     let options = if url.tls { options.require_tls(true) } else { options.tls_optional() };
-    // A client certificate from a pipe has no path.
+    // A certificate that came from a pipe has no path.
     if let Some(ca_file) = &files.ca_file
         && tls.identity.is_some() == files.identity.is_some()
         && let Some(error) = load_native_certs().errors.first()
     {
         static WARNING: Once = Once::new();
         WARNING.call_once(|| {
-            tracing::warn!(
-                %error,
-                "the system's CA certificates cannot all be read ({error}); trusting only {} for the \
-                 broker",
-                ca_file.display()
-            );
+            let problem = unreadable_system_ca(&error.to_string());
+            tracing::warn!(%error, "trusting only {}, as {problem}", ca_file.display());
         });
         let options = options.add_root_certificates(ca_file.clone());
         return Ok(match files.identity.clone() {
@@ -48,4 +45,12 @@ pub(super) fn configure(
     let config =
         config.map_err(|reason| SessionError::unreachable(format_args!("TLS: {reason}")))?;
     Ok(options.tls_client_config(config))
+}
+
+/// The message for an `error` among the system's CA certificates, with the remedy.
+pub(super) fn unreadable_system_ca(error: &str) -> String {
+    remedy::join(
+        &format!("the system's CA certificates cannot all be read: {error}"),
+        "make that file readable or move it away, or correct SSL_CERT_DIR",
+    )
 }
