@@ -27,7 +27,7 @@ pub(super) struct Episodes {
     pub(super) first_ms: u64,
     /// When the latest episode was noticed.
     pub(super) began_ms: u64,
-    /// When the problem was last present.
+    /// When the problem was last present; 0 for an adopted alert whose problem was not seen yet.
     pub(super) seen_ms: u64,
     /// The longest time between two episodes.
     pub(super) longest_gap_ms: u64,
@@ -99,7 +99,8 @@ impl Episodes {
     /// Returns the length by which the episode is compared with earlier ones. For a workload that
     /// includes breaks, as hardly any job runs for hours without one.
     pub(super) fn extend(&mut self, at_ms: u64, lasted_ms: u64, rule: &ConditionRule<'_>) -> u64 {
-        let passed_ms = at_ms.saturating_sub(std::mem::replace(&mut self.seen_ms, at_ms));
+        let seen_ms = std::mem::replace(&mut self.seen_ms, at_ms);
+        let passed_ms = if seen_ms == 0 { 0 } else { at_ms.saturating_sub(seen_ms) };
         let whole_ms = self.current_ms.saturating_add(passed_ms);
         let lasted_ms = if rule.is_workload() { whole_ms.max(lasted_ms) } else { lasted_ms };
         self.current_ms = self.current_ms.max(lasted_ms);

@@ -96,6 +96,11 @@ impl Published {
         *self = Self { rested_ms: self.rested_ms, ..Self::new(subject) };
     }
 
+    /// The times at which the running waits for another severity began.
+    pub(super) fn waits_mut(&mut self) -> impl Iterator<Item = &mut u64> {
+        self.worse_since_ms.iter_mut().chain(&mut self.eased_since_ms)
+    }
+
     /// Makes the next comparison see a change, so that an update is published.
     pub(super) const fn forget_texts(&mut self) {
         self.text_fingerprint = Some(0);

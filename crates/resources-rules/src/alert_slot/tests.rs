@@ -139,6 +139,46 @@ fn a_gap_without_data_does_not_end_a_dormant_alert() {
 }
 
 #[test]
+fn a_gap_or_a_step_of_the_clock_counts_only_towards_the_whole_length_of_an_outage() {
+    for by_ms in [2 * HOUR_MS.cast_signed(), -2 * HOUR_MS.cast_signed()] {
+        let skip = |stage: &mut Stage| {
+            stage.slot.shift(by_ms);
+            stage.now_ms = stage.now_ms.strict_add_signed(by_ms);
+        };
+        let mut stage = Stage::new(AlertKind::Level, "cpu");
+        stage.hold_ms = MINUTE_MS;
+        stage.fail(MINUTE_MS);
+        stage.fail_with(1.0, 2 * STEP_MS);
+        skip(&mut stage);
+        assert_eq!(stage.fail(HOUR_MS), ["40 worse"], "{by_ms}");
+
+        stage.fail_with(0.0, STEP_MS);
+        skip(&mut stage);
+        stage.fail(STEP_MS);
+        assert_eq!(stage.fail_with(1.0, HOUR_MS), NONE, "it has eased for only 20 s");
+
+        let mut stage = Stage::outage().recur(0, MINUTE_MS);
+        stage.fail(MINUTE_MS);
+        skip(&mut stage);
+        let notified = stage.play(HOUR_MS, |slot, passed_ms, rule, context| {
+            slot.fail(context.now_ms, passed_ms % MINUTE_MS, rule, context);
+        });
+        assert_eq!(notified, [if by_ms < 0 { "1740 long" } else { "0 long" }]);
+    }
+}
+
+#[test]
+fn an_adopted_episode_counts_from_its_adoption() {
+    let mut stage = Stage::new(AlertKind::Level, "cpu");
+    stage.fail(STEP_MS);
+    stage.slot = AlertSlot::default();
+    stage.slot.adopt(RaisedAlert::read(stage.last(), stage.now_ms).unwrap());
+    stage.slot.shift(HOUR_MS.cast_signed());
+    stage.fail(MINUTE_MS + STEP_MS);
+    assert_eq!(stage.slot.0.unwrap().episodes.current_ms, MINUTE_MS);
+}
+
+#[test]
 fn cpu_usage_is_remembered_for_four_weeks_another_metric_for_one_and_an_outage_for_a_day() {
     for (kind, resource, pause_ms, is_known) in [
         (AlertKind::Level, "cpu", 28 * DAY_MS - HOUR_MS, true),
