@@ -14,7 +14,7 @@ use resources_store::{COMMIT_INTERVAL, Chunk, FallbackReason, Location, OpenErro
 use tokio::time::Instant;
 
 use super::checkpoint::StoredAlert;
-use super::past_alerts::PastAlerts;
+use super::past_alerts::{PastAlerts, StartTime};
 use super::persistent_engine::PersistentEngine;
 use super::report;
 use crate::broker::BrokerState;
@@ -50,9 +50,9 @@ const UPDATE_WRITE_PERIOD: Duration = Duration::from_secs(300);
 #[derive(Debug)]
 pub(crate) struct Evaluator {
     persistent: PersistentEngine,
-    /// Whether the engine has read the alerts that earlier observers published before `started_ms`.
+    /// Whether the engine has read the alerts that earlier observers published before `started`.
     has_caught_up: bool,
-    started_ms: u64,
+    started: StartTime,
     /// `None` if this process has no notifier.
     notifier: Option<ToNotifier>,
     published: Cursor,
@@ -129,7 +129,7 @@ impl Evaluator {
         Ok(Self {
             persistent,
             has_caught_up: false,
-            started_ms: now.ms,
+            started: StartTime::new(now.ms),
             is_publishing_removal: false,
             notifier: has_notifier.then_some(notifier),
             published: Cursor::START,
@@ -154,7 +154,7 @@ impl Evaluator {
         let mut past = if self.is_new() {
             PastAlerts::default()
         } else {
-            PastAlerts::after(engine.stored_ms(), engine.unconnected(), self.started_ms)
+            PastAlerts::after(engine.stored_ms(), engine.unconnected(), self.started.clone())
         };
         past.is_standalone = is_standalone;
         past.has_moved = engine.is_standalone() && !is_standalone;
@@ -198,6 +198,7 @@ impl Evaluator {
     }
 
     pub(crate) fn tick(&mut self, broker: &BrokerState, now: Now) {
+        self.started.follow_clock(now.ms);
         self.persistent
             .engine
             .set_broker_failing(matches!(broker, BrokerState::Problem(_)), now.ms);
@@ -277,7 +278,7 @@ impl Evaluator {
         if self.has_caught_up {
             self.persistent.engine.set_stored_ms(now.ms);
         } else if self.persistent.has_alerts() {
-            self.persistent.engine.add_unconnected(self.started_ms, now.ms);
+            self.persistent.engine.add_unconnected(self.started.ms(), now.ms);
         }
         self.persistent.checkpoint.return_to_file(now.instant.into_std());
         let is_for_updates = self.may_write_updates(now);

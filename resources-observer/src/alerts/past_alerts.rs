@@ -2,6 +2,8 @@
 //! engine's stored state lacks. A new, empty state lacks all of them.
 
 use std::ops::Range;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use resources_core::bus::{Bus, CatchUp, Delivery, Link, Source, Start, Subscription};
@@ -30,18 +32,38 @@ const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
 /// [`QUIET_TIME`].
 const MAX_RECENT_AGE: Duration = Duration::from_secs(60);
 
+/// The time from which messages may be this process's own: its start, or an earlier time to which
+/// its clock was set back. Clones share it, as the stream is read in another task.
+#[derive(Debug, Clone, Default)]
+pub(super) struct StartTime(Arc<AtomicU64>);
+
+impl StartTime {
+    pub(super) fn new(now_ms: u64) -> Self {
+        Self(Arc::new(now_ms.into()))
+    }
+
+    pub(super) fn ms(&self) -> u64 {
+        self.0.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn follow_clock(&self, now_ms: u64) {
+        self.0.fetch_min(now_ms, Ordering::Relaxed);
+    }
+}
+
 /// The alerts, removals and job reports of earlier observers that the stored state lacks.
 #[derive(Debug, Default)]
 pub(crate) struct PastAlerts {
-    /// The period whose messages the state lacks: from when it was last stored to the start of this
-    /// process. `None` for a new state.
-    lacking: Option<Range<u64>>,
-    /// The periods within `lacking` whose messages the state does have.
+    /// The state lacks the messages from this time, at which it was last stored, until `started`.
+    /// `None` for a new state.
+    lacking_ms: Option<u64>,
+    started: StartTime,
+    /// The periods after `lacking_ms` whose messages the state does have.
     known: Vec<Range<u64>>,
     /// Whether the stream is that of a process without a broker.
     pub(super) is_standalone: bool,
     /// Whether the state has moved from such a process to a broker, as from `make run` into a hub.
-    /// The messages before `lacking` are then those of another state.
+    /// The messages before `lacking_ms` are then those of another state.
     pub(super) has_moved: bool,
     active: ActiveAlerts<AlertMessage>,
     /// When the oldest alert that was read had been published.
@@ -50,28 +72,26 @@ pub(crate) struct PastAlerts {
 }
 
 impl PastAlerts {
-    /// For a state that was stored at `stored_ms`, in a process that started at `now_ms`. The state
+    /// For a state that was stored at `stored_ms`, in a process that has `started` since. The state
     /// lacks the messages between those times, except in the periods `known`.
-    pub(super) fn after(stored_ms: u64, known: &[Range<u64>], now_ms: u64) -> Self {
-        Self { lacking: Some(stored_ms + 1..now_ms), known: known.to_vec(), ..Self::default() }
+    pub(super) fn after(stored_ms: u64, known: &[Range<u64>], started: StartTime) -> Self {
+        Self { lacking_ms: Some(stored_ms + 1), started, known: known.to_vec(), ..Self::default() }
     }
 
     /// From where to read the stream at `now_ms`.
     pub(crate) fn start(&self, now_ms: u64) -> Start {
-        let ago =
-            |lacking: &Range<u64>| Duration::from_millis(now_ms.saturating_sub(lacking.start));
-        self.lacking
-            .as_ref()
+        let ago = |since_ms| Duration::from_millis(now_ms.saturating_sub(since_ms));
+        self.lacking_ms
             .filter(|_| !self.has_moved)
-            .map_or(Start::First, |lacking| Start::Ago(ago(lacking) + LOOK_BACK_MARGIN))
+            .map_or(Start::First, |since_ms| Start::Ago(ago(since_ms) + LOOK_BACK_MARGIN))
     }
 
     fn catch_up(&self) -> CatchUp {
-        let is_short = |lacking: &Range<u64>| {
-            Duration::from_millis(lacking.end.saturating_sub(lacking.start)) <= MAX_RECENT_AGE
+        let is_short = |since_ms| {
+            Duration::from_millis(self.started.ms().saturating_sub(since_ms)) <= MAX_RECENT_AGE
         };
         let catch_up = CatchUp::start();
-        if !self.has_moved && self.lacking.as_ref().is_some_and(is_short) {
+        if !self.has_moved && self.lacking_ms.is_some_and(is_short) {
             catch_up
         } else {
             catch_up.with_quiet_time(QUIET_TIME)
@@ -79,7 +99,7 @@ impl PastAlerts {
     }
 
     fn lacks(&self, timestamp_ms: u64) -> bool {
-        self.lacking.as_ref().is_none_or(|lacking| lacking.contains(&timestamp_ms))
+        self.lacking_ms.is_none_or(|since_ms| (since_ms..self.started.ms()).contains(&timestamp_ms))
             && !self.known.iter().any(|known| known.contains(&timestamp_ms))
     }
 
@@ -102,7 +122,7 @@ impl PastAlerts {
 
     fn detect_foreign_past(&mut self, message_ms: u64) {
         self.later.has_foreign_past |=
-            self.has_moved && self.lacking.as_ref().is_some_and(|it| message_ms < it.start);
+            self.has_moved && self.lacking_ms.is_some_and(|since_ms| message_ms < since_ms);
     }
 
     fn receive_alert(&mut self, alert: AlertMessage) {
@@ -110,7 +130,7 @@ impl PastAlerts {
             return;
         }
         if Alert::is_id_of_observer(&alert.id) {
-            self.later.ids.extend(self.lacking.is_some().then(|| alert.id.clone()));
+            self.later.ids.extend(self.lacking_ms.is_some().then(|| alert.id.clone()));
             self.later.last_alert_ms = self.later.last_alert_ms.max(alert.timestamp_ms);
         }
         if alert.state == AlertState::Cleared {
@@ -122,7 +142,7 @@ impl PastAlerts {
         // A new state does not take over an alert for which it has seen only an update. The stream
         // no longer has the message that raised that alert, so the web server and the notifier end
         // the alert themselves.
-        } else if (self.lacking.is_some() || !alert.is_update)
+        } else if (self.lacking_ms.is_some() || !alert.is_update)
             && self.active.raise(&alert) != Raised::Ended
         {
             self.active.insert(alert);
@@ -130,7 +150,7 @@ impl PastAlerts {
     }
 
     fn receive_report(&mut self, DecodedReport { report, content }: DecodedReport) {
-        if self.lacking.is_some() {
+        if self.lacking_ms.is_some() {
             self.later.known_since_ms = self.later.known_since_ms.max(report.known_since_ms);
         }
         match content {
@@ -164,7 +184,7 @@ impl PastAlerts {
                 self.active.insert(alert);
             }
         }
-        self.later.removals.extend(self.lacking.is_some().then_some(removal));
+        self.later.removals.extend(self.lacking_ms.is_some().then_some(removal));
     }
 
     pub(super) fn active(&self) -> Vec<AlertMessage> {

@@ -85,6 +85,32 @@ fn only_routine_updates_wait_for_the_routine_write() {
 }
 
 #[test]
+fn its_own_alert_is_not_adopted_after_the_clock_was_set_back() {
+    let config = ActiveConfig { rules: Rules::default(), channels: None };
+    let directory = tempfile::tempdir().unwrap();
+    let state = Location::File(directory.path().join("state"));
+    let (start_ms, instant) = (1_800_000_000_000, Instant::now());
+    let at = |minute: u64| Now { ms: start_ms + minute * 60_000, instant };
+    let mut evaluator = Evaluator::open(&config, &state, false, at(0)).unwrap();
+    evaluator.catch_up(&PastAlerts::default(), &config, at(0));
+    evaluator.store(at(0)).unwrap();
+    drop(evaluator);
+
+    let mut evaluator = Evaluator::open(&config, &state, false, at(70)).unwrap();
+    let mut past = evaluator.empty_past(false);
+    evaluator.tick(&BrokerState::Unknown, at(10));
+    for (id, minute) in [("predecessor", 5), ("own", 11)] {
+        let body = json!({
+            "id": id, "host": id, "kind": "silent", "state": "raised",
+            "since_ms": at(minute).ms, "timestamp_ms": at(minute).ms,
+        });
+        let topic = format!("{id}.alert").parse().unwrap();
+        past.receive(&(&Message::json(topic, &body, 1, TraceParent::begin()).unwrap()).into());
+    }
+    assert_eq!(Vec::from_iter(past.active().iter().map(|it| &*it.id)), ["predecessor"]);
+}
+
+#[test]
 fn a_pending_alert_is_due_when_it_is_then_raised() {
     let mut hub = Hub::new();
     hub.run(2, |_| 5);

@@ -5,6 +5,8 @@ use serde_json::{Value, json};
 
 use super::resend::{MINUTE_MS, NONE, Stage, alert, delivery, hook};
 use super::*;
+use crate::heartbeat;
+use crate::notifications::WorkerStatus;
 
 const STARTED_MS: u64 = 60 * MINUTE_MS;
 pub(super) const MAIL: &str = "[reaction.mail]\ntype = 'email'\nserver = 'a.example'\nfrom = 'a@b.c'\n\
@@ -157,6 +159,38 @@ fn an_escalation_is_not_repeated_and_its_channel_gets_the_end() {
             stage.receive("a", cleared());
         }
         assert_eq!(stage.calls(), ["on-call a Recovered"]);
+    }
+}
+
+#[test]
+fn its_own_escalation_gets_one_end_although_the_clock_was_set() {
+    let rules = hook("on-call") + "after = '10s'";
+    for (by_ms, restarts) in [(90 * 60_000, false), (-30_000, true)] {
+        let mut stage = restored(&rules);
+        stage.raise("a");
+        assert_eq!(stage.calls_after(20_000), ["on-call a"]);
+        let status = WorkerStatus { known_since_ms: 0, heartbeat: stage.notifier.take_heartbeat() };
+        let heartbeat = heartbeat::message(status, stage.now_ms).unwrap();
+        let step = ClockStep { by_ms, before: STARTED_MS..=stage.now_ms };
+        stage.now_ms = stage.now_ms.strict_add_signed(by_ms);
+        stage.notifier.shift_clock(&step, stage.now_ms);
+        let end = alert("a", stage.now_ms, cleared());
+        stage.receive("a", cleared());
+        assert_eq!(stage.calls(), ["on-call a Recovered"]);
+
+        // The broker is back, and takes the end before the heartbeat.
+        let mut stream = [delivery("db.alert", &end), (&heartbeat).into()];
+        for (offset, message) in (0..).zip(&mut stream) {
+            message.offset = Some(offset);
+            stage.notifier.receive(message, stage.now_ms);
+            assert_eq!(stage.calls(), NONE, "{by_ms}");
+            stage.notifier.store().unwrap();
+        }
+        if restarts {
+            stage.now_ms += MINUTE_MS;
+            stage.restart(&rules);
+            assert_eq!(stage.notifier.position, stream[1].position(), "it would be read again");
+        }
     }
 }
 
