@@ -26,6 +26,13 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     }
 }
 
+/// To how much the `peaks` within `time` may add up. The hub sees the end of each only with the next
+/// sample.
+fn seen_length(subject: Subject, peaks: &[Range<u64>], time: &Range<u64>) -> u64 {
+    let ended = peaks.iter().filter(|it| time.contains(&it.end)).count();
+    length_within(peaks, time) + ended as u64 * subject.resolution()
+}
+
 fn check_raise(oracle: &Oracle<'_>, message: Message<'_>, findings: &mut Findings) {
     let Message { at, made_at, subject, alert } = message;
     let (world, truth) = (oracle.world, &oracle.truths[&subject]);
@@ -44,7 +51,7 @@ fn check_raise(oracle: &Oracle<'_>, message: Message<'_>, findings: &mut Finding
         |span: &Range<u64>| span.end >= since && span.start + hold <= made_at.min(span.end);
     // The peaks of a flapping subject add up.
     let adds_up = touches(&truth.flapping, &(made_at..made_at))
-        && length_within(&truth.unbroken, &(made_at.saturating_sub(DAY)..made_at)) >= hold;
+        && seen_length(subject, &truth.unbroken, &(made_at.saturating_sub(DAY)..made_at)) >= hold;
     let excuse = oracle
         .has_wrong_clock(&(made_at..at))
         .then_some(WRONG_CLOCK)
@@ -136,10 +143,7 @@ fn check_repeat(
         let is_worse = match subject {
             Subject::Disk(host) => {
                 let full = world.spans(|state| state.host(host).disk_percentage == 100);
-                // Peaks add up, and the hub sees the end of each only with the next sample.
-                let ended = full.iter().filter(|it| (since..made_at).contains(&it.end)).count();
-                length_within(&full, &(since..made_at)) + ended as u64 * subject.resolution() + 2
-                    >= subject.hold()
+                seen_length(subject, &full, &(since..made_at)) + 2 >= subject.hold()
             }
             // A late run is worse than an unconfirmed one, and a failed run is worse still.
             Subject::Job(job) => {

@@ -57,13 +57,14 @@ fn compare(oracle: &Oracle<'_>, subject: Subject, edge: Edge, time: u64, finding
     let real = |span: &Range<u64>| if edge == Edge::Start { span.start } else { span.end };
     let candidates = truth.present.iter().chain(&truth.possible);
     // A problem that an edit has ended begins again with the undo, or with the first of the samples
-    // that are still waiting then.
+    // that are still waiting then. An outdated state skips those from before the alert's end.
     let gaps = world.spans(|state| !subject.is_visible(state));
     let edits =
         world.events.iter().filter(|it| edge == Edge::Start && subject.is_ended_by(it.kind));
     let starts = edits.flat_map(|edit| {
         let gap = gaps.iter().find(|gap| (gap.start..=gap.end).contains(&edit.end()));
-        [edit.end()].into_iter().chain(gap.map(|gap| gap.start))
+        let skipped = gap.filter(|gap| oracle.is_state_set_back(gap)).map(|_| edit.at);
+        [edit.end()].into_iter().chain(gap.map(|gap| gap.start)).chain(skipped)
     });
     let restarts: Vec<_> =
         starts.filter(|at| subject.is_possible(world.at(*at))).map(|at| at..at + 1).collect();
