@@ -308,18 +308,16 @@ impl AlertSlot {
         alert.publish(None, rule.subject, context);
     }
 
-    /// Skips a gap of `by_ms` in which no data arrived, by moving the times from which an open alert
-    /// waits. Otherwise the gap would count towards an episode, or as time in which the problem was
+    /// Skips a gap in the data, or a step of the clock, by moving the times from which an open alert
+    /// waits. Otherwise `by_ms` would count towards an episode, or as time in which the problem was
     /// worse, eased or absent.
     pub fn shift(&mut self, by_ms: i64) {
         let Some(alert) = self.0.as_mut().filter(|it| it.phase != Phase::Cleared) else { return };
         let waits = alert.published.iter_mut().flat_map(Published::waits_mut);
-        // 0 stands for no time.
+        // 0 is a marker, and not a time.
         for time_ms in waits.chain([&mut alert.episodes.seen_ms]).filter(|time_ms| **time_ms > 0) {
             *time_ms = time_ms.saturating_add_signed(by_ms);
         }
-        // Only a clock that was set back moves this: an outage with unknown stretches is still one.
-        alert.episodes.began_ms = alert.episodes.began_ms.saturating_add_signed(by_ms.min(0));
     }
 
     /// Records that the problem is absent, although its alert cannot be cleared yet. An alert is

@@ -33,7 +33,8 @@ const LOOK_BACK_MARGIN: Duration = Duration::from_secs(30);
 const MAX_RECENT_AGE: Duration = Duration::from_secs(60);
 
 /// The time from which messages may be this process's own: its start, or an earlier time to which
-/// its clock was set back. Clones share it, as the stream is read in another task.
+/// its clock was set back. A predecessor's alert from after that time may be raised again, which is
+/// better than skipping a backlog. Clones share it, as the stream is read in another task.
 #[derive(Debug, Clone, Default)]
 pub(super) struct StartTime(Arc<AtomicU64>);
 

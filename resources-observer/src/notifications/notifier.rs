@@ -320,7 +320,7 @@ impl Notifier {
     fn adopt_heartbeat(&mut self, heartbeat: &Heartbeat) {
         // After a step of the clock, the times of our own deliveries may look like a predecessor's.
         if heartbeat.instance.as_deref() == Some(&self.other_observers.own) {
-            // The next process cannot tell, so it must not read of an escalation again.
+            // Store the position, as the next process could repeat the end of such an escalation.
             self.has_changes |=
                 heartbeat.deliveries.iter().any(|it| it.unacknowledged_ms.is_some());
             return;

@@ -139,7 +139,7 @@ fn a_gap_without_data_does_not_end_a_dormant_alert() {
 }
 
 #[test]
-fn a_gap_or_a_step_of_the_clock_counts_only_towards_the_whole_length_of_an_outage() {
+fn a_gap_or_a_step_of_the_clock_makes_a_problem_neither_worse_nor_eased() {
     for by_ms in [2 * HOUR_MS.cast_signed(), -2 * HOUR_MS.cast_signed()] {
         let skip = |stage: &mut Stage| {
             stage.slot.shift(by_ms);
@@ -156,14 +156,16 @@ fn a_gap_or_a_step_of_the_clock_counts_only_towards_the_whole_length_of_an_outag
         skip(&mut stage);
         stage.fail(STEP_MS);
         assert_eq!(stage.fail_with(1.0, HOUR_MS), NONE, "it has eased for only 20 s");
+    }
+}
 
-        let mut stage = Stage::outage().recur(0, MINUTE_MS);
-        stage.fail(MINUTE_MS);
-        skip(&mut stage);
-        let notified = stage.play(HOUR_MS, |slot, passed_ms, rule, context| {
-            slot.fail(context.now_ms, passed_ms % MINUTE_MS, rule, context);
-        });
-        assert_eq!(notified, [if by_ms < 0 { "1740 long" } else { "0 long" }]);
+#[test]
+fn a_clock_that_is_set_back_and_corrected_makes_no_outage_long() {
+    let mut stage = Stage::outage().recur(0, MINUTE_MS);
+    for by_ms in [-2 * HOUR_MS.cast_signed(), 2 * HOUR_MS.cast_signed(), 0] {
+        assert_eq!(stage.fail(STEP_MS), NONE);
+        stage.slot.shift(by_ms);
+        stage.now_ms = stage.now_ms.strict_add_signed(by_ms);
     }
 }
 

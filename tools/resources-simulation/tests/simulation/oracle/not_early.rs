@@ -26,8 +26,8 @@ pub(super) fn check(oracle: &Oracle<'_>, findings: &mut Findings) {
     }
 }
 
-/// To how much the `peaks` within `time` may add up. The hub sees the end of each only with the next
-/// sample.
+/// The most that the `peaks` within `time` can add up to. The hub sees the end of each only with the
+/// next sample.
 fn seen_length(subject: Subject, peaks: &[Range<u64>], time: &Range<u64>) -> u64 {
     let ended = peaks.iter().filter(|it| time.contains(&it.end)).count();
     length_within(peaks, time) + ended as u64 * subject.resolution()
