@@ -22,6 +22,8 @@ struct HostLevel {
     newest: Option<(u64, u64)>,
     is_above: bool,
     since_ms: u64,
+    /// For how much of the hold time the usage was between the two thresholds.
+    dips_ms: u64,
     /// Each must have an alert. Only the last may still be open.
     busy_times: Vec<BusyTime>,
 }
@@ -51,24 +53,27 @@ impl Levels {
             return;
         }
         let level = self.0.entry(host.to_owned()).or_default();
-        match level.newest {
+        let passed_ms = match level.newest {
             // Late samples change no alert.
             Some((newest, _)) if sequence <= newest => return,
             Some((_, before_ms)) if at_ms > before_ms + MAX_PAUSE_MS => {
                 level.since_ms += at_ms - before_ms - interval_ms;
+                interval_ms
             }
-            _ => {}
-        }
+            newest => newest.map_or(0, |(_, before_ms)| at_ms.saturating_sub(before_ms)),
+        };
         level.newest = Some((sequence, at_ms));
         let is_raised = level.current().is_some();
-        let is_above = cpu >= if level.is_above || is_raised { CLEAR } else { RAISE };
+        level.dips_ms += if cpu < RAISE { passed_ms } else { 0 };
+        let may_dip = is_raised || (level.is_above && level.dips_ms < HOLD_MS / 2);
+        let is_above = cpu >= if may_dip { CLEAR } else { RAISE };
         if level.is_above != is_above {
-            (level.is_above, level.since_ms) = (is_above, at_ms);
+            (level.is_above, level.since_ms, level.dips_ms) = (is_above, at_ms, 0);
         }
         let held = at_ms.saturating_sub(level.since_ms) >= HOLD_MS;
         let since_ms = level.since_ms;
         match (level.current(), is_above) {
-            (None, true) if held => {
+            (None, true) if held && cpu >= RAISE => {
                 level.busy_times.push(BusyTime { since_ms, raised_ms: at_ms, ended_ms: None });
             }
             (Some(busy), false) if held => busy.ended_ms = Some(at_ms),
