@@ -8,7 +8,9 @@ use lapin::{Connection, ConnectionProperties};
 use resources_core::bus::inspect::{Declaration, Inspector, Presence};
 use resources_core::bus::{Bus, MeasuresQueue, Message, QueueType, Source};
 use resources_core::contract::TraceParent;
-use resources_core::test_support::{bus_config, in_time, shared_broker, unique_exchange};
+use resources_core::test_support::{
+    ExclusiveNode, bus_config, eventually, in_time, shared_broker, unique_exchange,
+};
 
 async fn publish(bus: &Bus, number: u64) {
     let topic = "a.measure".parse().unwrap();
@@ -62,4 +64,23 @@ async fn an_operators_queue_is_neither_of_ours() {
         queue.create(kind).await.unwrap();
         assert_eq!(queue.is(kind).await, Ok(false));
     }
+}
+
+#[tokio::test]
+async fn connecting_to_a_hubs_classic_queue_causes_no_error_in_the_brokers_log() {
+    let node = ExclusiveNode::acquire();
+    let config = bus_config(&node.url(), &unique_exchange());
+    let queue = MeasuresQueue::connect(&config).await.unwrap();
+    queue.create(QueueType::Classic).await.unwrap();
+    let bus = Bus::open(config.clone());
+    publish(&bus, 0).await;
+    bus.close().await;
+
+    // This looks for the holding queue, whose name in the log shows that all before it is written.
+    queue.release().await.unwrap();
+    let file = node.dir().join(format!("log/{}.log", node.node()));
+    let has_logged = |name: &str| std::fs::read_to_string(&file).unwrap().contains(name);
+    let holding_queue = format!("{}.held", config.names.exchange());
+    eventually("the log", || async { has_logged(&holding_queue) }).await;
+    assert!(!has_logged(&config.names.measures()));
 }

@@ -9,10 +9,11 @@ use std::future::Future;
 use std::time::Duration;
 
 use lapin::options::{ExchangeDeclareOptions, QueueBindOptions, QueueDeclareOptions};
+use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
 use lapin::types::{AMQPValue, FieldTable, ShortString};
 use lapin::{Channel, Connection, ExchangeKind};
 
-use super::connect::{is_conflict, reason};
+use super::connect::{is_conflict, protocol_error, reason};
 use crate::bus::Pattern;
 use crate::bus::session::SessionError;
 use crate::bus::topology::{
@@ -50,8 +51,12 @@ pub(super) async fn declare_named(
     patterns: &[Pattern],
 ) -> Result<(), SessionError> {
     let mut declarer = Declarer { connection, channel: None };
-    let patterns: Vec<_> = patterns.iter().map(Pattern::as_str).collect();
-    declarer.queue(&names.on(listener), names.exchange(), &patterns, named_arguments(names)).await
+    let name = names.on(listener);
+    declarer.queue(&name, named_arguments(names)).await?;
+    for pattern in patterns {
+        declarer.bind(&name, names.exchange(), pattern.as_str()).await?;
+    }
+    Ok(())
 }
 
 struct Declarer<'a> {
@@ -69,34 +74,42 @@ impl Declarer<'_> {
                 .await?;
         }
         for (queue, name, arguments) in queues(names) {
+            // A hub gives this queue another type, and RabbitMQ logs each conflict as an error.
+            if queue != Queue::Measures || !self.has_queue(&name).await? {
+                self.queue(&name, arguments).await?;
+            }
             let is_bound_now = |kind: &Kind| Queue::of(*kind) == queue && *kind != LAST_BOUND;
             let kinds = Kind::ALL.into_iter().filter(is_bound_now);
             let (exchange, patterns) = match queue {
                 Queue::Rejected => (&*rejected, vec!["#"]),
                 _ => (exchange, kinds.map(Kind::pattern).collect()),
             };
-            self.queue(&name, exchange, &patterns, arguments).await?;
+            for pattern in patterns {
+                self.bind(&name, exchange, pattern).await?;
+            }
         }
         self.bind(&names.analyses(), exchange, LAST_BOUND.pattern()).await?;
         self.bind(&names.alerts(), exchange, Report::KEY).await
     }
 
-    async fn queue(
-        &mut self,
-        name: &str,
-        exchange: &str,
-        patterns: &[&str],
-        arguments: FieldTable,
-    ) -> Result<(), SessionError> {
+    async fn queue(&mut self, name: &str, arguments: FieldTable) -> Result<(), SessionError> {
         self.step(name, async |channel| {
             let options = QueueDeclareOptions { durable: true, ..Default::default() };
             channel.queue_declare(name.into(), options, arguments).await.map(drop)
         })
-        .await?;
-        for pattern in patterns {
-            self.bind(name, exchange, pattern).await?;
+        .await
+    }
+
+    async fn has_queue(&mut self, name: &str) -> Result<bool, SessionError> {
+        let options = QueueDeclareOptions { passive: true, ..Default::default() };
+        let channel = self.channel().await?;
+        let found = channel.queue_declare(name.into(), options, FieldTable::default()).await;
+        let Err(error) = found else { return Ok(true) };
+        self.channel = None;
+        match protocol_error(&error) {
+            Some(AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND)) => Ok(false),
+            _ => Err(error.into()),
         }
-        Ok(())
     }
 
     /// Adds a binding, even to a queue that already existed.
