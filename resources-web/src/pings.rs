@@ -108,6 +108,10 @@ impl Receiving {
 }
 
 impl Pings {
+    fn publisher(&self, bus: &Bus) -> &Publisher {
+        self.publisher.get_or_init(|| bus.isolated_publisher())
+    }
+
     /// Counts a ping of `job`. Returns `false` if the job is over its rate limit.
     pub(crate) fn admit(&self, job: &str, signal: Signal) -> bool {
         let allowances = match signal {
@@ -140,7 +144,7 @@ pub(crate) async fn store(
     ping: Option<Ping>,
     uptime: Option<UptimeDigest>,
 ) -> Result<(), String> {
-    let publisher = pings.publisher.get_or_init(|| bus.isolated_publisher());
+    let publisher = pings.publisher(bus);
     let (maintenance, has_jobs) =
         live.alerts(|board| (board.maintenance(now_ms()), !board.jobs().is_empty()));
     let forecasts = lock(&pings.forecasts).take_if(|_| ping.is_none() && uptime.is_none());
@@ -194,6 +198,8 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
 /// Publishes heartbeats, by which the observer also notices that this server is down. Never
 /// returns.
 pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
+    // Connect now and not with the first heartbeat, whose log line would follow the welcome lines.
+    pings.publisher(bus);
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let failures = ThrottledLog::default();
