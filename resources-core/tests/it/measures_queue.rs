@@ -67,12 +67,22 @@ async fn an_operators_queue_is_neither_of_ours() {
 }
 
 #[tokio::test]
-async fn connecting_to_a_hubs_classic_queue_causes_no_error_in_the_brokers_log() {
+async fn connecting_does_not_wait_for_a_hubs_classic_queue_and_logs_no_error_about_it() {
     let node = ExclusiveNode::acquire();
     let config = bus_config(&node.url(), &unique_exchange());
     let queue = MeasuresQueue::connect(&config).await.unwrap();
     queue.create(QueueType::Classic).await.unwrap();
+    let tell_queue = |action: &str| {
+        let name = config.names.measures();
+        node.evaluate(&format!(
+            r#"{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"{name}">>)),
+               sys:{action}(amqqueue:get_pid(Q))"#
+        ))
+    };
+    tell_queue("suspend");
     let bus = Bus::open(config.clone());
+    in_time("the link", bus.publisher().link().wait_for(|link| link.state.is_up())).await.unwrap();
+    tell_queue("resume");
     publish(&bus, 0).await;
     bus.close().await;
 

@@ -9,7 +9,7 @@ use std::future::Future;
 use std::time::Duration;
 
 use lapin::options::{ExchangeDeclareOptions, QueueBindOptions, QueueDeclareOptions};
-use lapin::protocol::{AMQPErrorKind, AMQPSoftError};
+use lapin::protocol::AMQPErrorKind;
 use lapin::types::{AMQPValue, FieldTable, ShortString};
 use lapin::{Channel, Connection, ExchangeKind};
 
@@ -75,7 +75,7 @@ impl Declarer<'_> {
         }
         for (queue, name, arguments) in queues(names) {
             // A hub gives this queue another type, and RabbitMQ logs each conflict as an error.
-            if queue != Queue::Measures || !self.has_queue(&name).await? {
+            if queue != Queue::Measures || !self.try_bind_measures(names).await? {
                 self.queue(&name, arguments).await?;
             }
             let is_bound_now = |kind: &Kind| Queue::of(*kind) == queue && *kind != LAST_BOUND;
@@ -100,14 +100,16 @@ impl Declarer<'_> {
         .await
     }
 
-    async fn has_queue(&mut self, name: &str) -> Result<bool, SessionError> {
-        let options = QueueDeclareOptions { passive: true, ..Default::default() };
+    /// Binds the queue of measures, and returns whether that worked, which shows that it exists. A
+    /// passive declare would show that too, but hangs as long as a classic queue is stalled.
+    async fn try_bind_measures(&mut self, names: &Names) -> Result<bool, SessionError> {
         let channel = self.channel().await?;
-        let found = channel.queue_declare(name.into(), options, FieldTable::default()).await;
-        let Err(error) = found else { return Ok(true) };
+        let bound =
+            bind(&channel, &names.measures(), names.exchange(), Kind::Measure.pattern()).await;
+        let Err(error) = bound else { return Ok(true) };
         self.channel = None;
         match protocol_error(&error) {
-            Some(AMQPErrorKind::Soft(AMQPSoftError::NOTFOUND)) => Ok(false),
+            Some(AMQPErrorKind::Soft(_)) => Ok(false),
             _ => Err(error.into()),
         }
     }
@@ -119,12 +121,7 @@ impl Declarer<'_> {
         exchange: &str,
         pattern: &str,
     ) -> Result<(), SessionError> {
-        self.step(name, async |channel| {
-            let options = QueueBindOptions::default();
-            let (name, exchange, pattern) = (name.into(), exchange.into(), pattern.into());
-            channel.queue_bind(name, exchange, pattern, options, FieldTable::default()).await
-        })
-        .await
+        self.step(name, async |channel| bind(&channel, name, exchange, pattern).await).await
     }
 
     /// Runs one declaration. If it conflicts with an existing one, the operator's version is kept.
@@ -176,6 +173,11 @@ impl Declarer<'_> {
         let channel = self.connection.create_channel().await?;
         Ok(self.channel.insert(channel).clone())
     }
+}
+
+async fn bind(channel: &Channel, queue: &str, exchange: &str, pattern: &str) -> lapin::Result<()> {
+    let (options, arguments) = (QueueBindOptions::default(), FieldTable::default());
+    channel.queue_bind(queue.into(), exchange.into(), pattern.into(), options, arguments).await
 }
 
 /// Declares a topic exchange. With the option `passive`, only checks that it exists.
