@@ -131,6 +131,7 @@ impl RabbitMq {
         if let Some(tls) = tls {
             writeln!(config, "listeners.ssl.default = 127.0.0.1:{tls_port}").expect("a string");
             writeln!(config, "ssl_options.verify = verify_peer").expect("a string");
+            writeln!(config, "ssl_options.fail_if_no_peer_cert = false").expect("a string");
             for (name, pem) in
                 [("cacertfile", &tls.authority), ("certfile", &tls.chain), ("keyfile", &tls.key)]
             {
