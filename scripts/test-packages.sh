@@ -20,7 +20,7 @@ target_dir=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 export BROKER=$1 PACKAGES=$target_dir/packages PREVIOUS_PACKAGES
 shift
 if [ $# = 0 ]; then
-  set -- glibc tracker inspector checker image hub dashboard-ca page first-hour recovery full-disk flash processors inits ${PREVIOUS_PACKAGES:+upgrade}
+  set -- glibc tracker inspector checker image hub dashboard-ca page first-hour recovery full-disk stream-restart flash processors inits ${PREVIOUS_PACKAGES:+upgrade}
   [ -n "${PREVIOUS_PACKAGES-}" ] || step 'skipping the upgrade, as PREVIOUS_PACKAGES names no folder'
 fi
 for test; do

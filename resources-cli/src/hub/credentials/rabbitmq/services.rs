@@ -113,11 +113,26 @@ impl RabbitMqInventory {
     }
 }
 
-/// Limits each queue and stream of `virtual_host` to `max_bytes`, or removes that limit.
+/// Erlang code that starts a leader election in each quorum queue of the virtual host `V` that has
+/// no leader. A queue whose files are gone, as after a reboot with the flash storage setting, comes
+/// back empty and does not elect a leader by itself.
+const ELECT_LEADERS: &str = "\
+    [catch ra:trigger_election(S) || Q <- rabbit_amqqueue:list(V), \
+     amqqueue:get_type(Q) == rabbit_quorum_queue, {Name, _} = S <- [amqqueue:get_pid(Q)], \
+     ra_leaderboard:lookup_leader(Name) == undefined]";
+
+/// Erlang code that brings back the streams of `V` whose registration was interrupted.
 ///
-/// It also starts a leader election in each quorum queue that has no leader. A queue whose files
-/// are gone, as after a reboot with the flash storage setting, comes back empty and does not elect
-/// a leader by itself.
+/// RabbitMQ 3.10 registers a stream whenever it has restarted the stream's writer. If the node dies
+/// in between, as on a full disk, the stream coordinator waits for that registration through all
+/// later starts. Once told that the registration has failed, it tries again. No message is lost.
+const REGISTER_STREAMS: &str = "\
+    [catch ra:process_command({rabbit_stream_coordinator, node()}, \
+       {action_failed, Id, #{action => updating_mnesia}}) || Q <- rabbit_amqqueue:list_down(V), \
+     amqqueue:get_type(Q) == rabbit_stream_queue, #{name := Id} <- [amqqueue:get_type_state(Q)]]";
+
+/// Starts the queues and streams of `virtual_host` that do not recover by themselves. Then limits
+/// every queue and stream to `max_bytes`, or removes that limit.
 pub(crate) async fn prepare_queues(
     virtual_host: &'static str,
     max_bytes: Option<u64>,
@@ -131,9 +146,7 @@ pub(crate) async fn prepare_queues(
     };
     let code = format!(
         "V = <<\"{virtual_host}\">>, P = <<\"resources-flash-storage\">>, \
-         [catch ra:trigger_election(S) || Q <- rabbit_amqqueue:list(V), \
-         amqqueue:get_type(Q) == rabbit_quorum_queue, {{Name, _}} = S <- [amqqueue:get_pid(Q)], \
-         ra_leaderboard:lookup_leader(Name) == undefined], {policy}, ok."
+         {ELECT_LEADERS}, {REGISTER_STREAMS}, {policy}, ok."
     );
     match run(&["eval", &code]).await {
         // If no limit is wanted, this call normally has nothing to change, so its failure is only a
