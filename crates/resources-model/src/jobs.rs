@@ -183,6 +183,9 @@ pub enum JobUpdate {
         /// The runs that are new or have changed.
         runs: Vec<JobRun>,
     },
+    /// The running maintenance of checks and jobs, whenever a window begins or its end is moved. An
+    /// observer whose state is outdated learns from it of the windows that have ended since.
+    Maintenance(MaintenanceEnds),
 }
 
 /// The settings and the state of one job.

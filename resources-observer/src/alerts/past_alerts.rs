@@ -174,6 +174,9 @@ impl PastAlerts {
                 let earlier = self.later.jobs.get(&status.name).and_then(|(_, outcome)| *outcome);
                 self.later.jobs.insert(status.name.clone(), (*status, ended.or(earlier)));
             }
+            ReportContent::Jobs(JobUpdate::Maintenance(running)) => {
+                self.later.maintenance.record(&running, report.timestamp_ms);
+            }
             _ => {}
         }
     }

@@ -26,6 +26,7 @@ pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite:
             write_status(connection, status, message.report.timestamp_ms)?;
             runs.iter().try_for_each(|run| write_run(connection, &status.name, run))
         }
+        JobUpdate::Maintenance(_) => Ok(()),
         JobUpdate::Names(names) => {
             for JobStatus { name, .. } in read_all(connection)? {
                 if !names.contains(&name) {

@@ -102,7 +102,9 @@ impl Jobs {
         let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
         fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);
         fleet.has_web_server = true;
-        fleet.maintenance.record(maintenance, at_ms);
+        if fleet.maintenance.record(&maintenance, at_ms) {
+            self.reports.push(JobsMessage::new(JobUpdate::Maintenance(maintenance), now_ms));
+        }
         (self.heard_ms, self.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
         for (name, rule) in rules {
             let Some(job) = self.all.get_mut(name) else { continue };

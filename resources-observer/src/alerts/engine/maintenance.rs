@@ -12,21 +12,36 @@ use crate::defaults::{DAY_MS, MAX_CHECKS};
 /// The end of the running or latest window, by the resource that it covers.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(super) struct Maintenance(BTreeMap<Box<str>, u64>);
+pub(in crate::alerts) struct Maintenance(BTreeMap<Box<str>, u64>);
 
 impl Maintenance {
     /// Records the windows that are `running` at `at_ms`. Any other window has ended by then, and
-    /// is forgotten after a day. Beyond `MAX_CHECKS` windows, further ones are ignored.
-    pub(super) fn record(&mut self, running: MaintenanceEnds, at_ms: u64) {
-        self.0.retain(|_, end_ms| {
-            *end_ms = at_ms.min(*end_ms);
-            at_ms < *end_ms + DAY_MS
+    /// is forgotten after a day. Returns whether a window is new or has another end.
+    pub(in crate::alerts) fn record(&mut self, running: &MaintenanceEnds, at_ms: u64) -> bool {
+        let mut has_changed = false;
+        self.0.retain(|resource, end_ms| {
+            if at_ms < *end_ms && !running.contains_key(resource) {
+                (*end_ms, has_changed) = (at_ms, true);
+            }
+            at_ms < end_ms.saturating_add(DAY_MS)
         });
         for (resource, end_ms) in running {
-            if self.0.len() < MAX_CHECKS || self.0.contains_key(&resource) {
-                self.0.insert(resource, end_ms);
-            }
+            has_changed |= self.set(resource, *end_ms);
         }
+        has_changed
+    }
+
+    /// Takes over the windows that a `later` process has recorded since this state was stored.
+    pub(super) fn resume(&mut self, later: &Self) {
+        for (resource, end_ms) in &later.0 {
+            self.set(resource, *end_ms);
+        }
+    }
+
+    /// Returns whether anything changed. Beyond `MAX_CHECKS` windows, further ones are ignored.
+    fn set(&mut self, resource: &str, end_ms: u64) -> bool {
+        (self.0.len() < MAX_CHECKS || self.0.contains_key(resource))
+            && self.0.insert(resource.into(), end_ms) != Some(end_ms)
     }
 
     /// When the running or latest maintenance of the check `name` ends, or 0.
@@ -46,10 +61,21 @@ mod tests {
     #[test]
     fn windows_are_limited_in_number_and_forgotten_a_day_after_their_end() {
         let mut known = Maintenance::default();
-        known.record((0..MAX_CHECKS).map(|it| (format!("check:{it}").into(), 9)).collect(), 1);
-        known.record([("check:more".into(), 9), ("check:0".into(), 7)].into(), 5);
+        known.record(&(0..MAX_CHECKS).map(|it| (format!("check:{it}").into(), 9)).collect(), 1);
+        known.record(&[("check:more".into(), 9), ("check:0".into(), 7)].into(), 5);
         assert_eq!(["more", "0", "1"].map(|name| known.end_ms(name)), [0, 7, 5]);
-        known.record(MaintenanceEnds::new(), 5 + DAY_MS);
+        known.record(&MaintenanceEnds::new(), 5 + DAY_MS);
         assert_eq!(["0", "1"].map(|name| known.end_ms(name)), [7, 0]);
+    }
+
+    #[test]
+    fn only_a_new_window_or_a_moved_end_is_a_change() {
+        let mut known = Maintenance::default();
+        let ends_ms = [Some(9), Some(9), Some(8), None, None, Some(7), None];
+        let changes = (1..).zip(ends_ms).map(|(at_ms, end_ms)| {
+            let running = end_ms.map(|end_ms| (EVERY_CHECK.into(), end_ms));
+            known.record(&running.into_iter().collect(), at_ms)
+        });
+        assert_eq!(Vec::from_iter(changes), [true, false, true, true, false, true, false]);
     }
 }

@@ -3,7 +3,8 @@
 //!
 //! Another observer process, the *later process*, has run since this state was stored. Its own
 //! state is lost, but what it published is still in the broker's stream. So the engine takes over
-//! that process's alerts and jobs, and raises no alerts for the samples that it had evaluated.
+//! that process's alerts, jobs and maintenance, and raises no alerts for the samples that it had
+//! evaluated.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -11,6 +12,7 @@ use resources_model::contract::{AlertMessage, Removal};
 use resources_model::jobs::{JobStatus, RunOutcome};
 
 use super::Engine;
+use super::maintenance::Maintenance;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
 
 /// After an ordinary crash, the stored state is at most this much older than the last message in
@@ -38,6 +40,8 @@ pub(in crate::alerts) struct LaterMessages {
     pub(in crate::alerts) removals: Vec<Removal>,
     /// The last status of each job, with the outcome of its last run.
     pub(in crate::alerts) jobs: BTreeMap<Box<str>, (JobStatus, Option<RunOutcome>)>,
+    /// The maintenance of checks and jobs. The web server no longer names a window that has ended.
+    pub(in crate::alerts) maintenance: Maintenance,
 }
 
 impl LaterMessages {
@@ -83,6 +87,7 @@ impl LaterMessages {
         }
         active.iter().for_each(|alert| engine.adopt(alert, now_ms));
         self.jobs.values().for_each(|(status, outcome)| engine.jobs.resume(status, *outcome));
+        engine.fleet.maintenance.resume(&self.maintenance);
         if is_outdated {
             engine.hosts.update_all(|host| host.skip_events_until(self.last_ms));
         }

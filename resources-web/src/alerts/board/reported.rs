@@ -63,6 +63,7 @@ impl Reported {
             JobUpdate::Names(names) => {
                 Arc::make_mut(&mut self.jobs).retain(|name, _| names.contains(name));
             }
+            JobUpdate::Maintenance(_) => return false,
             JobUpdate::Job { status, .. } => {
                 Arc::make_mut(&mut self.jobs).insert(status.name.clone(), status.clone().into());
             }

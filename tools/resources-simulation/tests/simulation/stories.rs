@@ -487,6 +487,18 @@ fn a_check_and_a_job_have_time_after_maintenance() {
 }
 
 #[test]
+fn a_restore_keeps_maintenance_that_ends_while_the_hub_is_down() {
+    for seconds in [2390, 2402] {
+        let transcript = assert_holds(&format!(
+            "day 1 18:50:00 for 2400 s: checks and jobs have planned maintenance
+             day 1 18:50:00 for {seconds} s: a backup is made, and then restored
+             day 1 19:00:00 for 300 s: the job sync does not run"
+        ));
+        assert!(transcript.notifications.is_empty(), "{transcript}");
+    }
+}
+
+#[test]
 fn a_restore_onto_an_empty_broker_keeps_an_acknowledgement_and_repeats_no_restart() {
     assert_holds(
         "day 1 12:00:00 for 3600 s: the disk of nas is at 92 %

@@ -94,7 +94,7 @@ impl Hub {
     fn status(&self) -> JobStatus {
         let last = self.engine.jobs.reports.iter().rev().find_map(|report| match &report.jobs {
             JobUpdate::Job { status, .. } => Some(status),
-            JobUpdate::Names(_) => None,
+            JobUpdate::Names(_) | JobUpdate::Maintenance(_) => None,
         });
         *last.unwrap().clone()
     }
