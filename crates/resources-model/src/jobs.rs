@@ -182,9 +182,12 @@ pub enum JobUpdate {
         status: Box<JobStatus>,
         /// The runs that are new or have changed.
         runs: Vec<JobRun>,
+        /// Whether maintenance has postponed the job since a run last ended.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        was_postponed: bool,
     },
-    /// The running maintenance of checks and jobs, whenever a window begins or its end is moved. An
-    /// observer whose state is outdated learns from it of the windows that have ended since.
+    /// The windows of maintenance that have begun, or whose end has moved. An observer whose state
+    /// is outdated learns from it of those that have ended since.
     Maintenance(MaintenanceEnds),
 }
 

@@ -13,7 +13,6 @@ use resources_model::contract::{
     Alert, AlertMessage, AlertState, Removal, Report, STREAM_PREFETCH,
 };
 use resources_model::decoded_report::{DecodedReport, ReportContent};
-use resources_model::jobs::{JobUpdate, RunOutcome};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -167,16 +166,7 @@ impl PastAlerts {
                 let evaluated_ms = heartbeat.evaluated_ms.unwrap_or(0).min(report.timestamp_ms);
                 self.later.evaluated_ms = self.later.evaluated_ms.max(evaluated_ms);
             }
-            ReportContent::Jobs(JobUpdate::Job { status, runs }) => {
-                let mut outcomes = runs.iter().map(|run| run.outcome);
-                let ended =
-                    outcomes.rfind(|it| !matches!(it, RunOutcome::Running | RunOutcome::Log));
-                let earlier = self.later.jobs.get(&status.name).and_then(|(_, outcome)| *outcome);
-                self.later.jobs.insert(status.name.clone(), (*status, ended.or(earlier)));
-            }
-            ReportContent::Jobs(JobUpdate::Maintenance(running)) => {
-                self.later.maintenance.record(&running, report.timestamp_ms);
-            }
+            ReportContent::Jobs(update) => self.later.receive_jobs(update),
             _ => {}
         }
     }

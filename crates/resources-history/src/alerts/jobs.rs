@@ -22,7 +22,7 @@ pub struct JobSpan {
 
 pub(super) fn write(connection: &Connection, message: &JobsMessage) -> rusqlite::Result<()> {
     match &message.jobs {
-        JobUpdate::Job { status, runs } => {
+        JobUpdate::Job { status, runs, .. } => {
             write_status(connection, status, message.report.timestamp_ms)?;
             runs.iter().try_for_each(|run| write_run(connection, &status.name, run))
         }

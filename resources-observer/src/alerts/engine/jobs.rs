@@ -13,13 +13,14 @@ use resources_model::contract::{
     AlertEdit, AlertItem, AlertKind, AlertMessage, EndReason, Labels, Level,
 };
 use resources_model::jobs::{
-    HEARTBEAT_MS, JobRun, JobStatus, JobUpdate, JobsMessage, PREFIX, PingMessage, RunOutcome,
-    Signal, TokenDigest,
+    HEARTBEAT_MS, JobRun, JobUpdate, JobsMessage, PREFIX, PingMessage, RunOutcome, Signal,
+    TokenDigest,
 };
 use resources_rules::alert_slot::{AlertContext, ConditionRule, RaisedAlert, Subject};
 use resources_rules::{HostRules, JobRule, Rules};
 
 pub(in crate::alerts) use self::job::Job;
+pub(super) use self::job::LaterJob;
 use super::checks::labels_of;
 use super::step::{CHECKS_HOST, HUB_HOST, Step};
 use crate::defaults::{FORGET_AFTER_MS, JOB_CLOCK_ERROR_MS, WEB_HEARTBEAT_TIMEOUT_MS};
@@ -102,8 +103,9 @@ impl Jobs {
         let (fleet, context) = &mut step.fleet_and_context(&HUB_HOST);
         fleet.pings.clear(Subject::of(AlertMessage::HUB_PINGS), EndReason::Recovered, context);
         fleet.has_web_server = true;
-        if fleet.maintenance.record(&maintenance, at_ms) {
-            self.reports.push(JobsMessage::new(JobUpdate::Maintenance(maintenance), now_ms));
+        let changes = fleet.maintenance.record(maintenance, at_ms);
+        if !changes.is_empty() {
+            self.reports.push(JobsMessage::new(JobUpdate::Maintenance(changes), now_ms));
         }
         (self.heard_ms, self.has_backlog) = (now_ms, at_ms + JOB_CLOCK_ERROR_MS < now_ms);
         for (name, rule) in rules {
@@ -192,7 +194,8 @@ impl Jobs {
     fn report(&mut self, name: &str, rule: &JobRule, runs: Vec<JobRun>, now_ms: u64) {
         let Some(job) = self.all.get(name) else { return };
         let status = job.status(name, rule).into();
-        self.reports.push(JobsMessage::new(JobUpdate::Job { status, runs }, now_ms));
+        let update = JobUpdate::Job { status, runs, was_postponed: job.was_postponed };
+        self.reports.push(JobsMessage::new(update, now_ms));
         self.changed.insert(name.into());
     }
 
@@ -222,12 +225,11 @@ impl Jobs {
         self.all.values_mut().for_each(|job| job.alert.shift(downtime_ms.cast_signed()));
     }
 
-    /// Brings a job up to date with the `status` that another process has reported since this state
-    /// was stored.
-    pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
-        if let Some(job) = self.all.get_mut(&status.name) {
-            job.resume(status, outcome);
-            self.changed.insert(status.name.clone());
+    /// Brings a job up to date with what another process has reported since this state was stored.
+    pub(super) fn resume(&mut self, later: &LaterJob) {
+        if let Some(job) = self.all.get_mut(&later.status.name) {
+            job.resume(later);
+            self.changed.insert(later.status.name.clone());
         }
     }
 

@@ -1,8 +1,6 @@
 //! Remembers when the maintenance of each check and job ends, so that it has time for a new result
 //! afterwards. The web server names the running windows in each of its messages.
 
-use std::collections::BTreeMap;
-
 use resources_model::contract::AlertMessage;
 use resources_model::jobs::{EVERY_CHECK, MaintenanceEnds};
 use serde::{Deserialize, Serialize};
@@ -12,30 +10,33 @@ use crate::defaults::{DAY_MS, MAX_CHECKS};
 /// The end of the running or latest window, by the resource that it covers.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(transparent)]
-pub(in crate::alerts) struct Maintenance(BTreeMap<Box<str>, u64>);
+pub(super) struct Maintenance(MaintenanceEnds);
 
 impl Maintenance {
     /// Records the windows that are `running` at `at_ms`. Any other window has ended by then, and
-    /// is forgotten after a day. Returns whether a window is new or has another end.
-    pub(in crate::alerts) fn record(&mut self, running: &MaintenanceEnds, at_ms: u64) -> bool {
-        let mut has_changed = false;
+    /// is forgotten after a day. Returns the windows that are new or have another end.
+    pub(super) fn record(&mut self, running: MaintenanceEnds, at_ms: u64) -> MaintenanceEnds {
+        let mut changes = MaintenanceEnds::new();
         self.0.retain(|resource, end_ms| {
             if at_ms < *end_ms && !running.contains_key(resource) {
-                (*end_ms, has_changed) = (at_ms, true);
+                *end_ms = at_ms;
+                changes.insert(resource.clone(), at_ms);
             }
             at_ms < end_ms.saturating_add(DAY_MS)
         });
-        for (resource, end_ms) in running {
-            has_changed |= self.set(resource, *end_ms);
-        }
-        has_changed
+        changes.extend(running.into_iter().filter(|(resource, ms)| self.set(resource, *ms)));
+        changes
     }
 
-    /// Takes over the windows that a `later` process has recorded since this state was stored.
-    pub(super) fn resume(&mut self, later: &Self) {
-        for (resource, end_ms) in &later.0 {
+    /// Takes over the `changes` that another process has recorded.
+    pub(super) fn resume(&mut self, changes: &MaintenanceEnds) {
+        for (resource, end_ms) in changes {
             self.set(resource, *end_ms);
         }
+    }
+
+    pub(super) const fn ends(&self) -> &MaintenanceEnds {
+        &self.0
     }
 
     /// Returns whether anything changed. Beyond `MAX_CHECKS` windows, further ones are ignored.
@@ -61,10 +62,10 @@ mod tests {
     #[test]
     fn windows_are_limited_in_number_and_forgotten_a_day_after_their_end() {
         let mut known = Maintenance::default();
-        known.record(&(0..MAX_CHECKS).map(|it| (format!("check:{it}").into(), 9)).collect(), 1);
-        known.record(&[("check:more".into(), 9), ("check:0".into(), 7)].into(), 5);
+        known.record((0..MAX_CHECKS).map(|it| (format!("check:{it}").into(), 9)).collect(), 1);
+        known.record([("check:more".into(), 9), ("check:0".into(), 7)].into(), 5);
         assert_eq!(["more", "0", "1"].map(|name| known.end_ms(name)), [0, 7, 5]);
-        known.record(&MaintenanceEnds::new(), 5 + DAY_MS);
+        known.record(MaintenanceEnds::new(), 5 + DAY_MS);
         assert_eq!(["0", "1"].map(|name| known.end_ms(name)), [7, 0]);
     }
 
@@ -74,8 +75,8 @@ mod tests {
         let ends_ms = [Some(9), Some(9), Some(8), None, None, Some(7), None];
         let changes = (1..).zip(ends_ms).map(|(at_ms, end_ms)| {
             let running = end_ms.map(|end_ms| (EVERY_CHECK.into(), end_ms));
-            known.record(&running.into_iter().collect(), at_ms)
+            known.record(running.into_iter().collect(), at_ms).into_values().next()
         });
-        assert_eq!(Vec::from_iter(changes), [true, false, true, true, false, true, false]);
+        assert_eq!(Vec::from_iter(changes), [Some(9), None, Some(8), Some(4), None, Some(7), None]);
     }
 }

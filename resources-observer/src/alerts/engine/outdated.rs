@@ -9,9 +9,10 @@
 use std::collections::{BTreeMap, HashSet};
 
 use resources_model::contract::{AlertMessage, Removal};
-use resources_model::jobs::{JobStatus, RunOutcome};
+use resources_model::jobs::{JobUpdate, RunOutcome};
 
 use super::Engine;
+use super::jobs::LaterJob;
 use super::maintenance::Maintenance;
 use crate::defaults::{HOUR_MS, MINUTE_MS};
 
@@ -38,13 +39,26 @@ pub(in crate::alerts) struct LaterMessages {
     pub(in crate::alerts) has_foreign_past: bool,
     /// The hosts that were removed or renamed.
     pub(in crate::alerts) removals: Vec<Removal>,
-    /// The last status of each job, with the outcome of its last run.
-    pub(in crate::alerts) jobs: BTreeMap<Box<str>, (JobStatus, Option<RunOutcome>)>,
+    pub(super) jobs: BTreeMap<Box<str>, LaterJob>,
     /// The maintenance of checks and jobs. The web server no longer names a window that has ended.
-    pub(in crate::alerts) maintenance: Maintenance,
+    pub(super) maintenance: Maintenance,
 }
 
 impl LaterMessages {
+    pub(in crate::alerts) fn receive_jobs(&mut self, update: JobUpdate) {
+        match update {
+            JobUpdate::Job { status, runs, was_postponed } => {
+                let outcome = (runs.iter().map(|run| run.outcome))
+                    .rfind(|it| !matches!(it, RunOutcome::Running | RunOutcome::Log))
+                    .or_else(|| self.jobs.get(&status.name)?.outcome);
+                let name = status.name.clone();
+                self.jobs.insert(name, LaterJob { status: *status, outcome, was_postponed });
+            }
+            JobUpdate::Maintenance(changes) => self.maintenance.resume(&changes),
+            JobUpdate::Names(_) => {}
+        }
+    }
+
     /// Brings `engine` up to date. `active` are the alerts among these messages that are still
     /// open.
     pub(in crate::alerts) fn apply_to(
@@ -86,8 +100,8 @@ impl LaterMessages {
             engine.evaluate_removal(removal, now_ms, alerts);
         }
         active.iter().for_each(|alert| engine.adopt(alert, now_ms));
-        self.jobs.values().for_each(|(status, outcome)| engine.jobs.resume(status, *outcome));
-        engine.fleet.maintenance.resume(&self.maintenance);
+        self.jobs.values().for_each(|job| engine.jobs.resume(job));
+        engine.fleet.maintenance.resume(self.maintenance.ends());
         if is_outdated {
             engine.hosts.update_all(|host| host.skip_events_until(self.last_ms));
         }

@@ -53,7 +53,7 @@ pub(in crate::alerts) struct Job {
     /// emptied whenever a run ends.
     outages_ms: BTreeSet<u64>,
     /// Whether maintenance has moved the window since a run last ended.
-    was_postponed: bool,
+    pub(super) was_postponed: bool,
     /// Whether a run was missed since one last ended, even if an edit has excused that.
     has_missed: bool,
     /// The grace time and the timeout of the rule, to notice that they were edited.
@@ -84,6 +84,15 @@ impl State {
         let since_ms = if goes_on { self.since_ms } else { at_ms };
         *self = Self { verdict, since_ms, cause: cause.map(Into::into), outcome: None };
     }
+}
+
+/// What another process has last reported about a job.
+#[derive(Debug)]
+pub(in crate::alerts) struct LaterJob {
+    pub(in crate::alerts) status: JobStatus,
+    /// The outcome of the last run that has ended in that process, if there is one.
+    pub(in crate::alerts) outcome: Option<RunOutcome>,
+    pub(in crate::alerts) was_postponed: bool,
 }
 
 /// A run that has started and not ended.
@@ -123,10 +132,10 @@ impl Job {
         self.alert.adopt(raised);
     }
 
-    /// Brings the job up to date with the `status` that another process has reported since this
-    /// state was stored. `outcome` is the outcome of the last run that has ended in that time, if
-    /// there is one.
-    pub(super) fn resume(&mut self, status: &JobStatus, outcome: Option<RunOutcome>) {
+    /// Brings the job up to date with what another process has reported since this state was
+    /// stored.
+    pub(super) fn resume(&mut self, LaterJob { status, outcome, was_postponed }: &LaterJob) {
+        self.was_postponed = *was_postponed;
         let JobStatus { verdict, since_ms, cause, .. } = status.clone();
         let outcome = outcome.or(self.state.outcome).filter(|_| verdict != Verdict::Up);
         self.state = State { verdict, since_ms, cause, outcome };

@@ -1,7 +1,7 @@
 //! Tests of jobs, which report their runs to a ping URL.
 
 use resources_model::checks::Verdict;
-use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, RunOutcome, Signal};
+use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, Signal};
 
 use super::*;
 
@@ -97,6 +97,13 @@ impl Hub {
             JobUpdate::Names(_) | JobUpdate::Maintenance(_) => None,
         });
         *last.unwrap().clone()
+    }
+
+    /// What a restored observer reads of this one's reports.
+    fn reported(&self) -> LaterMessages {
+        let mut messages = LaterMessages::default();
+        self.engine.jobs.reports.iter().for_each(|it| messages.receive_jobs(it.jobs.clone()));
+        messages
     }
 
     /// Each run as it was last reported: the second of its start, its outcome and its duration.
@@ -340,6 +347,42 @@ fn repeated_maintenance_does_not_hide_a_job_that_never_runs() {
     }
 }
 
+/// A daily job that has run once, after a backup from 20 s is restored. Since the backup, another
+/// process has seen the maintenance `later` and has run until `until_s`, two minutes ago.
+fn restored(before: &Range<u64>, later: &[Range<u64>], until_s: u64) -> Hub {
+    let [mut restored, mut hub] = [(); 2].map(|()| {
+        let mut hub = Hub::new("every = '24h'");
+        hub.maintenance.push(before.clone());
+        hub.ping(Signal::Success, "", "");
+        hub.until(20);
+        hub
+    });
+    hub.engine.jobs.stored();
+    hub.maintenance = later.to_vec();
+    hub.until(until_s);
+
+    let now_s = until_s + 120;
+    (restored.now_s, restored.receiving_since_s) = (now_s, Some(now_s));
+    restored.maintenance = later.to_vec();
+    hub.reported().apply_to(&mut restored.engine, &[], ms(now_s), &mut restored.alerts);
+    restored.until(now_s + 1);
+    restored
+}
+
+#[test]
+fn a_restore_does_not_prolong_maintenance_that_was_cancelled() {
+    let hub = restored(&(10..200_000), &[], 86_400);
+    assert_eq!(hub.status().next_ms, Some(ms(86_401)));
+}
+
+#[test]
+fn a_restore_does_not_let_maintenance_postpone_a_job_twice() {
+    let nights = [1, 2].map(|day| day * 86_400 - 600..day * 86_400 + 3 * 3_600);
+    let mut hub = restored(&(0..0), &nights, nights[1].end - 60);
+    hub.until(nights[1].end + 2 * 3_600 + 5);
+    assert_eq!(hub.notified().len(), 1);
+}
+
 #[test]
 fn a_daily_job_with_the_default_grace_time_survives_a_day_of_25_hours() {
     let mut hub = Hub::new("every = '24h'");
@@ -526,11 +569,8 @@ fn a_restored_backup_takes_the_status_of_a_job_from_the_later_process() {
     let (mut backup, mut later) = (failed(), failed());
     later.until(50);
     later.ping(Signal::Success, "", "");
-    let messages = LaterMessages {
-        ids: [backup.alerts.remove(0).alert.id].into(),
-        jobs: [("a".into(), (later.status(), None))].into(),
-        ..LaterMessages::default()
-    };
+    let messages =
+        LaterMessages { ids: [backup.alerts.remove(0).alert.id].into(), ..later.reported() };
     messages.apply_to(&mut backup.engine, &[], ms(51), &mut backup.alerts);
     backup.until(171);
     assert_eq!(backup.notified(), [""; 0]);
@@ -544,9 +584,7 @@ fn a_restored_job_that_is_unconfirmed_in_the_later_status_gets_that_alert() {
     let (mut backup, mut later) = (Hub::new(keys), Hub::new(keys));
     later.web_is_down(1_190, 1_230);
     later.until(1_240);
-    let jobs = [("a".into(), (later.status(), Some(RunOutcome::Unknown)))].into();
-    let messages = LaterMessages { jobs, ..LaterMessages::default() };
-    messages.apply_to(&mut backup.engine, &[], ms(1_240), &mut backup.alerts);
+    later.reported().apply_to(&mut backup.engine, &[], ms(1_240), &mut backup.alerts);
     backup.now_s = 1_240;
     backup.until(1_260);
     assert_eq!(backup.notified(), ["the hub could not receive pings when the last run was due"]);
