@@ -86,13 +86,7 @@ impl AlertsFeed {
         stop: CancellationToken,
     ) -> Result<(), Failure> {
         let mut alerts = bus.subscribe(Source::Alerts(self.start), STREAM_PREFETCH);
-        let mut catch_up = None;
-        if self.start == Start::First {
-            if stop.run_until_cancelled(alerts.ready()).await.is_none() {
-                return Ok(());
-            }
-            catch_up = Some(CatchUp::start());
-        }
+        let (mut is_ready, mut catch_up) = (false, None);
         let mut writer = Writer::new(self.store, self.reader, Arc::clone(&live));
         let mut rejecter = Rejecter::new(&bus);
         let mut is_full = false;
@@ -108,17 +102,32 @@ impl AlertsFeed {
             }
             writer.show_status(is_full);
             let next_change = live.alerts(|board| board.next_change_ms());
+            // An empty chunk says that no past messages are left.
+            let next_chunk = async {
+                if !is_ready && alerts.ready().await {
+                    (is_ready, catch_up) = (true, Some(CatchUp::start()));
+                }
+                let quiet = OptionFuture::from(catch_up.as_ref().map(CatchUp::until_quiet));
+                tokio::select! {
+                    // After a slow write, the quiet time has passed although messages are waiting.
+                    biased;
+                    chunk = alerts.next_chunk(), if !is_full => chunk,
+                    Some(()) = quiet => Some(Vec::new()),
+                    else => std::future::pending().await,
+                }
+            };
             tokio::select! {
                 () = stop.cancelled() => break,
-                chunk = alerts.next_chunk(), if !is_full => {
+                chunk = next_chunk => {
                     let Some(chunk) = chunk else {
                         return Err(Failure::failed("the bus was closed while alerts were read"));
                     };
                     read_clock(&live);
-                    receive(&live, &chunk, catch_up.is_some(), &mut rejecter);
-                    if catch_up.as_mut().is_some_and(|catch_up| catch_up.ends_with(&chunk)) {
-                        catch_up = None;
+                    let is_replay = catch_up.is_some() && self.start == Start::First;
+                    receive(&live, &chunk, is_replay, &mut rejecter);
+                    if catch_up.take_if(|it| chunk.is_empty() || it.ends_with(&chunk)).is_some() {
                         live.change_alerts(Board::finish_catch_up);
+                        live.alerts_read.set(()).ok();
                     }
                     if let Some(last) = chunk.last() {
                         writer.changed();
@@ -127,10 +136,6 @@ impl AlertsFeed {
                         // alerts.
                         alerts.acknowledge_through(last.receipt).await;
                     }
-                }
-                Some(()) = OptionFuture::from(catch_up.as_ref().map(CatchUp::until_quiet)) => {
-                    catch_up = None;
-                    live.change_alerts(Board::finish_catch_up);
                 }
                 Some(()) = OptionFuture::from(next_change.map(until)) => {
                     read_clock(&live);
@@ -157,14 +162,14 @@ impl AlertsFeed {
 }
 
 /// Applies the events of `chunk` to the board, and rejects invalid messages.
-fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut Rejecter) {
+fn receive(live: &Live, chunk: &[Delivery], is_replay: bool, rejecter: &mut Rejecter) {
     let (begun, now_ms) = (Instant::now(), now_ms());
     let mut events = Vec::with_capacity(chunk.len());
     for delivery in chunk {
         match Event::decode(delivery) {
             Ok(event) => {
                 // The observer may hold an update back on purpose.
-                if !is_catching_up && matches!(&event, Event::Alert(alert) if !alert.is_update) {
+                if !is_replay && matches!(&event, Event::Alert(alert) if !alert.is_update) {
                     METRICS
                         .alert_lag
                         .observe(metrics::seconds_between(event.timestamp_ms(), now_ms));
@@ -174,9 +179,9 @@ fn receive(live: &Live, chunk: &[Delivery], is_catching_up: bool, rejecter: &mut
                 }
                 events.push(event);
             }
-            // While catching up, the messages are from before startup. An earlier run of the server
-            // already rejected this one when it arrived.
-            Err(_) if is_catching_up => rejecter.skip(),
+            // A replay of the whole stream has messages from before startup. An earlier run of the
+            // server already rejected this one when it arrived.
+            Err(_) if is_replay => rejecter.skip(),
             Err(rejection) => rejecter.reject(delivery, rejection),
         }
     }

@@ -33,7 +33,7 @@ use resources_core::bus::{Link, LinkState};
 use resources_core::service::now_ms;
 use resources_history::HistoryState;
 use resources_model::contract::{AnalysedSample, AnalysisMessage, HostName, List};
-use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore, SetOnce, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -73,6 +73,9 @@ pub(crate) struct Live {
     alert_without_host: Notify,
     /// Notified when the board may have messages to publish.
     board_has_messages: Notify,
+    /// Set once the board has the messages from before startup. Until then it may be as old as a
+    /// backup.
+    pub(crate) alerts_read: SetOnce<()>,
     /// Notified when the database has all changes of alerts and jobs.
     pub(crate) alerts_written: Notify,
     /// The periods for whose uptime the observer's summaries are waiting.
@@ -116,6 +119,7 @@ impl Live {
             changed: Notify::new(),
             alert_without_host: Notify::new(),
             board_has_messages: Notify::new(),
+            alerts_read: SetOnce::new(),
             alerts_written: Notify::new(),
             uptime_requests: watch::Sender::default(),
             end: watch::Sender::new(0),

@@ -23,7 +23,7 @@ use resources_model::jobs::{
 use resources_model::uptime::UptimeDigest;
 use resources_service::lock;
 use tokio::sync::Notify;
-use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
+use tokio::time::{Instant, MissedTickBehavior, interval, timeout_at};
 
 use crate::defaults::{
     OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_TIMEOUT,
@@ -144,7 +144,11 @@ pub(crate) async fn store(
     ping: Option<Ping>,
     uptime: Option<UptimeDigest>,
 ) -> Result<(), String> {
-    let publisher = pings.publisher(bus);
+    let (publisher, deadline) = (pings.publisher(bus), Instant::now() + PING_STORE_TIMEOUT);
+    // The observer believes the maintenance that each message names, so it must not be outdated.
+    if timeout_at(deadline, live.alerts_read.wait()).await.is_err() {
+        return Err("the broker has not delivered the stream of alerts yet".to_owned());
+    }
     let (maintenance, has_jobs) =
         live.alerts(|board| (board.maintenance(now_ms()), !board.jobs().is_empty()));
     let forecasts = lock(&pings.forecasts).take_if(|_| ping.is_none() && uptime.is_none());
@@ -168,7 +172,7 @@ pub(crate) async fn store(
         }
         Ok(())
     };
-    let cause = match timeout(PING_STORE_TIMEOUT, storing).await {
+    let cause = match timeout_at(deadline, storing).await {
         Ok(Ok(())) => return Ok(()),
         Ok(Err(PublishError::Unroutable(_))) => {
             "the broker has no queue for pings; start the observer, which declares it".to_owned()

@@ -105,10 +105,11 @@ impl Board {
 
     /// Ends catching up: from now on dashboards see the alerts.
     pub(crate) fn finish_catch_up(&mut self) {
-        self.is_catching_up = false;
-        self.active.changed_hosts = self.active.hosts().cloned().collect();
-        self.unsent_silences.extend(self.silences.hosts());
-        self.has_update = true;
+        if std::mem::take(&mut self.is_catching_up) {
+            self.active.changed_hosts = self.active.hosts().cloned().collect();
+            self.unsent_silences.extend(self.silences.hosts());
+            self.has_update = true;
+        }
     }
 
     /// Sets the position of the message that is applied next.

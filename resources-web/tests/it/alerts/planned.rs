@@ -1,9 +1,12 @@
 //! Tests silences that are planned ahead or repeat.
 
+use resources_core::bus::Source;
 use resources_core::service::now_ms;
-use resources_core::test_support::eventually;
+use resources_core::test_support::{eventually, in_time};
+use resources_model::jobs::{EVERY_CHECK, PingMessage, WEB_HEARTBEAT_KEY};
 use serde_json::{Value, json};
 
+use super::{publish, raise};
 use crate::dashboard::{Dashboard, publish_raw};
 
 const HOUR_MS: u64 = 3_600_000;
@@ -88,4 +91,33 @@ async fn a_series_follows_a_renamed_host_and_ends_with_a_removed_one() {
         eventually("the series follows", has_followed).await;
     }
     dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn the_first_heartbeat_after_a_restore_names_the_maintenance_that_began_since() {
+    let dir = tempfile::tempdir().unwrap();
+    let file = dir.path().join("history.sqlite");
+    let arguments = ["--history", file.to_str().unwrap()];
+    let dashboard = Dashboard::start(&arguments).await;
+    let mut old = raise(&dashboard.bus, "a", "web").await;
+    eventually("it is read", async || dashboard.alerts("").await.alerts.len() == 1).await;
+    let bus = dashboard.stop().await;
+
+    // The file lacks more messages than are read at once, and the window is the last of them.
+    (old["since_ms"], old["timestamp_ms"]) = (1.into(), 1.into());
+    for _ in 0..2_000 {
+        publish(&bus, &old).await;
+    }
+    let later = Dashboard::start_over(bus, &[]).await;
+    let window = asked(json!({"host": "resources.checks", "maintenance": true}));
+    let until_ms = later.post("silences", &window).await.json()["until_ms"].as_u64().unwrap();
+    let bus = later.stop().await;
+
+    let source = Source::Patterns(vec![WEB_HEARTBEAT_KEY.parse().unwrap()]);
+    let mut heartbeats = bus.subscribe(source, 10.try_into().unwrap());
+    let restored = Dashboard::start_over(bus, &arguments).await;
+    let first = in_time("a heartbeat", heartbeats.next()).await.unwrap();
+    let first: PingMessage = serde_json::from_slice(&first.body).unwrap();
+    assert_eq!(first.maintenance, [(EVERY_CHECK.into(), until_ms)].into());
+    restored.stop().await;
 }
