@@ -182,6 +182,9 @@ pub enum JobUpdate {
         status: Box<JobStatus>,
         /// The runs that are new or have changed.
         runs: Vec<JobRun>,
+        /// The time from which the next run is expected, or 0 if that is not reported.
+        #[serde(default)]
+        planned_ms: u64,
         /// Whether maintenance has postponed the job since a run last ended.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         was_postponed: bool,

@@ -194,7 +194,8 @@ impl Jobs {
     fn report(&mut self, name: &str, rule: &JobRule, runs: Vec<JobRun>, now_ms: u64) {
         let Some(job) = self.all.get(name) else { return };
         let status = job.status(name, rule).into();
-        let update = JobUpdate::Job { status, runs, was_postponed: job.was_postponed };
+        let Job { planned_ms, was_postponed, .. } = *job;
+        let update = JobUpdate::Job { status, runs, planned_ms, was_postponed };
         self.reports.push(JobsMessage::new(update, now_ms));
         self.changed.insert(name.into());
     }

@@ -47,12 +47,13 @@ pub(in crate::alerts) struct LaterMessages {
 impl LaterMessages {
     pub(in crate::alerts) fn receive_jobs(&mut self, update: JobUpdate) {
         match update {
-            JobUpdate::Job { status, runs, was_postponed } => {
+            JobUpdate::Job { status, runs, planned_ms, was_postponed } => {
                 let outcome = (runs.iter().map(|run| run.outcome))
                     .rfind(|it| !matches!(it, RunOutcome::Running | RunOutcome::Log))
                     .or_else(|| self.jobs.get(&status.name)?.outcome);
                 let name = status.name.clone();
-                self.jobs.insert(name, LaterJob { status: *status, outcome, was_postponed });
+                let job = LaterJob { status: *status, outcome, planned_ms, was_postponed };
+                self.jobs.insert(name, job);
             }
             JobUpdate::Maintenance(changes) => self.maintenance.resume(&changes),
             JobUpdate::Names(_) => {}

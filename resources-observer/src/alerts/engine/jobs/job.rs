@@ -43,7 +43,7 @@ pub(in crate::alerts) struct Job {
     /// When the next run is expected.
     window: Window,
     /// The time from which `window` was computed.
-    planned_ms: u64,
+    pub(super) planned_ms: u64,
     /// The times of its last pings, in the order of their arrival.
     pings_ms: VecDeque<u64>,
     succeeded_ms: Option<u64>,
@@ -92,6 +92,7 @@ pub(in crate::alerts) struct LaterJob {
     pub(in crate::alerts) status: JobStatus,
     /// The outcome of the last run that has ended in that process, if there is one.
     pub(in crate::alerts) outcome: Option<RunOutcome>,
+    pub(in crate::alerts) planned_ms: u64,
     pub(in crate::alerts) was_postponed: bool,
 }
 
@@ -134,8 +135,9 @@ impl Job {
 
     /// Brings the job up to date with what another process has reported since this state was
     /// stored.
-    pub(super) fn resume(&mut self, LaterJob { status, outcome, was_postponed }: &LaterJob) {
-        self.was_postponed = *was_postponed;
+    pub(super) fn resume(&mut self, later: &LaterJob) {
+        let LaterJob { status, outcome, planned_ms, was_postponed } = later;
+        (self.planned_ms, self.was_postponed) = (self.planned_ms.max(*planned_ms), *was_postponed);
         let JobStatus { verdict, since_ms, cause, .. } = status.clone();
         let outcome = outcome.or(self.state.outcome).filter(|_| verdict != Verdict::Up);
         self.state = State { verdict, since_ms, cause, outcome };

@@ -1,5 +1,7 @@
 //! Tests of jobs, which report their runs to a ping URL.
 
+use std::slice;
+
 use resources_model::checks::Verdict;
 use resources_model::jobs::{JobStatus, JobUpdate, Output, Ping, PingMessage, Signal};
 
@@ -384,6 +386,13 @@ fn a_restore_does_not_let_maintenance_postpone_a_job_twice() {
 }
 
 #[test]
+fn an_edit_after_a_restore_counts_from_the_maintenance_that_postponed_the_job() {
+    let mut hub = restored(&(0..0), slice::from_ref(&(86_000..100_000)), 100_060);
+    hub.reload(rules("every = '25h'"));
+    assert_eq!(hub.status().next_ms, Some(ms(100_000 + 25 * 3_600)));
+}
+
+#[test]
 fn a_daily_job_with_the_default_grace_time_survives_a_day_of_25_hours() {
     let mut hub = Hub::new("every = '24h'");
     hub.ping(Signal::Success, "", "");
@@ -588,6 +597,23 @@ fn a_restored_job_that_is_unconfirmed_in_the_later_status_gets_that_alert() {
     backup.now_s = 1_240;
     backup.until(1_260);
     assert_eq!(backup.notified(), ["the hub could not receive pings when the last run was due"]);
+}
+
+#[test]
+fn a_restored_job_that_is_unconfirmed_raises_no_warning_if_its_next_run_is_near() {
+    let keys = "every = '5m'\ngrace = '20s'";
+    let (mut backup, mut later) = (Hub::new(keys), Hub::new(keys));
+    for run_s in [300, 600] {
+        later.until(run_s);
+        later.ping(Signal::Success, "", "");
+    }
+    later.web_is_down(890, 930);
+    later.until(940);
+    assert_eq!((later.status().verdict, later.notified().len()), (Verdict::Unknown, 0));
+    later.reported().apply_to(&mut backup.engine, &[], ms(940), &mut backup.alerts);
+    backup.now_s = 940;
+    backup.until(960);
+    assert_eq!(backup.notified(), [""; 0]);
 }
 
 #[test]
