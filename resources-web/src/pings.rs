@@ -28,8 +28,8 @@ use tokio::time::{Instant, MissedTickBehavior, interval, timeout_at};
 use crate::defaults::{
     OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_TIMEOUT,
 };
-use crate::live::Live;
 use crate::protocol::AlertsStatus;
+use crate::state::AppState;
 use crate::throttled_log::ThrottledLog;
 
 /// The rate limits of all jobs, and the publisher of their pings.
@@ -138,24 +138,25 @@ impl Pings {
 /// # Errors
 /// A message that says why the ping might not have been stored, and what to do.
 pub(crate) async fn store(
-    pings: &Pings,
-    bus: &Bus,
-    live: &Live,
+    AppState { pings, bus, live, closing, .. }: &AppState,
     ping: Option<Ping>,
     uptime: Option<UptimeDigest>,
 ) -> Result<(), String> {
-    let (publisher, deadline) = (pings.publisher(bus), Instant::now() + PING_STORE_TIMEOUT);
+    let publisher = pings.publisher(bus);
+    let (arrived_ms, deadline) = (now_ms(), Instant::now() + PING_STORE_TIMEOUT);
     // The observer believes the maintenance that each message names, so it must not be outdated.
-    if timeout_at(deadline, live.alerts_read.wait()).await.is_err() {
-        return Err("the broker has not delivered the stream of alerts yet".to_owned());
+    if !live.alerts_read.initialized() {
+        let reading = closing.run_until_cancelled(live.alerts_read.wait());
+        (timeout_at(deadline, reading).await.ok().flatten())
+            .ok_or("the server has not read the broker's alerts yet; check that the broker runs")?;
     }
     let (maintenance, has_jobs) =
-        live.alerts(|board| (board.maintenance(now_ms()), !board.jobs().is_empty()));
+        live.alerts(|board| (board.maintenance(arrived_ms), !board.jobs().is_empty()));
     let forecasts = lock(&pings.forecasts).take_if(|_| ping.is_none() && uptime.is_none());
     let body = PingMessage {
         uptime,
         forecasts,
-        ..lock(&pings.receiving).next(now_ms(), ping, maintenance)
+        ..lock(&pings.receiving).next(arrived_ms, ping, maintenance)
     };
     let key = if has_jobs || body.ping.is_some() { PING_KEY } else { WEB_HEARTBEAT_KEY };
     let topic = Topic::new(key).map_err(|error| error.to_string())?;
@@ -201,7 +202,8 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
 
 /// Publishes heartbeats, by which the observer also notices that this server is down. Never
 /// returns.
-pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
+pub(crate) async fn send_heartbeats(state: &AppState) {
+    let AppState { pings, bus, live, .. } = state;
     // Connect now and not with the first heartbeat, whose log line would follow the welcome lines.
     pings.publisher(bus);
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
@@ -213,7 +215,7 @@ pub(crate) async fn send_heartbeats(pings: &Pings, bus: &Bus, live: &Live) {
         // While alerts are read, the jobs' tokens are not known yet, so no ping can be received.
         // Without jobs a failure is not logged, as a hub needs no observer.
         if status != AlertsStatus::Reading
-            && let Err(cause) = store(pings, bus, live, None, None).await
+            && let Err(cause) = store(state, None, None).await
             && has_jobs
         {
             failures.warn("pings of jobs cannot be stored", &cause);

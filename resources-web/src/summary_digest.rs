@@ -27,9 +27,7 @@ pub(crate) async fn respond(state: &AppState) {
         let periods = requests.borrow_and_update().clone();
         for period_ms in periods.into_iter().take(UptimeDigest::MAX_REQUESTS) {
             let sent = match digest(state, period_ms).await {
-                Ok(digest) => {
-                    pings::store(&state.pings, &state.bus, &state.live, None, Some(digest)).await
-                }
+                Ok(digest) => pings::store(state, None, Some(digest)).await,
                 Err(error) => Err(error.message().to_owned()),
             };
             if let Err(cause) = sent {
