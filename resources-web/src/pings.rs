@@ -24,12 +24,13 @@ use resources_model::uptime::UptimeDigest;
 use resources_service::lock;
 use tokio::sync::Notify;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout_at};
+use tokio_util::sync::CancellationToken;
 
 use crate::defaults::{
     OUTPUT_BURST_BYTES, OUTPUT_TIME_PER_BYTE, PING_BURST, PING_PERIOD, PING_STORE_TIMEOUT,
 };
+use crate::live::Live;
 use crate::protocol::AlertsStatus;
-use crate::state::AppState;
 use crate::throttled_log::ThrottledLog;
 
 /// The rate limits of all jobs, and the publisher of their pings.
@@ -138,7 +139,10 @@ impl Pings {
 /// # Errors
 /// A message that says why the ping might not have been stored, and what to do.
 pub(crate) async fn store(
-    AppState { pings, bus, live, closing, .. }: &AppState,
+    pings: &Pings,
+    bus: &Bus,
+    live: &Live,
+    closing: &CancellationToken,
     ping: Option<Ping>,
     uptime: Option<UptimeDigest>,
 ) -> Result<(), String> {
@@ -202,8 +206,12 @@ async fn until(changed: &Notify, is_met: impl Fn() -> bool) {
 
 /// Publishes heartbeats, by which the observer also notices that this server is down. Never
 /// returns.
-pub(crate) async fn send_heartbeats(state: &AppState) {
-    let AppState { pings, bus, live, .. } = state;
+pub(crate) async fn send_heartbeats(
+    pings: &Pings,
+    bus: &Bus,
+    live: &Live,
+    closing: &CancellationToken,
+) {
     // Connect now and not with the first heartbeat, whose log line would follow the welcome lines.
     pings.publisher(bus);
     let mut ticks = interval(Duration::from_millis(HEARTBEAT_MS));
@@ -215,7 +223,7 @@ pub(crate) async fn send_heartbeats(state: &AppState) {
         // While alerts are read, the jobs' tokens are not known yet, so no ping can be received.
         // Without jobs a failure is not logged, as a hub needs no observer.
         if status != AlertsStatus::Reading
-            && let Err(cause) = store(state, None, None).await
+            && let Err(cause) = store(pings, bus, live, closing, None, None).await
             && has_jobs
         {
             failures.warn("pings of jobs cannot be stored", &cause);

@@ -359,7 +359,9 @@ fn spawn_background_tasks(
     let closing = &state.closing;
     tasks.spawn(status_page_feed::run(Arc::clone(state), status_file, closing.clone()).map(Ok));
     let shared = Arc::clone(state);
-    let heartbeats = async move { pings::send_heartbeats(&shared).await };
+    let heartbeats = async move {
+        pings::send_heartbeats(&shared.pings, &shared.bus, &shared.live, &shared.closing).await;
+    };
     tasks.spawn(closing.clone().run_until_cancelled_owned(heartbeats).map(|_| Ok(())));
     let shared = Arc::clone(state);
     let summaries = async move { summary_digest::respond(&shared).await };

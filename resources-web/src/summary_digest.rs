@@ -21,13 +21,13 @@ const MAX_DISKS: usize = 5;
 
 /// Responds to the observer's requests. Never returns.
 pub(crate) async fn respond(state: &AppState) {
-    let (mut requests, failures) =
-        (state.live.uptime_requests.subscribe(), ThrottledLog::default());
+    let AppState { pings, bus, live, closing, .. } = state;
+    let (mut requests, failures) = (live.uptime_requests.subscribe(), ThrottledLog::default());
     while requests.changed().await.is_ok() {
         let periods = requests.borrow_and_update().clone();
         for period_ms in periods.into_iter().take(UptimeDigest::MAX_REQUESTS) {
             let sent = match digest(state, period_ms).await {
-                Ok(digest) => pings::store(state, None, Some(digest)).await,
+                Ok(digest) => pings::store(pings, bus, live, closing, None, Some(digest)).await,
                 Err(error) => Err(error.message().to_owned()),
             };
             if let Err(cause) = sent {

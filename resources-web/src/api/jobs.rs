@@ -56,7 +56,9 @@ pub(super) async fn ping(State(state): State<Arc<AppState>>, request: Request) -
     // Store the ping in a separate task, which continues if the client disconnects. If storing
     // fails, `pings::store` must record that. Otherwise the observer would take the lost ping for a
     // missed run.
-    let storing = tokio::spawn(async move { pings::store(&state, Some(ping), None).await });
+    let storing = tokio::spawn(async move {
+        pings::store(&state.pings, &state.bus, &state.live, &state.closing, Some(ping), None).await
+    });
     storing.await.map_err(|_| ApiError::internal())?.map_err(|cause| {
         ApiError::unavailable(format!("the ping may not be stored: {cause}; send it again"))
     })?;
