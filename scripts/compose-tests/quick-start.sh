@@ -39,6 +39,8 @@ expect 'The hub is ready'
 expect 'Open http://localhost:8888/$'
 expect 'Create the first admin in Settings > Users, with the code'
 wait_until_live hub
+quiet anna 'docker compose logs rabbitmq'
+! printed 'precondition_failed' || fail 'a service created the queue of measures before the hub did'
 quiet on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
 ! reaches web-01 8888 || fail 'the dashboard is open to other hosts by default'
 quiet anna "echo 'waiting 3 jobs' >textfile/queue.txt"

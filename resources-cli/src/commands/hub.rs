@@ -139,7 +139,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
             }
             Action::Health => all_in_one::health().await,
             Action::Maintain => {
-                container::maintain(&config()?).await;
+                container::maintain(&config()?, false).await;
                 Ok(())
             }
         }

@@ -19,7 +19,7 @@ use crate::hub::address;
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
 use crate::hub::credentials::rabbitmq::services::{GUEST, administrator, prepare_queues};
 use crate::hub::files::{cannot_write, read, update};
-use crate::hub::paths::{SETTINGS_DIR, TRACKER_SPOOL_DIR, read_bus_config};
+use crate::hub::paths::{RABBITMQ_DATA, SETTINGS_DIR, TRACKER_SPOOL_DIR, read_bus_config};
 use crate::hub::platform::TRACKERS;
 use crate::hub::record::Record;
 use crate::hub::renewal::{certify_dashboard, keep_renewing};
@@ -48,8 +48,9 @@ const DEFINITIONS: &str = "/etc/rabbitmq/resources-login.json";
 /// RabbitMQ accepts connections at this address once it has started.
 const RABBITMQ: &str = "127.0.0.1:5672";
 
-/// How often to check whether RabbitMQ has started, which it does not signal.
-const RETRY: Duration = Duration::from_secs(1);
+/// How often to check whether RabbitMQ has started, which it does not signal. The interval is
+/// short, so that the hub creates the queue of measures before Compose starts the services.
+const RETRY: Duration = Duration::from_millis(100);
 
 /// The delay before another attempt to give RabbitMQ the hosts' credentials.
 const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
@@ -150,6 +151,7 @@ async fn supervise(
     config: Result<BusConfig, Failure>,
     stop: &CancellationToken,
 ) {
+    let is_new = !Path::new(RABBITMQ_DATA).exists();
     command.process_group(0);
     let mut command = tokio::process::Command::from(command);
     let control = Control::new(Path::new(RUNTIME_DIR));
@@ -165,7 +167,8 @@ async fn supervise(
         Ok(config) => {
             let broker = OwnBroker::new(config.clone());
             let watching = watch(&broker, async || control.restart(BROKER).await);
-            stop.run_until_cancelled(async { tokio::join!(maintain(&config), watching) }).await;
+            let maintaining = maintain(&config, is_new);
+            stop.run_until_cancelled(async { tokio::join!(maintaining, watching) }).await;
         }
         Err(failure) => tracing::error!("the broker is not maintained: {failure}"),
     }
@@ -256,16 +259,19 @@ fn prepare_rabbitmq() -> Result<(), Failure> {
 }
 
 /// Waits for RabbitMQ to start, and gives it the hosts' credentials. With either broker, it then
-/// serves the dashboard's requests about hosts, and renews the certificates daily.
-pub(crate) async fn maintain(config: &BusConfig) {
+/// serves the dashboard's requests about hosts, and renews the certificates daily. `is_new` says
+/// that RabbitMQ had no data before this start.
+pub(crate) async fn maintain(config: &BusConfig, is_new: bool) {
     let is_rabbitmq = config.url.protocol() == Some(Protocol::Amqp);
     let is_flash = flash::is_on_in_container().unwrap_or(false);
+    let mut is_queue_prepared = false;
     if is_rabbitmq {
         // Wait until RabbitMQ has started. If `rabbitmqctl` ran earlier, it would create an Erlang
         // cookie that only root can read.
         while TcpStream::connect(RABBITMQ).await.is_err() {
             sleep(RETRY).await;
         }
+        is_queue_prepared = is_new && measures_queue::prepare_new(config, is_flash).await;
         let max_bytes = is_flash.then_some(flash::QUEUE_BYTES);
         while let Err(failure) = prepare_queues("/", max_bytes).await {
             tracing::warn!("the broker's queues are not prepared: {failure}");
@@ -282,7 +288,7 @@ pub(crate) async fn maintain(config: &BusConfig) {
         }
     }
     let preparing_queue = async {
-        if is_rabbitmq {
+        if is_rabbitmq && !is_queue_prepared {
             measures_queue::retry(async || measures_queue::prepare(config, is_flash).await).await;
         }
     };

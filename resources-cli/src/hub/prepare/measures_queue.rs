@@ -37,6 +37,21 @@ pub(crate) async fn retry(attempt: impl AsyncFn() -> Result<(), Failure>) {
     }
 }
 
+/// Creates the queue on a new RabbitMQ, and returns whether it is prepared. Unlike [`prepare`],
+/// it runs no slow checks with `rabbitmqctl`, during which a service would create a quorum queue.
+pub(crate) async fn prepare_new(config: &BusConfig, is_flash: bool) -> bool {
+    let Ok(queue) = MeasuresQueue::connect(config).await else { return false };
+    let (wanted, _) = types(is_flash);
+    let creating = async {
+        queue.create(wanted).await?;
+        queue.is(wanted).await
+    };
+    let has_type = matches!(timeout(STEP_TIMEOUT, creating).await, Ok(Ok(true)));
+    queue.close().await;
+    // Changing the type is left for later, as the hosts wait for their credentials.
+    has_type && prepare(config, is_flash).await.is_ok()
+}
+
 /// Gives the queue its type, and finishes a change that was interrupted. Only one process may do
 /// this at a time.
 pub(crate) async fn prepare(config: &BusConfig, is_flash: bool) -> Result<(), Failure> {
@@ -49,11 +64,16 @@ pub(crate) async fn prepare(config: &BusConfig, is_flash: bool) -> Result<(), Fa
     changed.map_err(timed_out)?
 }
 
-async fn change(queue: &MeasuresQueue, config: &BusConfig, is_flash: bool) -> Result<(), Failure> {
-    let (wanted, other) = match is_flash {
+/// The type that the queue should have, and the other one.
+fn types(is_flash: bool) -> (QueueType, QueueType) {
+    match is_flash {
         true => (QueueType::Quorum, QueueType::Classic),
         false => (QueueType::Classic, QueueType::Quorum),
-    };
+    }
+}
+
+async fn change(queue: &MeasuresQueue, config: &BusConfig, is_flash: bool) -> Result<(), Failure> {
+    let (wanted, other) = types(is_flash);
     let is = async |kind| queue.is(kind).await.map_err(Failure::failed);
     if is(wanted).await? {
         return Ok(());
