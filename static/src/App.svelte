@@ -173,8 +173,10 @@
       class="primary"
       onclick={() => {
         location.reload();
-      }}>{NOTICE_ACTIONS.reload}</button
+      }}
     >
+      {NOTICE_ACTIONS.reload}
+    </button>
   </EmptyState>
 {/snippet}
 

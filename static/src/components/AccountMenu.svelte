@@ -16,8 +16,10 @@
       // Keep the menu open, so that it can show an error if signing out fails.
       event.stopPropagation();
       problem = await visitor.signOut(isEverywhere);
-    }}>{text}</button
+    }}
   >
+    {text}
+  </button>
 {/snippet}
 
 {#if visitor.isSignedIn && name !== undefined && role !== undefined}

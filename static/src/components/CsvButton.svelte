@@ -42,6 +42,8 @@
   title={CSV.label(what)}
   aria-busy={isBusy}
   {onclick}
-  onblur={() => (problem = '')}><Icon name="download" />{text}</button
+  onblur={() => (problem = '')}
 >
+  <Icon name="download" />{text}
+</button>
 {#if problem}<p class="form-problem" role="alert">{problem}</p>{/if}

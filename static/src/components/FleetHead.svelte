@@ -44,13 +44,16 @@
         <a
           class="button"
           href={firstScreen.link(view)}
-          aria-current={route.view === view ? 'page' : undefined}>{HOST_VIEWS[view]}</a
+          aria-current={route.view === view ? 'page' : undefined}
         >
+          {HOST_VIEWS[view]}
+        </a>
       {/each}
     </nav>
     {#if outdated > 0}
-      <small><a href={link('settings', { tab: 'machines' })}>{outdatedTrackers(outdated)}</a></small
-      >
+      <small>
+        <a href={link('settings', { tab: 'machines' })}>{outdatedTrackers(outdated)}</a>
+      </small>
     {/if}
     <div class="cluster end">
       <span class="not-on-phone"><OrderNote isFrozen={table.orderFreeze.isFrozen} /></span>

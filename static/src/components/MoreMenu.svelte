@@ -53,7 +53,9 @@
       type="button"
       onclick={() => {
         theme.toggle();
-      }}>{THEME_LABELS[theme.current === 'dark' ? 'light' : 'dark']}</button
+      }}
     >
+      {THEME_LABELS[theme.current === 'dark' ? 'light' : 'dark']}
+    </button>
   </Menu>
 {/key}

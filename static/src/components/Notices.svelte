@@ -46,8 +46,10 @@
         onclick={() => {
           if (action === 'retry') connection.retryNow();
           else location.reload();
-        }}>{NOTICE_ACTIONS[action]}</button
+        }}
       >
+        {NOTICE_ACTIONS[action]}
+      </button>
     {/if}
   </div>
 {/snippet}

@@ -8,9 +8,9 @@
   const { isFrozen }: { isFrozen: boolean } = $props();
 </script>
 
-<small class="screen-only" class:held={isFrozen} title={ORDER_PAUSED.explanation}
-  >{ORDER_PAUSED.text}</small
->
+<small class="screen-only" class:held={isFrozen} title={ORDER_PAUSED.explanation}>
+  {ORDER_PAUSED.text}
+</small>
 
 <style>
   small {

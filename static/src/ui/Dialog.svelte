@@ -113,9 +113,14 @@
     {#if canSave}<TemporaryNote />{/if}
     <FormFooter {form} {hasChanges} bind:this={footer}>
       {#if submit}
-        <button type="submit" class="primary" class:danger={isDangerous} aria-disabled={form.isBusy}
-          >{submitLabel}</button
+        <button
+          type="submit"
+          class="primary"
+          class:danger={isDangerous}
+          aria-disabled={form.isBusy}
         >
+          {submitLabel}
+        </button>
       {/if}
       {@render actions?.()}
       <button type="button" onclick={close}>{closeLabel}</button>

@@ -81,8 +81,10 @@
           onclick={keep}
           {@attach (button: HTMLElement) => {
             button.focus();
-          }}>{FORM.keep}</button
+          }}
         >
+          {FORM.keep}
+        </button>
         <button type="button" class="danger" onclick={discard}>{FORM.discard}</button>
       </div>
     </div>

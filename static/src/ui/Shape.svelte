@@ -17,8 +17,10 @@
   viewBox="0 0 12 12"
   aria-hidden="true"
   data-tone={tone}
-  style:color={isColoured ? `var(${COLOURS[tone]})` : undefined}><path d={SHAPES[tone]} /></svg
+  style:color={isColoured ? `var(${COLOURS[tone]})` : undefined}
 >
+  <path d={SHAPES[tone]} />
+</svg>
 
 <style>
   svg {

@@ -90,12 +90,13 @@
   <tbody>
     {#each rows as row, position (key ? key(row) : position)}
       {#if groupOf && (position === 0 || groupOf(row) !== groupOf(rows[position - 1] ?? row))}
-        <tr class="group"
-          ><th colspan={columns.length}
-            >{#if groupHeading}{@render groupHeading(groupOf(row))}{:else}<bdi>{groupOf(row)}</bdi
-              >{/if}</th
-          ></tr
-        >
+        <tr class="group">
+          <th colspan={columns.length}>
+            {#if groupHeading}{@render groupHeading(groupOf(row))}{:else}<bdi>
+                {groupOf(row)}
+              </bdi>{/if}
+          </th>
+        </tr>
       {/if}
       <tr {...attributes?.(row)} data-brief={isBrief?.(row) ? '' : undefined}>
         {#each columns as { id, heading, kind, text } (id)}
@@ -105,8 +106,9 @@
             class={kind}
             data-column={id}
             data-label={kind === 'number' || kind === undefined ? heading : undefined}
-            >{#if text}{text(row)}{:else}{@render cell?.(row, id)}{/if}</svelte:element
           >
+            {#if text}{text(row)}{:else}{@render cell?.(row, id)}{/if}
+          </svelte:element>
         {/each}
       </tr>
       {#if details && isOpen?.(row)}

@@ -88,9 +88,9 @@
     </h2>
     <div class="cluster end screen-only">
       {#if maySilence}
-        <button type="button" class="primary" bind:this={addButton} onclick={() => addSilence()}
-          >{VIEW.silence}</button
-        >
+        <button type="button" class="primary" bind:this={addButton} onclick={() => addSilence()}>
+          {VIEW.silence}
+        </button>
       {/if}
       {#if list?.hasRows()}
         <Menu label={VIEW.menu}>

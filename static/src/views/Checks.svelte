@@ -202,8 +202,10 @@
               type="button"
               onclick={() => {
                 for (const { name } of listed) ticked.add(name);
-              }}>{SELECTION.selectAll}</button
+              }}
             >
+              {SELECTION.selectAll}
+            </button>
           {/if}
           {#if mayAdd}{@render importButton()}{/if}
           <button type="button" onclick={openDownload}>{messages.ALL.download}…</button>
@@ -231,8 +233,9 @@
           }}
         >
           <option value="">{messages.HEADINGS.results}</option>
-          {#each PERIODS as one (one)}<option value={one}>{uptimeMessages.lastPeriod(one)}</option
-            >{/each}
+          {#each PERIODS as one (one)}<option value={one}>
+              {uptimeMessages.lastPeriod(one)}
+            </option>{/each}
         </select>
       {/if}
       <StateFilters
@@ -308,9 +311,9 @@
   {/if}
   <div class="cluster">
     {#if rows.length < listed.length}
-      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}
-        >{messages.ALL.more}</button
-      >
+      <button type="button" onclick={() => (shownCount += ROWS_AT_A_TIME)}>
+        {messages.ALL.more}
+      </button>
       <span class="soft">{messages.ALL.listed(rows.length, listed.length)}</span>
     {/if}
   </div>

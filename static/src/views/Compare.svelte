@@ -122,8 +122,9 @@
     >
       {#each COMMON_METRICS as { id, name } (id)}<option value={id}>{name}</option>{/each}
       <optgroup label={messages.OTHER_METRICS}>
-        {#each otherMetrics(metric.id, sent) as name (name)}<option value={name}>{name}</option
-          >{/each}
+        {#each otherMetrics(metric.id, sent) as name (name)}<option value={name}>
+            {name}
+          </option>{/each}
       </optgroup>
     </select>
     {#if lines.length > 0}<RangeBar {navigation} />{/if}

@@ -190,13 +190,15 @@
               aria-pressed={group !== undefined}
               onclick={() => {
                 route.change({ group: group === undefined ? fact : undefined });
-              }}>{FLEET.groupBy(fact)}</button
+              }}
             >
+              {FLEET.groupBy(fact)}
+            </button>
           {/if}
           {#if main.length < filled.length}
-            <button type="button" onclick={() => (showsAllColumns = !showsAllColumns)}
-              >{showsAllColumns ? PANEL.mainColumns : PANEL.allColumns}</button
-            >
+            <button type="button" onclick={() => (showsAllColumns = !showsAllColumns)}>
+              {showsAllColumns ? PANEL.mainColumns : PANEL.allColumns}
+            </button>
           {/if}
           <CsvButton
             what={title}
@@ -249,9 +251,9 @@
       <summary>{FLEET.unknownLists(unknownLists)}</summary>
       {#each response.unknown_lists as list (`${list.host} ${list.kind}`)}
         <p>
-          <a href={link({ host: list.host }, { kind: list.kind, tab: 'lists' })}
-            ><bdi>{hostTitle(list.host)}</bdi>, {kindTitle(list)}</a
-          >:
+          <a href={link({ host: list.host }, { kind: list.kind, tab: 'lists' })}>
+            <bdi>{hostTitle(list.host)}</bdi>, {kindTitle(list)}
+          </a>:
           {messages.UNKNOWN_REASONS[list.reason]}
           {#if list.error}{messages.HOST_SAYS} <q>{list.error}</q>{/if}
         </p>
@@ -284,9 +286,9 @@
     <EmptyState {...connection.hasNoServer ? NO_SERVER : { ...LOADING, quiet: true }} />
   {:else if isFiltered && !problem}
     <EmptyState heading={messages.NO_MATCH.heading} text={messages.NO_MATCH.text}>
-      <button type="button" class="primary" onclick={clearFilters}
-        >{messages.NO_MATCH.action}</button
-      >
+      <button type="button" class="primary" onclick={clearFilters}>
+        {messages.NO_MATCH.action}
+      </button>
     </EmptyState>
   {:else if kind === CONTAINER && !problem}
     <EmptyState heading={messages.NO_CONTAINERS.heading} text={messages.NO_CONTAINERS.text}>

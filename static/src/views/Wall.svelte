@@ -126,14 +126,16 @@
       {#each STATUSES as status (status)}
         {#if counts[status]}<span
             data-count={drawnStatus(status, alerts.areAllQuiet(status, clock.serverNowMs))}
-            ><b>{format.count(counts[status])}</b> {STATUS_NAMES[status]}</span
-          >{/if}
+          >
+            <b>{format.count(counts[status])}</b>
+            {STATUS_NAMES[status]}
+          </span>{/if}
       {/each}
       {#if connection.checks.down > 0}
-        <span data-count={alerts.isQuiet(CHECKS_HOST) ? 'paused' : 'critical'}
-          ><b>{format.count(connection.checks.down)}</b>
-          {messages.checksDown(connection.checks.down)}</span
-        >
+        <span data-count={alerts.isQuiet(CHECKS_HOST) ? 'paused' : 'critical'}>
+          <b>{format.count(connection.checks.down)}</b>
+          {messages.checksDown(connection.checks.down)}
+        </span>
       {/if}
       <span
         class="alerts"

@@ -166,9 +166,9 @@
     {select}
   />
 {:else if alerts.total === 0}
-  <EmptyState {...messages.NO_ALERTS[connection.alerting.state]}
-    ><ManualLink href={manualLink('alerts')} topic="alerts" /></EmptyState
-  >
+  <EmptyState {...messages.NO_ALERTS[connection.alerting.state]}>
+    <ManualLink href={manualLink('alerts')} topic="alerts" />
+  </EmptyState>
 {:else if selectedAlerts.isLoading}
   <EmptyState {...messages.EMPTY.notLoaded} quiet />
 {:else}
@@ -183,17 +183,19 @@
   <div class="card cluster screen-only">
     <b class="not-on-phone" role="status">{messages.SELECTION.count(selected.length)}</b>
     {#each ['acknowledge', 'silence'] as const as kind (kind)}
-      <button type="button" class="small" onclick={() => act(kind, selected)}
-        >{messages.SELECTION.act(kind, selected.length)}</button
-      >
+      <button type="button" class="small" onclick={() => act(kind, selected)}>
+        {messages.SELECTION.act(kind, selected.length)}
+      </button>
     {/each}
     <button
       type="button"
       class="quiet small"
       aria-label={messages.SELECTION.clear}
       title={messages.SELECTION.clear}
-      onclick={() => (selectedIds = new Set())}><Icon name="close" /></button
+      onclick={() => (selectedIds = new Set())}
     >
+      <Icon name="close" />
+    </button>
   </div>
 {/if}
 {#if isShort && connection.history?.state !== 'off'}<RecentAlerts />{/if}

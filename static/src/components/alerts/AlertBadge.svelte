@@ -12,6 +12,9 @@
   const { label, tone } = $derived(badgeOf(alert));
 </script>
 
-<Badge tone={isOver || alert.cleared_ms !== undefined ? undefined : tone} isQuiet={!isUrgent(alert)}
-  >{label}</Badge
+<Badge
+  tone={isOver || alert.cleared_ms !== undefined ? undefined : tone}
+  isQuiet={!isUrgent(alert)}
 >
+  {label}
+</Badge>

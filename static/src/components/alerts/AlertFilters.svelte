@@ -80,8 +80,10 @@
         // This button is about to be removed, so move the focus to the next control.
         currentTarget.parentElement?.querySelector('select')?.focus();
         change('host', '');
-      }}><bdi>{hostName(host)}</bdi><Icon name="close" /></button
+      }}
     >
+      <bdi>{hostName(host)}</bdi><Icon name="close" />
+    </button>
   {/if}
   {@render choice('kind', FILTERS.kind, [['', FILTERS.anyKind], ...kinds])}
   {@render choice('resource', FILTERS.resource, [['', FILTERS.anyResource], ...resources])}

@@ -91,9 +91,9 @@
         </h2>
         <p class="cluster">
           <AlertBadge {alert} />
-          <svelte:element this={href ? 'a' : 'span'} {href}
-            ><b><bdi>{subjectName(alert)}</bdi></b></svelte:element
-          >
+          <svelte:element this={href ? 'a' : 'span'} {href}>
+            <b><bdi>{subjectName(alert)}</bdi></b>
+          </svelte:element>
         </p>
       </div>
       {#if alert.cleared_ms === undefined && visitor.may('operator')}
@@ -148,9 +148,9 @@
         <div>
           {#each earlier as episode (episode.id)}
             <p>
-              <a href={chartLink(episode, clock.serverNowMs)} title={ALERT.chart}
-                >{dayAndTime(episode.since_ms, nowMs)}</a
-              >,
+              <a href={chartLink(episode, clock.serverNowMs)} title={ALERT.chart}>
+                {dayAndTime(episode.since_ms, nowMs)}
+              </a>,
               {ROW.lasted(episode.timestamp_ms - episode.since_ms)}
             </p>
           {/each}

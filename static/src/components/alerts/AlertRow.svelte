@@ -75,9 +75,9 @@
       <AlertBadge {alert} {isOver} />
     </div>
     <div role={cell} class="what" data-heading={COLUMNS.condition}>
-      <a href={link({ alert: alert.id })} {tabindex} title={messages.condition(alert)}
-        >{#if isOver}<s><AlertTitle {alert} /></s>{:else}<AlertTitle {alert} />{/if}</a
-      >
+      <a href={link({ alert: alert.id })} {tabindex} title={messages.condition(alert)}>
+        {#if isOver}<s><AlertTitle {alert} /></s>{:else}<AlertTitle {alert} />{/if}
+      </a>
       {#if details}<small title={details}>{details}</small>{/if}
     </div>
     <div role={cell} class="where" data-heading={COLUMNS.subject}>
@@ -86,21 +86,22 @@
           this={subject ? 'a' : 'span'}
           href={subject}
           tabindex={subject ? tabindex : undefined}
-          ><bdi>{messages.subjectName(alert)}</bdi></svelte:element
         >
+          <bdi>{messages.subjectName(alert)}</bdi>
+        </svelte:element>
       {/if}
       {#if state}<small class="state" title={state}>{state}</small>{/if}
     </div>
     <div role={cell} class="when" data-heading={COLUMNS.time}>
-      <time datetime={format.iso(startMs)} title={format.utcTime(startMs)}
-        >{endMs === undefined ? format.length(nowMs - startMs) : dayAndTime(startMs, nowMs)}</time
-      >
+      <time datetime={format.iso(startMs)} title={format.utcTime(startMs)}>
+        {endMs === undefined ? format.length(nowMs - startMs) : dayAndTime(startMs, nowMs)}
+      </time>
       {#if endMs === undefined}
         <small class="not-on-phone">{ROW.since(startMs, nowMs)}</small>
       {:else}
-        <small title={format.utcTime(endMs)}
-          >{ROW[recurrence ? 'recurred' : 'lasted'](endMs - startMs)}</small
-        >
+        <small title={format.utcTime(endMs)}>
+          {ROW[recurrence ? 'recurred' : 'lasted'](endMs - startMs)}
+        </small>
       {/if}
     </div>
   </div>

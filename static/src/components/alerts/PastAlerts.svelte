@@ -54,8 +54,10 @@
     type="button"
     onclick={() => {
       show(changes);
-    }}>{text}</button
+    }}
   >
+    {text}
+  </button>
 {/snippet}
 
 {#if isFilterable}

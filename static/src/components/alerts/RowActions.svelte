@@ -41,9 +41,9 @@
 </script>
 
 {#snippet button(label: string, onclick: () => unknown)}
-  <button type="button" class:small={!isFull} {tabindex} aria-label={about(label, alert)} {onclick}
-    >{label}</button
-  >
+  <button type="button" class:small={!isFull} {tabindex} aria-label={about(label, alert)} {onclick}>
+    {label}
+  </button>
 {/snippet}
 
 {#snippet common()}

@@ -126,16 +126,17 @@
       aria-label={message(groupName(group))}
       aria-disabled={ending !== undefined}
       onclick={() => end(group)}
-      >{ending?.id === first.id && length > 1 ? BATCH.progress(ending.done, length) : verb}</button
     >
+      {ending?.id === first.id && length > 1 ? BATCH.progress(ending.done, length) : verb}
+    </button>
   {/if}
 {/snippet}
 
 {#snippet more(count: number)}
   {#if count > rows}
-    <button type="button" class="link" onclick={() => (rows += ROWS_AT_A_TIME)}
-      >{SILENCES.more(Math.min(ROWS_AT_A_TIME, count - rows))}</button
-    >
+    <button type="button" class="link" onclick={() => (rows += ROWS_AT_A_TIME)}>
+      {SILENCES.more(Math.min(ROWS_AT_A_TIME, count - rows))}
+    </button>
   {/if}
 {/snippet}
 
@@ -156,9 +157,9 @@
           </p>
           <p class="soft">
             {#if !isPlanned}{SILENCES.until}{/if}
-            <time datetime={format.iso(atMs)} title={format.utcTime(atMs)}
-              >{isPlanned ? dayAndTime(atMs, nowMs) : moment(atMs, nowMs)}</time
-            >
+            <time datetime={format.iso(atMs)} title={format.utcTime(atMs)}>
+              {isPlanned ? dayAndTime(atMs, nowMs) : moment(atMs, nowMs)}
+            </time>
             {#if isPlanned}{LIST.until(moment(until_ms, from_ms))}{/if}
             · {[
               isPlanned ? LIST.begins(atMs - nowMs, until_ms - atMs) : SILENCES.left(atMs - nowMs),
@@ -196,8 +197,9 @@
             type="button"
             class="small screen-only"
             onclick={() => end({ silences: [own, ...ownOthers] })}
-            >{SILENCES.endOnly(subjectName(own))}</button
           >
+            {SILENCES.endOnly(subjectName(own))}
+          </button>
         {/if}
         {@render endButton(group)}
       </li>

@@ -127,9 +127,9 @@
 </script>
 
 <details bind:open={isOpen}>
-  <summary
-    >{PICKER.appliesTo}{#if chosen.length > 0}: <bdi>{subjectsName(chosen)}</bdi>{/if}</summary
-  >
+  <summary>
+    {PICKER.appliesTo}{#if chosen.length > 0}: <bdi>{subjectsName(chosen)}</bdi>{/if}
+  </summary>
   <Field
     label={PICKER.search}
     path={PATH}

@@ -76,9 +76,9 @@
         {onkeydown}
       >
         <span class="bar"></span>
-        <span class="tip" class:late={mark.from > 0.5} aria-hidden="true"
-          >{text} <small>{messages.marksUtc(mark.alerts)}</small></span
-        >
+        <span class="tip" class:late={mark.from > 0.5} aria-hidden="true">
+          {text} <small>{messages.marksUtc(mark.alerts)}</small>
+        </span>
       </button>
     {/each}
   </div>

@@ -69,8 +69,10 @@
         title={threshold.text}
         onclick={() => {
           change(threshold.metric);
-        }}><span>{messages.THRESHOLDS.change}<br /><small>{text}</small></span></button
+        }}
       >
+        <span>{messages.THRESHOLDS.change}<br /><small>{text}</small></span>
+      </button>
     {:else}
       <p title={threshold.text}>{text}</p>
     {/if}
@@ -80,28 +82,29 @@
         type="button"
         onclick={() => {
           change();
-        }}>{messages.THRESHOLDS.set}</button
+        }}
       >
+        {messages.THRESHOLDS.set}
+      </button>
     {/if}
   {/each}
   {#if pinPeak}<button type="button" onclick={pinPeak}>{messages.PAST.atPeak}</button>{/if}
-  <button type="button" onclick={() => (showsStatistics = !showsStatistics)}
-    >{messages.SUMMARY[showsStatistics ? 'hide' : 'show']}</button
-  >
+  <button type="button" onclick={() => (showsStatistics = !showsStatistics)}>
+    {messages.SUMMARY[showsStatistics ? 'hide' : 'show']}
+  </button>
   {#if resource !== undefined}
-    <a href={link('compare', { ...rangeQuery(range), hosts: host, resource })}
-      >{messages.METRIC.compare}</a
-    >
+    <a href={link('compare', { ...rangeQuery(range), hosts: host, resource })}>
+      {messages.METRIC.compare}
+    </a>
   {/if}
   {#if file}<CsvButton what={chart.heading} text={CSV.label(chart.heading)} {file} />{/if}
   <hr />
   <div class="stack">
     {#each new Set(thresholds.map(highLevelBelow)) as high (high)}
       {#if high !== undefined}
-        <small data-red
-          ><a href={link('settings', { tab: 'limits' })}>{messages.THRESHOLDS.highLevel(high)}</a
-          ></small
-        >
+        <small data-red>
+          <a href={link('settings', { tab: 'limits' })}>{messages.THRESHOLDS.highLevel(high)}</a>
+        </small>
       {/if}
     {/each}
     {#each notes as note (note)}<small>{note}</small>{/each}

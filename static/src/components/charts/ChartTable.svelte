@@ -67,9 +67,9 @@
           {line?.name}
         </span>
       {:else}
-        <b data-level={atCursor ? undefined : alertLevelOf(alerts, line?.parts[0] ?? '')}
-          >{atCursor?.[index] ?? write(areGone[index] ? undefined : summaries[index]?.latest)}</b
-        >
+        <b data-level={atCursor ? undefined : alertLevelOf(alerts, line?.parts[0] ?? '')}>
+          {atCursor?.[index] ?? write(areGone[index] ? undefined : summaries[index]?.latest)}
+        </b>
       {/if}
     {/snippet}
   </Table>

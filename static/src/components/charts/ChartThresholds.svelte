@@ -26,8 +26,10 @@
         class="bare"
         onclick={() => {
           change(metric);
-        }}>{THRESHOLDS.label(chart, threshold)}</button
+        }}
       >
+        {THRESHOLDS.label(chart, threshold)}
+      </button>
     {:else}
       {THRESHOLDS.label(chart, threshold)}
     {/if}

@@ -53,8 +53,10 @@
       title={messages.ZOOM.resetLong}
       onclick={() => {
         navigation.reset();
-      }}>{messages.ZOOM.reset}</button
+      }}
     >
+      {messages.ZOOM.reset}
+    </button>
   {/if}
   <Menu label={messages.timeRange(text)} class="">
     {#snippet button()}<span class="cluster not-on-phone"><Icon name="clock" /></span>{text}<Icon
@@ -70,8 +72,10 @@
             onclick={() => {
               navigation.choose({ kind: 'last', length });
               close();
-            }}>{messages.LENGTH_NAMES[length].short}</button
+            }}
           >
+            {messages.LENGTH_NAMES[length].short}
+          </button>
         {/each}
       </div>
       <div class="steps" role="group" aria-label={messages.ZOOM.group}>
@@ -84,8 +88,10 @@
             disabled={icon === 'right' && range.kind === 'last'}
             onclick={() => {
               navigation[method](amount);
-            }}><Icon name={icon} /></button
+            }}
           >
+            <Icon name={icon} />
+          </button>
         {/each}
       </div>
       <hr />

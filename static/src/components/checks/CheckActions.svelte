@@ -59,11 +59,12 @@
     <button
       type="button"
       onclick={() => (isJob ? openJob(check) : openDialog(CheckDialog, { check }))}
-      >{MESSAGES.edit}</button
     >
-    <button type="button" onclick={() => attempt(() => setPaused([check], !check.isPaused))}
-      >{check.isPaused ? MESSAGES.resume : MESSAGES.pause}</button
-    >
+      {MESSAGES.edit}
+    </button>
+    <button type="button" onclick={() => attempt(() => setPaused([check], !check.isPaused))}>
+      {check.isPaused ? MESSAGES.resume : MESSAGES.pause}
+    </button>
   {/if}
 {/snippet}
 
@@ -84,9 +85,9 @@
       <button type="button" onclick={() => openEndSilence(silenced)}>{END_SILENCE}…</button>
     {/if}
     <button type="button" onclick={() => openSilence([subject])}>{MESSAGES.silence}</button>
-    {#if !isDomain}<button type="button" onclick={() => openSilence([subject], true)}
-        >{MESSAGES.maintenance}</button
-      >{/if}
+    {#if !isDomain}<button type="button" onclick={() => openSilence([subject], true)}>
+        {MESSAGES.maintenance}
+      </button>{/if}
   {/if}
   {@render children?.()}
   {#if editable}

@@ -144,8 +144,9 @@
     />
   {/if}
   <CompareChart {lines} {shared} {marks} isSmall><RangeBar {navigation} /></CompareChart>
-  {#if locations.length > lines.length}<small>{ONE.onlySome(lines.length, locations.length)}</small
-    >{/if}
+  {#if locations.length > lines.length}<small>
+      {ONE.onlySome(lines.length, locations.length)}
+    </small>{/if}
 
   {#if hasPhases && chosen}
     <details bind:open={showsPhases}>

@@ -142,9 +142,10 @@
     bind:value={() => draft.address, type}
   />
   {#if draft.kind === 'http' && (isKept || /\/./.test(withoutScheme(draft.address)))}
-    <label class="form-choice"
-      ><input type="checkbox" bind:checked={draft.hasSecretPath} /> {MESSAGES.secretPath}</label
-    >
+    <label class="form-choice">
+      <input type="checkbox" bind:checked={draft.hasSecretPath} />
+      {MESSAGES.secretPath}
+    </label>
   {/if}
   {#if copy && (copy.lacking.length > 0 || isMasked(copied.table.url))}
     <p class="callout">
@@ -207,8 +208,10 @@
       type="button"
       aria-disabled={form.isBusy}
       onclick={() => form.run(runTest)}
-      bind:this={testButton}>{CHECK_TEST.test}</button
+      bind:this={testButton}
     >
+      {CHECK_TEST.test}
+    </button>
     <TestResult
       result={tested?.result}
       asks={tested?.hasAsked ?? false}

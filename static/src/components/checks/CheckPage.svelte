@@ -128,19 +128,21 @@
       class="button quiet screen-only"
       href={link('checks')}
       aria-label={messages.ONE.back}
-      title={messages.ONE.back}><Icon name="left" /></a
+      title={messages.ONE.back}
     >
+      <Icon name="left" />
+    </a>
     <div class="head cluster" data-verdict={check?.verdict}>
       <h2 class="view" tabindex="-1" bind:this={heading}><bdi>{title}</bdi></h2>
       {#if check}
-        <span role="status"
-          ><VoteBadge
+        <span role="status">
+          <VoteBadge
             vote={stateOf(check)}
             locations={check.places}
             domain={check.domain}
             isQuiet={isQuiet(name)}
-          /></span
-        >
+          />
+        </span>
         {#if check.in_maintenance}<Badge tone="warning">{messages.IN_MAINTENANCE}</Badge>{/if}
       {/if}
     </div>
@@ -158,8 +160,10 @@
           type="button"
           onclick={() => {
             window.print();
-          }}>{messages.ONE.print}</button
+          }}
         >
+          {messages.ONE.print}
+        </button>
       </CheckActions>
     </div>
     <p class="cluster soft">
@@ -175,10 +179,11 @@
       {#if hubCheck?.source === 'file'}<Origin {part} source="file" />{/if}
       {#if routed.response?.channels}
         {@const text = notified(routed.response.channels)}
-        <span data-notified
-          >{#if isAdmin}<a href={link('settings', { tab: 'notifications' })}>{text}</a
-            >{:else}{text}{/if}</span
-        >
+        <span data-notified>
+          {#if isAdmin}<a href={link('settings', { tab: 'notifications' })}>
+              {text}
+            </a>{:else}{text}{/if}
+        </span>
       {/if}
     </p>
   </header>

@@ -127,9 +127,9 @@
     {@const { name, verdict, group, job, domain, places: locations, uptime, since_ms } = check}
     {@const hubCheck = defined.get(name)}
     {#if column === 'select'}
-      <label class="form-choice"
-        >{@render checkbox(SELECTION.select(titleOf(check)), [check])}</label
-      >
+      <label class="form-choice">
+        {@render checkbox(SELECTION.select(titleOf(check)), [check])}
+      </label>
     {:else if column === 'actions'}
       <CheckActions {name} title={titleOf(check)} {hubCheck} isDomain={!!domain} {removed} isRow />
     {:else if column === 'state'}

@@ -105,9 +105,9 @@
         />
       {/each}
       <div class="cluster">
-        <button type="button" onclick={() => form.run(() => convert(text))}
-          >{MESSAGES.useValues}</button
-        >
+        <button type="button" onclick={() => form.run(() => convert(text))}>
+          {MESSAGES.useValues}
+        </button>
       </div>
     {/if}
     {#if shown.pageRows.length > 0}
@@ -149,9 +149,9 @@
   {/if}
   {#snippet actions()}
     {#if shown}
-      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}
-        >{MESSAGES.back}</button
-      >
+      <button type="button" onclick={() => ([shown, values] = [undefined, {}])}>
+        {MESSAGES.back}
+      </button>
     {/if}
   {/snippet}
 </Dialog>

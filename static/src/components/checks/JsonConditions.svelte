@@ -53,8 +53,10 @@
       aria-label="{MESSAGES.remove} {MESSAGES.one(at + 1)}"
       onclick={() => {
         remove(at);
-      }}>{MESSAGES.remove}</button
+      }}
     >
+      {MESSAGES.remove}
+    </button>
   </fieldset>
 {/each}
 <button type="button" class="small" onclick={add} bind:this={adder}>{MESSAGES.add}</button>

@@ -43,9 +43,9 @@
     {#if column === 'state'}
       <VoteBadge isQuiet={isQuiet(check.name)} vote={location.vote} locations={[location]} />
     {:else if column === 'place'}
-      <a href={link({ host: location.host }, { tab: 'lists', item: `${CHECK}:${name}` })}
-        ><bdi>{hostTitle(location.host)}</bdi></a
-      >
+      <a href={link({ host: location.host }, { tab: 'lists', item: `${CHECK}:${name}` })}>
+        <bdi>{hostTitle(location.host)}</bdi>
+      </a>
       {messages.withoutCommand(location.text, location.command)}
       {#if location.command}<Command command={location.command} />{/if}
       <small>{location.target}</small>

@@ -52,9 +52,9 @@
 </script>
 
 {#snippet resume()}
-  <button type="button" class="small" onclick={() => change(() => setPaused(paused, false))}
-    >{ACTIONS.resume}</button
-  >
+  <button type="button" class="small" onclick={() => change(() => setPaused(paused, false))}>
+    {ACTIONS.resume}
+  </button>
 {/snippet}
 
 <SelectionBar
@@ -63,30 +63,31 @@
   note={fixed > 0 ? SELECTION.fixed(fixed) : ''}
 >
   {#if running.length > 0}
-    <button type="button" class="small" onclick={() => change(() => setPaused(running, true))}
-      >{ACTIONS.pause}</button
-    >
+    <button type="button" class="small" onclick={() => change(() => setPaused(running, true))}>
+      {ACTIONS.pause}
+    </button>
   {:else if paused.length > 0}
     {@render resume()}
   {/if}
-  <button type="button" class="small" onclick={() => finish(openSilence(subjects()))}
-    >{ACTIONS.silence}</button
-  >
+  <button type="button" class="small" onclick={() => finish(openSilence(subjects()))}>
+    {ACTIONS.silence}
+  </button>
   <Menu label={SELECTION.more} class="quiet small">
     {#if running.length > 0 && paused.length > 0}{@render resume()}{/if}
-    <button type="button" onclick={() => finish(openSilence(subjects(), true))}
-      >{ACTIONS.maintenance}</button
-    >
+    <button type="button" onclick={() => finish(openSilence(subjects(), true))}>
+      {ACTIONS.maintenance}
+    </button>
     {#if editable.length > 0}
       <button
         type="button"
         onclick={() => finish(openDialog(SeveralDialog, { checks: editable, all }))}
-        >{SELECTION.edit}</button
       >
+        {SELECTION.edit}
+      </button>
       <hr />
-      <button type="button" class="danger" onclick={() => change(() => removeEach(editable))}
-        >{ACTIONS.remove}</button
-      >
+      <button type="button" class="danger" onclick={() => change(() => removeEach(editable))}>
+        {ACTIONS.remove}
+      </button>
     {/if}
   </Menu>
   <button
@@ -94,6 +95,8 @@
     class="quiet small"
     aria-label={SELECTION.clear}
     title={SELECTION.clear}
-    onclick={clear}><Icon name="close" /></button
+    onclick={clear}
   >
+    <Icon name="close" />
+  </button>
 </SelectionBar>

@@ -34,9 +34,9 @@
       <p class="cluster">
         {MESSAGES.responds(scheme)}
         {#if useScheme}
-          <button type="button" class="small" onclick={() => useScheme(scheme)}
-            >{MESSAGES.use(scheme)}</button
-          >
+          <button type="button" class="small" onclick={() => useScheme(scheme)}>
+            {MESSAGES.use(scheme)}
+          </button>
         {/if}
       </p>
     {/if}

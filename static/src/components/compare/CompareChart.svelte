@@ -143,8 +143,10 @@
           aria-label={compareMessages.remove(title)}
           onclick={() => {
             remove(line.host);
-          }}><Icon name="close" /></button
+          }}
         >
+          <Icon name="close" />
+        </button>
       {/if}
       {#if !summary}<small>{whyEmpty(line)}</small>{/if}
     </span>

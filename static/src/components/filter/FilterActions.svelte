@@ -31,14 +31,18 @@
     class="button small"
     id="compare-filtered"
     href={link('compare', label === undefined ? { hosts } : { label })}
-    title={ACTIONS.compareTitle}>{ACTIONS.compare}</a
+    title={ACTIONS.compareTitle}
   >
+    {ACTIONS.compare}
+  </a>
 {/if}
 {#if label !== undefined && visitor.may('operator')}
   <a
     class="button small"
     id="silence-filtered"
     href={link('alerts', { show: 'silences', label })}
-    title={ACTIONS.silenceTitle(label)}>{ACTIONS.silence}</a
+    title={ACTIONS.silenceTitle(label)}
   >
+    {ACTIONS.silence}
+  </a>
 {/if}

@@ -20,6 +20,8 @@
     onclick={() => {
       route.change({ q: undefined });
       focus();
-    }}>{messages.NO_MATCH.action}</button
+    }}
   >
+    {messages.NO_MATCH.action}
+  </button>
 </EmptyState>

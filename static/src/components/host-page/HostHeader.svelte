@@ -49,9 +49,9 @@
 <header>
   <div class="cluster">
     {#if hasBackLink}
-      <a class="button quiet screen-only" href={route.fleetLink} aria-label={back} title={back}
-        ><Icon name="left" /></a
-      >
+      <a class="button quiet screen-only" href={route.fleetLink} aria-label={back} title={back}>
+        <Icon name="left" />
+      </a>
     {/if}
     <h2 class="view"><bdi>{title}</bdi></h2>
     <span role="status" data-freshness={state}><HostBadge {host} {status} /></span>
@@ -62,9 +62,9 @@
   <p class="cluster soft facts">
     {#if title !== host}<span title={messages.HOST_NAME}>{host}</span>{/if}
     {#if detail && state !== 'fresh'}
-      <time datetime={format.iso(detail.received_ms)} title={format.localTime(detail.received_ms)}
-        >{lastSeen(clock.serverNowMs - detail.received_ms)}</time
-      >
+      <time datetime={format.iso(detail.received_ms)} title={format.localTime(detail.received_ms)}>
+        {lastSeen(clock.serverNowMs - detail.received_ms)}
+      </time>
     {:else if uptimeSeconds !== undefined}
       <span>{messages.upFor(uptimeSeconds)}</span>
     {/if}

@@ -230,8 +230,10 @@
     type="button"
     onclick={() => {
       window.print();
-    }}>{messages.MENU.print}</button
+    }}
   >
+    {messages.MENU.print}
+  </button>
 {/snippet}
 
 <div class="host stack" bind:this={page}>

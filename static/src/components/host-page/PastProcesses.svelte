@@ -92,8 +92,10 @@
         class="quiet small screen-only"
         aria-label={PAST.unpin}
         title={PAST.unpin}
-        onclick={unpin}><Icon name="close" /></button
+        onclick={unpin}
       >
+        <Icon name="close" />
+      </button>
     {/if}
   {/snippet}
   {#if shown}

@@ -86,9 +86,9 @@
       <ul class="metrics">
         {#each metrics as { resource, unit, before, peak, values } (resource)}
           <li data-moved={resource}>
-            <a href={link({ host }, { from: String(start_ms), to: String(toMs), resource })}
-              >{metricName(resource)}</a
-            >
+            <a href={link({ host }, { from: String(start_ms), to: String(toMs), resource })}>
+              {metricName(resource)}
+            </a>
             <span title={CHANGED.moveHint}>{CHANGED.move(before, peak, unit)}</span>
             <svg viewBox="0 -0.1 {values.length} 1.2" preserveAspectRatio="none" aria-hidden="true">
               <rect x={first} y="-0.1" width={values.length} height="1.2" />

@@ -49,15 +49,15 @@
   {#if alerts.silencesOf(host).length > 0}
     <button type="button" onclick={() => openEndSilence({ host })}>{END_SILENCE}…</button>
   {/if}
-  <button type="button" onclick={() => openSilence([{ kind: 'host', name: host }])}
-    >{ACTIONS.silence}</button
-  >
+  <button type="button" onclick={() => openSilence([{ kind: 'host', name: host }])}>
+    {ACTIONS.silence}
+  </button>
   {#if isEditable}
     <button type="button" onclick={() => openHostThresholds(host)}>{THRESHOLD.open}</button>
     <button type="button" onclick={() => openOfflineForm(host)}>{OFFLINE.open}</button>
-    <button type="button" title={isPaused ? undefined : ACTIONS.pauseHint} onclick={togglePause}
-      >{isPaused ? ACTIONS.resume : ACTIONS.pause}</button
-    >
+    <button type="button" title={isPaused ? undefined : ACTIONS.pauseHint} onclick={togglePause}>
+      {isPaused ? ACTIONS.resume : ACTIONS.pause}
+    </button>
     <button type="button" onclick={() => openEdit(host)}>{ACTIONS.edit}</button>
   {/if}
 {/if}

@@ -24,9 +24,9 @@
   <small>
     {TRACKERS.older(tracker.version, connection.serverVersion)}
     {#if visitor.may('operator')}
-      <button type="button" class="link screen-only" onclick={openUpgrade}
-        >{TRACKERS.upgrade}</button
-      >
+      <button type="button" class="link screen-only" onclick={openUpgrade}>
+        {TRACKERS.upgrade}
+      </button>
     {/if}
   </small>
 {/if}

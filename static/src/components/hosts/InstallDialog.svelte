@@ -212,9 +212,9 @@
 </script>
 
 {#snippet choice(key: 'relay' | 'checker' | 'noInspector' | 'failureLogs' | 'replace' | 'merge')}
-  <label class="form-choice"
-    ><input type="checkbox" bind:checked={fields[key]} />{INSTALL_COMMAND[key]}</label
-  >
+  <label class="form-choice">
+    <input type="checkbox" bind:checked={fields[key]} />{INSTALL_COMMAND[key]}
+  </label>
 {/snippet}
 
 {#snippet name(label: string, hint?: string)}
@@ -250,9 +250,9 @@
     {#if !isHub}<p>{INSTALL_COMMAND.renameText}</p>{/if}
     <p>
       {INSTALL_COMMAND.displayName}
-      <button type="button" class="link" onclick={editInstead}
-        >{INSTALL_COMMAND.setDisplayName}</button
-      >
+      <button type="button" class="link" onclick={editInstead}>
+        {INSTALL_COMMAND.setDisplayName}
+      </button>
     </p>
   {/if}
   {#if isUpgrade}<p>{TRACKERS.how}</p>{/if}
@@ -313,14 +313,14 @@
   {#if isUpgrade}<OutdatedHosts />{/if}
   {#snippet actions()}
     {#if running}
-      <button type="button" onclick={() => form.run(() => getCommand(true))}
-        >{isInstalling(running) ? INSTALL_COMMAND.takeOver : INSTALL_COMMAND.revokeOther}</button
-      >
+      <button type="button" onclick={() => form.run(() => getCommand(true))}>
+        {isInstalling(running) ? INSTALL_COMMAND.takeOver : INSTALL_COMMAND.revokeOther}
+      </button>
     {:else if installCommand && isOpen(installCommand) && !needsCommand}
       {@const open = installCommand}
-      <button type="button" onclick={() => form.run(() => hubHosts.cancel(open))}
-        >{INSTALL_COMMAND.revoke}</button
-      >
+      <button type="button" onclick={() => form.run(() => hubHosts.cancel(open))}>
+        {INSTALL_COMMAND.revoke}
+      </button>
     {/if}
   {/snippet}
 </Dialog>

@@ -52,9 +52,9 @@
       <p>{STEPS.run(installCommand)}</p>
       <div class="segmented end" role="group" aria-label={STEPS.variants}>
         {#each variants as one (one)}
-          <button type="button" aria-pressed={one === variant} onclick={() => (variant = one)}
-            >{STEPS[one]}</button
-          >
+          <button type="button" aria-pressed={one === variant} onclick={() => (variant = one)}>
+            {STEPS[one]}
+          </button>
         {/each}
       </div>
     </div>

@@ -18,7 +18,7 @@
 </script>
 
 {#if part.state !== undefined && !part.isLocked}
-  <button type="button" class="screen-only" onclick={add}
-    ><span class="cluster not-on-phone"><Icon name="add" /></span>{JOB_FORM.add}</button
-  >
+  <button type="button" class="screen-only" onclick={add}>
+    <span class="cluster not-on-phone"><Icon name="add" /></span>{JOB_FORM.add}
+  </button>
 {/if}

@@ -112,9 +112,9 @@
   </div>
   <div class="cluster" role="group" aria-label={MESSAGES.examples}>
     {#each Object.entries(EXAMPLES[draft.schedule]) as [value, label] (value)}
-      <button type="button" class="small" onclick={() => (draft[draft.schedule] = value)}
-        >{label}</button
-      >
+      <button type="button" class="small" onclick={() => (draft[draft.schedule] = value)}>
+        {label}
+      </button>
     {/each}
   </div>
   {#if hasCron}

@@ -98,8 +98,9 @@
             aria-label={RUNS.outputAt(at_ms)}
             aria-expanded={opened.has(at_ms)}
             onclick={() => opened.delete(at_ms) || opened.add(at_ms)}
-            >{RUNS.output}<Icon name={opened.has(at_ms) ? 'up' : 'down'} /></button
           >
+            {RUNS.output}<Icon name={opened.has(at_ms) ? 'up' : 'down'} />
+          </button>
         {/if}
       {/snippet}
       {#snippet details({ output }: JobRun)}<pre><code>{output}</code></pre>{/snippet}

@@ -30,8 +30,8 @@
   {#if isLoopback(url.hostname)}<p class="callout">{MESSAGES.loopback(url.hostname)}</p>{/if}
   {#if url.protocol === 'https:'}<p class="soft">{MESSAGES.ownCertificate}</p>{/if}
   <p role="status">
-    <Badge tone={hasPing ? 'good' : 'unknown'}
-      >{hasPing ? MESSAGES.arrived : MESSAGES.waiting}</Badge
-    >
+    <Badge tone={hasPing ? 'good' : 'unknown'}>
+      {hasPing ? MESSAGES.arrived : MESSAGES.waiting}
+    </Badge>
   </p>
 </Dialog>

@@ -59,12 +59,12 @@
         <div data-item={row.name} data-state={row.state}>
           <p class="cluster">
             <a href={itemLink(row.kind, row.name)}>{label}</a>
-            <span class="end"
-              ><StateBadge
+            <span class="end">
+              <StateBadge
                 state={row.state}
                 isQuiet={alerts.isQuiet(host, `${row.kind}:${row.name}`)}
-              /></span
-            >
+              />
+            </span>
           </p>
           {#if row.text}<small>{row.text}</small>{/if}
           <ItemText values={row.values} facts={row.facts} />

@@ -62,14 +62,14 @@
       class="button quiet screen-only"
       href={kindLink(kind)}
       aria-label={ITEM.back(tabTitle)}
-      title={ITEM.back(tabTitle)}><Icon name="left" /></a
+      title={ITEM.back(tabTitle)}
     >
+      <Icon name="left" />
+    </a>
     <h3 tabindex="-1" {@attach takeFocus}>
-      <bdi
-        >{hostList?.list.item_title
-          ? `${hostList.list.item_title} ${name}`
-          : itemName(kind, name)}</bdi
-      >
+      <bdi>
+        {hostList?.list.item_title ? `${hostList.list.item_title} ${name}` : itemName(kind, name)}
+      </bdi>
     </h3>
     <StateBadge
       state={row?.state}

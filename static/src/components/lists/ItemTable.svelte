@@ -108,8 +108,10 @@
             type="button"
             class="link screen-only"
             aria-label="{ROW.dismiss}: {row.name}"
-            onclick={() => openDismissDialog(row.host, keyOf(row))}>{ROW.dismiss}</button
+            onclick={() => openDismissDialog(row.host, keyOf(row))}
           >
+            {ROW.dismiss}
+          </button>
         {/if}
         <div class:minor={summary === undefined}>
           <ItemText facts={row.facts} values={summary?.(row) ?? {}} without={[...without, fact]} />
@@ -121,17 +123,18 @@
           isQuiet={allAlerts.isQuiet(row.host, `${row.kind}:${row.name}`)}
         />
       {:else if id === 'host'}
-        <a href={link({ host: row.host }, { kind: row.kind, tab: 'lists' })}
-          ><bdi>{hostTitle(row.host)}</bdi></a
-        >
+        <a href={link({ host: row.host }, { kind: row.kind, tab: 'lists' })}>
+          <bdi>{hostTitle(row.host)}</bdi>
+        </a>
       {:else if id === 'since'}
         <Since sinceMs={row.since_ms} {nowMs} />
       {:else}
         {@const name = id.slice(COLUMN.length)}
         {@const metric = row.values[name]}
         {#if metric}
-          <span data-level={alertLevelOf(alerts, `${keyOf(row)}:${name}`)}>{itemValue(metric)}</span
-          >
+          <span data-level={alertLevelOf(alerts, `${keyOf(row)}:${name}`)}>
+            {itemValue(metric)}
+          </span>
         {/if}
       {/if}
     {/snippet}

@@ -100,9 +100,9 @@
       {#if all.length > 0}
         <Menu label={PANEL.options(title)}>
           {#if main.length < filled.length}
-            <button type="button" onclick={() => (showsAllColumns = !showsAllColumns)}
-              >{showsAllColumns ? PANEL.mainColumns : PANEL.allColumns}</button
-            >
+            <button type="button" onclick={() => (showsAllColumns = !showsAllColumns)}>
+              {showsAllColumns ? PANEL.mainColumns : PANEL.allColumns}
+            </button>
           {/if}
           <CsvButton what={title} text={CSV.label(title)} {file} />
         </Menu>

@@ -38,15 +38,16 @@
 
 {#if removed.length > 0 || loadAll}
   <details class="screen-only" data-removed bind:open>
-    <summary
-      >{heading}
-      {#if !loadAll}<small>{removed.length}</small>{/if}</summary
-    >
+    <summary>
+      {heading}
+      {#if !loadAll}<small>{removed.length}</small>{/if}
+    </summary>
     {#if open}
       <Table caption={heading} columns={COLUMNS} rows={removed} hasCards>
         {#snippet cell({ kind, name }: RemovedItem)}
-          <a href={itemLink(kind, name, true)}><bdi>{isMixed ? itemName(kind, name) : name}</bdi></a
-          >
+          <a href={itemLink(kind, name, true)}>
+            <bdi>{isMixed ? itemName(kind, name) : name}</bdi>
+          </a>
         {/snippet}
       </Table>
     {/if}

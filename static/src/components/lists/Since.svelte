@@ -9,6 +9,7 @@
   <time
     datetime={format.iso(sinceMs)}
     title="{format.localTime(sinceMs)} ({format.utcTime(sinceMs)})"
-    >{format.age(nowMs - sinceMs)}</time
   >
+    {format.age(nowMs - sinceMs)}
+  </time>
 {/if}

@@ -14,7 +14,7 @@
 </script>
 
 {#if state}
-  <Badge tone={STATE_TONES[state]} {isQuiet}
-    >{state === 'ok' && isRunning ? RUNNING : STATE_NAMES[state]}</Badge
-  >
+  <Badge tone={STATE_TONES[state]} {isQuiet}>
+    {state === 'ok' && isRunning ? RUNNING : STATE_NAMES[state]}
+  </Badge>
 {/if}

@@ -41,8 +41,10 @@
               <a
                 class="heading"
                 href={manualLink(name, anchor)}
-                aria-current={anchor === route.query.heading ? 'location' : undefined}>{text}</a
+                aria-current={anchor === route.query.heading ? 'location' : undefined}
               >
+                {text}
+              </a>
             {/each}
           {/await}
         {/if}

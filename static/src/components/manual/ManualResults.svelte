@@ -41,11 +41,9 @@
       <li>
         <div>
           <a href={manualLink(section.page, section.anchor)}>{section.heading}</a>
-          <small
-            >{[part && MANUAL[part], section.anchor && section.title]
-              .filter(Boolean)
-              .join(' › ')}</small
-          >
+          <small>
+            {[part && MANUAL[part], section.anchor && section.title].filter(Boolean).join(' › ')}
+          </small>
           <p class="soft">
             {#each snippet as text, i (i)}{#if i % 2}<mark>{text}</mark>{:else}{text}{/if}{/each}
           </p>

@@ -307,8 +307,10 @@
         style:height="{cell.height}px"
         onclick={() => {
           select(pointedHost);
-        }}><span class="unseen">{pointedHost}</span></a
+        }}
       >
+        <span class="unseen">{pointedHost}</span>
+      </a>
     {/if}
 
     {#if shown !== undefined && tooltipHost}

@@ -154,9 +154,9 @@
   <TestResult result={test?.of === tested ? test.result : undefined} />
   {#snippet actions()}
     {#if part.state?.is_present}
-      <button type="button" aria-disabled={form.isBusy} onclick={sendTest}
-        >{NOTIFICATIONS.test}</button
-      >
+      <button type="button" aria-disabled={form.isBusy} onclick={sendTest}>
+        {NOTIFICATIONS.test}
+      </button>
     {/if}
   {/snippet}
 </Dialog>

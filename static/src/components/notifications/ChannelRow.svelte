@@ -79,9 +79,9 @@
     <p class="cluster">
       <strong>{name}</strong>
       {#if condition}
-        <Badge tone={toneOf(condition.health)}
-          >{condition.text.replace(/^./, (first) => first.toUpperCase())}</Badge
-        >
+        <Badge tone={toneOf(condition.health)}>
+          {condition.text.replace(/^./, (first) => first.toUpperCase())}
+        </Badge>
         {#if atMs !== undefined && condition.health !== 'unknown'}
           <small>{format.recentTime(atMs, clock.serverNowMs)}</small>
         {/if}

@@ -65,9 +65,9 @@
     />
     <!-- The current password does not count, because a browser may fill it in by itself. -->
     <FormFooter {form} hasChanges={() => password + repeated !== ''}>
-      <button type="submit" class="primary" aria-disabled={form.isBusy}
-        >{OWN_PASSWORD.submit}</button
-      >
+      <button type="submit" class="primary" aria-disabled={form.isBusy}>
+        {OWN_PASSWORD.submit}
+      </button>
     </FormFooter>
   </form>
   <TwoFactor

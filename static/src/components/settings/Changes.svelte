@@ -69,8 +69,10 @@
             type="button"
             class="small"
             aria-describedby={entry.route}
-            onclick={() => undo(entry)}>{SAVED.undo}</button
+            onclick={() => undo(entry)}
           >
+            {SAVED.undo}
+          </button>
         {/if}
       </li>
     {/each}

@@ -81,9 +81,9 @@
         />
       </div>
       <FormFooter {form} hasChanges={() => code + name + password !== ''}>
-        <button type="submit" class="primary" aria-disabled={form.isBusy}
-          >{FIRST_ADMIN.submit}</button
-        >
+        <button type="submit" class="primary" aria-disabled={form.isBusy}>
+          {FIRST_ADMIN.submit}
+        </button>
       </FormFooter>
     {:else}
       {@const remedy = availability === 'needs_https' ? visitor.httpsRemedy : undefined}

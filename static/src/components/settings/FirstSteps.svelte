@@ -63,9 +63,10 @@
     <b>{STEPS.heading}</b>
     {#each steps as { label, icon, isDone, href } (label)}
       {#if isDone}
-        <span class="soft not-on-phone"
-          ><Shape tone="good" isColoured /> {label}<span class="unseen">: {STEPS.done}</span></span
-        >
+        <span class="soft not-on-phone">
+          <Shape tone="good" isColoured />
+          {label}<span class="unseen">: {STEPS.done}</span>
+        </span>
       {:else}
         <a class="button small" {href}><Icon name={icon} />{label}</a>
       {/if}
@@ -75,8 +76,10 @@
       class="quiet small"
       aria-label={STEPS.hide}
       title={STEPS.hide}
-      onclick={hide}><Icon name="close" /></button
+      onclick={hide}
     >
+      <Icon name="close" />
+    </button>
   </section>
 {/if}
 

@@ -92,8 +92,9 @@
           {#if hostTitle(host) !== host}<small>{host}</small>{/if}
           {#if hubHosts.isHub(host)}<small>{LIST.hub}</small>{/if}
           {#if info}<small>{TRACKERS.version(info.tracker)}</small>{/if}
-          {#if info?.tracker?.state === 'outdated'}<Badge tone="unknown">{TRACKERS.outdated}</Badge
-            >{/if}
+          {#if info?.tracker?.state === 'outdated'}<Badge tone="unknown">
+              {TRACKERS.outdated}
+            </Badge>{/if}
           {#if alerts.paused.has(host)}<Badge tone="unknown">{PAUSED}</Badge>{/if}
           {#if !info}<Badge tone="unknown">{LIST.away}</Badge>{/if}
           <span class="cluster labels">

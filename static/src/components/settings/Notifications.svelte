@@ -83,8 +83,10 @@
       class="primary"
       onclick={() => {
         route.change({ show: 'new' }, 'replace');
-      }}>{MESSAGES.add}</button
+      }}
     >
+      {MESSAGES.add}
+    </button>
   {/if}
 </SectionHead>
 <PartNotice {part} />
@@ -116,18 +118,18 @@
       {/if}
     </fieldset>
     {#if hasChanges()}
-      <FormFooter {form} {hasChanges}
-        ><button type="submit" class="primary">{FORM.save}</button></FormFooter
-      >
+      <FormFooter {form} {hasChanges}>
+        <button type="submit" class="primary">{FORM.save}</button>
+      </FormFooter>
     {/if}
   </form>
 {/if}
 {#if otherAddress !== undefined && mayEdit}
   <p class="soft">
     {MESSAGES.links(otherAddress)}
-    <button type="button" class="link" onclick={linkHere}
-      >{MESSAGES.useOwnAddress(here.origin)}</button
-    >
+    <button type="button" class="link" onclick={linkHere}>
+      {MESSAGES.useOwnAddress(here.origin)}
+    </button>
   </p>
 {/if}
 {#if !hasChanges()}<FormProblem {form} />{/if}
@@ -138,9 +140,9 @@
     manual={manualLink('notifications', 'get-notified-when-the-hub-itself-is-down')}
   >
     {#if mayEdit}
-      <a class="button" href={link('settings', { tab: 'notifications', show: 'heartbeat' })}
-        >{HEARTBEAT.edit(isHidden(heartbeat))}</a
-      >
+      <a class="button" href={link('settings', { tab: 'notifications', show: 'heartbeat' })}>
+        {HEARTBEAT.edit(isHidden(heartbeat))}
+      </a>
     {/if}
   </SectionHead>
 {/if}

@@ -15,7 +15,7 @@
 {#if source === 'default'}
   <small data-source={source}>{SOURCES.default}</small>
 {:else}
-  <Badge data-source={source} title={file}
-    >{source === 'file' && file ? SOURCES.named(file) : SOURCES[source]}</Badge
-  >
+  <Badge data-source={source} title={file}>
+    {source === 'file' && file ? SOURCES.named(file) : SOURCES[source]}
+  </Badge>
 {/if}

@@ -27,8 +27,10 @@
         class="button small end"
         href={address}
         download
-        aria-label="{FILES.download}: {PART_NAMES[part.name]}">{FILES.download}</a
+        aria-label="{FILES.download}: {PART_NAMES[part.name]}"
       >
+        {FILES.download}
+      </a>
     {:else if text === ''}
       <span class="soft end">{FILES.empty}</span>
     {/if}

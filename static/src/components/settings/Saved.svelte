@@ -45,9 +45,9 @@
     {isAnnounced ? form.problem || (isUndone ? SAVED.undone : text) : ''}
   </p>
   {#if undo && !isUndone}<button type="button" onclick={takeBack}>{SAVED.undo}</button>{/if}
-  <button type="button" aria-label={FORM.close} onclick={close} bind:this={closer}
-    ><Icon name="close" /></button
-  >
+  <button type="button" aria-label={FORM.close} onclick={close} bind:this={closer}>
+    <Icon name="close" />
+  </button>
 </div>
 
 <style>

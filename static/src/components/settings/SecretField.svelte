@@ -71,6 +71,8 @@
     type="button"
     class="link"
     aria-label="{FORM.forget}: {label}"
-    onclick={() => (value = stored = undefined)}>{FORM.forget}</button
+    onclick={() => (value = stored = undefined)}
   >
+    {FORM.forget}
+  </button>
 {/if}

@@ -25,8 +25,9 @@
   {#if children}<div class="cluster">{@render children()}</div>{/if}
   <p class="soft">
     {help}
-    {#if manual}<a href={manual} aria-label="{SETTINGS.manual}: {heading}">{SETTINGS.manual}</a
-      >{/if}
+    {#if manual}<a href={manual} aria-label="{SETTINGS.manual}: {heading}">
+        {SETTINGS.manual}
+      </a>{/if}
   </p>
 </div>
 

@@ -99,9 +99,9 @@
         <button type="button" onclick={() => plan([entry])}><bdi>{entry.name}</bdi></button>
       {/each}
       <hr />
-      <button type="button" onclick={() => plan(hasSeveral ? page.entries : undefined)}
-        >{hasSeveral ? MESSAGES.allEntries : hostName(CHECKS_HOST)}</button
-      >
+      <button type="button" onclick={() => plan(hasSeveral ? page.entries : undefined)}>
+        {hasSeveral ? MESSAGES.allEntries : hostName(CHECKS_HOST)}
+      </button>
     </Menu>
   {/if}
   {#if (isOn || part.state?.is_present === false) && !part.isLocked}

@@ -70,9 +70,9 @@
   heading={TWO_FACTOR.heading}
   help={status.is_on ? TWO_FACTOR.on(status.recovery_codes_left) : TWO_FACTOR.off}
 >
-  <button type="button" onclick={open} bind:this={button}
-    >{status.is_on ? TURN_OFF.open : SET_UP.open}</button
-  >
+  <button type="button" onclick={open} bind:this={button}>
+    {status.is_on ? TURN_OFF.open : SET_UP.open}
+  </button>
 </SectionHead>
 {#if status.is_on && status.recovery_codes_left <= FEW_CODES}
   <p class="callout">{TWO_FACTOR.fewLeft}</p>

@@ -67,8 +67,10 @@
             type="button"
             class:primary={kind === 'user'}
             bind:this={adders[kind]}
-            onclick={() => add(kind)}>{text}</button
+            onclick={() => add(kind)}
           >
+            {text}
+          </button>
         {/if}
       </SectionHead>
       <ul class="card entries" aria-label={heading}>

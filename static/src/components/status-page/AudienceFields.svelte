@@ -20,6 +20,6 @@
   textOf={OPTIONS.languageName}
   bind:value={language}
 />
-<label class="form-choice"
-  ><input type="checkbox" disabled={isFixed} bind:checked={isPrivate} />{OPTIONS.private}</label
->
+<label class="form-choice">
+  <input type="checkbox" disabled={isFixed} bind:checked={isPrivate} />{OPTIONS.private}
+</label>

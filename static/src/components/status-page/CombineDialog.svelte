@@ -72,9 +72,9 @@
   <fieldset>
     <legend>{ENTRIES.kinds.checks}</legend>
     {#each all.filter((one) => found.includes(one) || chosen.includes(one)) as value (value)}
-      <label class="form-choice"
-        ><input type="checkbox" {value} bind:group={chosen} /><bdi>{checkTitle(value)}</bdi></label
-      >
+      <label class="form-choice">
+        <input type="checkbox" {value} bind:group={chosen} /><bdi>{checkTitle(value)}</bdi>
+      </label>
     {/each}
   </fieldset>
   <SelectField

@@ -23,6 +23,8 @@
     type="button"
     class="small"
     aria-label="{BADGE.copy}: {name}"
-    onclick={() => copy(url, path)}>{BADGE.copy}</button
+    onclick={() => copy(url, path)}
   >
+    {BADGE.copy}
+  </button>
 {/if}

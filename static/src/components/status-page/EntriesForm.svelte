@@ -142,9 +142,9 @@
 {#snippet tools()}
   <div class="cluster">
     <button type="button" onclick={() => (combining = {})}>{COMBINED.heading}…</button>
-    {#if published.length > 1}<button type="button" onclick={() => (isOrdering = true)}
-        >{ORDER.heading}…</button
-      >{/if}
+    {#if published.length > 1}<button type="button" onclick={() => (isOrdering = true)}>
+        {ORDER.heading}…
+      </button>{/if}
   </div>
 {/snippet}
 
@@ -189,9 +189,9 @@
           <small>{MESSAGES.kinds[jobOf(row.source.check ?? '') ? 'job' : row.kind]}</small>
         </label>
         {#if row.kind === 'checks'}
-          <button type="button" class="small" onclick={() => (combining = { name: row.published })}
-            >{NOTES.edit}</button
-          >
+          <button type="button" class="small" onclick={() => (combining = { name: row.published })}>
+            {NOTES.edit}
+          </button>
         {/if}
         {#if row.published !== undefined && row.isShown}<CopyBadge
             {page}
@@ -219,9 +219,9 @@
   {#if lostEntries.length > 0}<p class="callout">{MESSAGES.lostEntries(lostEntries)}</p>{/if}
   {#if lostNotes > 0}<p class="callout">{MESSAGES.lostNotes(lostNotes)}</p>{/if}
   <FormFooter {form} hasChanges={() => edits.length > 0}>
-    <button type="submit" class="primary" aria-disabled={form.isBusy}
-      >{turnsOff ? MESSAGES.turnOff : MESSAGES.publish}</button
-    >
+    <button type="submit" class="primary" aria-disabled={form.isBusy}>
+      {turnsOff ? MESSAGES.turnOff : MESSAGES.publish}
+    </button>
   </FormFooter>
 </form>
 {#if isOrdering}<OrderDialog {page} closed={() => (isOrdering = false)} />{/if}

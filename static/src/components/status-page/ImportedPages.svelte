@@ -33,13 +33,13 @@
   {#each pages as page (page)}
     <li>
       <div>
-        <label class="form-choice"
-          ><input
+        <label class="form-choice">
+          <input
             type="checkbox"
             disabled={page.isSaved || page.problem !== ''}
             bind:checked={page.isChosen}
-          /><b>{MESSAGES.publish(textIn(page.table, 'title') || page.name)}</b></label
-        >
+          /><b>{MESSAGES.publish(textIn(page.table, 'title') || page.name)}</b>
+        </label>
         <p class="soft small">
           {[`/${pathOf(page.freeName)}`, textIn(page.table, 'domains')].filter(Boolean).join(', ')}
         </p>

@@ -68,8 +68,10 @@
             type="button"
             class="small"
             aria-label="{MESSAGES.addNote} {title}"
-            onclick={() => (annotated = incident)}>{MESSAGES.addNote}…</button
+            onclick={() => (annotated = incident)}
           >
+            {MESSAGES.addNote}…
+          </button>
         {/if}
         {#if operatorWithdrawals.some((one) => one.incident === incident.id)}
           <Origin part={page.part} source="file" />
@@ -78,14 +80,16 @@
             type="button"
             class="small"
             aria-label="{action} {title}"
-            onclick={() => toggle(incident)}>{action}</button
+            onclick={() => toggle(incident)}
           >
+            {action}
+          </button>
         {/if}
       </div>
     </li>
   {/each}
 </ul>
-{#if rows.some(({ isOlder }) => isOlder)}<label class="form-choice"
-    ><input type="checkbox" bind:checked={showsOlder} />{MESSAGES.older}</label
-  >{/if}
+{#if rows.some(({ isOlder }) => isOlder)}<label class="form-choice">
+    <input type="checkbox" bind:checked={showsOlder} />{MESSAGES.older}
+  </label>{/if}
 {#if annotated}<NoteDialog {page} about={annotated} closed={() => (annotated = undefined)} />{/if}

@@ -40,8 +40,10 @@
         {...attributes}
         aria-label={value ? LOGO.replace : LOGO.upload}
         bind:this={picker}
-        onclick={() => input?.click()}>{value ? LOGO.replace : LOGO.upload}</button
+        onclick={() => input?.click()}
       >
+        {value ? LOGO.replace : LOGO.upload}
+      </button>
       {#if value}<button type="button" onclick={remove}>{LOGO.remove}</button>{/if}
     </div>
   {/snippet}

@@ -50,14 +50,18 @@
             type="button"
             class="small"
             aria-label={MESSAGES.of(MESSAGES.edit, time)}
-            onclick={() => (edited = note)}>{MESSAGES.edit}</button
+            onclick={() => (edited = note)}
           >
+            {MESSAGES.edit}
+          </button>
           <button
             type="button"
             class="small"
             aria-label={MESSAGES.of(MESSAGES.remove, time)}
-            onclick={() => remove(note)}>{MESSAGES.remove}</button
+            onclick={() => remove(note)}
           >
+            {MESSAGES.remove}
+          </button>
         </div>
       {/if}
     </li>

@@ -34,8 +34,9 @@
           aria-label={ORDER.move(name, direction)}
           aria-disabled={to < 0 || to >= list.length}
           onclick={({ currentTarget }) => move(list, at, to, currentTarget)}
-          ><Icon name={direction} /></button
         >
+          <Icon name={direction} />
+        </button>
       {/each}
     </div>
   </li>

@@ -17,11 +17,12 @@
   <p class="soft">{page.url ? MESSAGES.private : MESSAGES.noLink}</p>
   {#each urls as url, index (index)}<Command command={url} />{/each}
   <div class="cluster">
-    {#if page.url}<a class="button" href={page.url} target="_blank" rel="noreferrer"
-        >{MESSAGES.open}</a
-      >{/if}
-    {#if mayChange}<button type="button" onclick={() => (isReplacing = true)}>{action}…</button
-      >{/if}
+    {#if page.url}<a class="button" href={page.url} target="_blank" rel="noreferrer">
+        {MESSAGES.open}
+      </a>{/if}
+    {#if mayChange}<button type="button" onclick={() => (isReplacing = true)}>
+        {action}…
+      </button>{/if}
   </div>
 {:else}
   <p class="soft">
@@ -29,8 +30,10 @@
     {#each urls as url, index (index)}{index > 0 ? ', ' : ''}<a
         href={url}
         target="_blank"
-        rel="noreferrer">{url}</a
-      >{/each}
+        rel="noreferrer"
+      >
+        {url}
+      </a>{/each}
   </p>
 {/if}
 {#if isReplacing}

@@ -30,8 +30,10 @@
               href={url + path}
               target="_blank"
               rel="noreferrer"
-              aria-label={PAGES.of(text, title)}>{text}</a
+              aria-label={PAGES.of(text, title)}
             >
+              {text}
+            </a>
           {/each}
         </div>
       {/if}

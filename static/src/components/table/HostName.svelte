@@ -39,12 +39,14 @@
     href={link({ host })}
     title={titleOf(info) === host ? host : `${titleOf(info)} (${host})`}
     tabindex="-1"
-    dir="auto"><b>{name}</b>{domain}</a
+    dir="auto"
   >
+    <b>{name}</b>{domain}
+  </a>
   {#if labels.length > 0}
-    <span
-      >{#each labels as [name, value] (name)}<LabelValue {name} {value} />{/each}</span
-    >
+    <span>
+      {#each labels as [name, value] (name)}<LabelValue {name} {value} />{/each}
+    </span>
   {/if}
 </div>
 

@@ -21,14 +21,14 @@
     {/if}
     <!-- The count matters only if some alerts are not among the problems that are shown. -->
     {#if count > shown.length}
-      <small class="alerts" title={messages.describeHostAlerts(count, alerts.of(host))}
-        >{messages.alerts(count)}</small
-      >
+      <small class="alerts" title={messages.describeHostAlerts(count, alerts.of(host))}>
+        {messages.alerts(count)}
+      </small>
     {/if}
     {#if silences.length > 0}
-      <small title={messages.silenceLines(silences, clock.serverNowMs)}
-        >{messages.silenceMark(silences)}</small
-      >
+      <small title={messages.silenceLines(silences, clock.serverNowMs)}>
+        {messages.silenceMark(silences)}
+      </small>
     {:else if isQuiet}
       <small>{ACKNOWLEDGED}</small>
     {/if}

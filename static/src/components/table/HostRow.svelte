@@ -120,9 +120,9 @@
 
 {#snippet value(column: ValueColumn, text: string)}
   {#if text === ''}
-    <span class="soft" aria-hidden="true">–</span><span class="unseen"
-      >{column === 'full' ? messages.NO_FORECAST : messages.NOT_SENT}</span
-    >
+    <span class="soft" aria-hidden="true">–</span><span class="unseen">
+      {column === 'full' ? messages.NO_FORECAST : messages.NOT_SENT}
+    </span>
   {:else if isLabelColumn(column)}
     <LabelValue name={labelOf(column)} value={text} />
   {:else if column === 'usage'}
@@ -166,9 +166,9 @@
       <div role="gridcell" data-cell="level">
         <HostBadge host={info.host} {status} />
         {#if live.canDetectLateness && isBackFilling(info.late_ms, clock.serverNowMs)}
-          <small class="not-on-phone" title={messages.backFilling(info.late_samples)}
-            >{messages.BACK_FILLING}</small
-          >
+          <small class="not-on-phone" title={messages.backFilling(info.late_samples)}>
+            {messages.BACK_FILLING}
+          </small>
         {/if}
       </div>
       <HostProblemLine host={info.host} {problems} />

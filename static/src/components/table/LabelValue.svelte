@@ -15,8 +15,10 @@
   href={link('table', { ...route.query, q })}
   tabindex="-1"
   title={showOnly(labelTerm(name, value))}
-  data-filter={q}>{value || name}</a
+  data-filter={q}
 >
+  {value || name}
+</a>
 
 <style>
   a {

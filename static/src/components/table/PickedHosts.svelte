@@ -17,15 +17,17 @@
 
 <SelectionBar label={PICKED.label} {status}>
   {#if picked.length > 1}
-    <a class="button primary" id="compare-picked" href={link('compare', { hosts: picked.join() })}
-      >{PICKED.compare(picked.length)}</a
-    >
+    <a class="button primary" id="compare-picked" href={link('compare', { hosts: picked.join() })}>
+      {PICKED.compare(picked.length)}
+    </a>
   {/if}
   <button
     type="button"
     onclick={() => {
       route.change({ hosts: undefined }, 'replace');
       focus();
-    }}>{PICKED.clear}</button
+    }}
   >
+    {PICKED.clear}
+  </button>
 </SelectionBar>

@@ -13,8 +13,9 @@
 <div role="gridcell" data-cell="menu">
   <Menu label={actionsFor(hostTitle(host))} class="quiet small" tabindex={isSelected ? 0 : -1}>
     {#await import('../hosts/HostMenuEntries.svelte') then { default: Entries }}
-      <Entries {host}><a href={link('alerts', { show: 'history', host })}>{PAST_ALERTS}</a></Entries
-      >
+      <Entries {host}>
+        <a href={link('alerts', { show: 'history', host })}>{PAST_ALERTS}</a>
+      </Entries>
     {:catch}
       <p>{NOT_LOADED.text}</p>
     {/await}

@@ -64,8 +64,10 @@
       title={messages.SORT.reverse(direction)}
       onclick={() => {
         table.sortBy(sortKey);
-      }}><Icon name={direction === 'ascending' ? 'up' : 'down'} /></button
+      }}
     >
+      <Icon name={direction === 'ascending' ? 'up' : 'down'} />
+    </button>
   </div>
   <div>
     <fieldset>
@@ -83,8 +85,9 @@
         </label>
       {/each}
     </fieldset>
-    {#if hidden.length > 0}<small>{messages.TABLE_MENU.hidden(hidden.map(messages.heading))}</small
-      >{/if}
+    {#if hidden.length > 0}<small>
+        {messages.TABLE_MENU.hidden(hidden.map(messages.heading))}
+      </small>{/if}
   </div>
   <div><MetricField /></div>
   <hr />
@@ -92,8 +95,10 @@
     type="button"
     onclick={() => {
       table.choose(table.defaults);
-    }}>{messages.TABLE_MENU.reset}</button
+    }}
   >
+    {messages.TABLE_MENU.reset}
+  </button>
 </Menu>
 
 <style>

@@ -38,8 +38,9 @@
         tone={alertLevel === 'HIGH' ? 'bad' : 'warning'}
         isColoured
       />{/if}
-    {#if series === 'cpu' || level !== 'LOW'}<small class="level"><UsageLevel {level} /></small
-      >{/if}
+    {#if series === 'cpu' || level !== 'LOW'}<small class="level">
+        <UsageLevel {level} />
+      </small>{/if}
   </p>
   <Meter {percentage} {level} {alertLevel} {threshold} {isPending} />
 </div>

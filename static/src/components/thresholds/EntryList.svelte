@@ -61,8 +61,10 @@
     type="button"
     class="small"
     aria-label="{text}: {messages.targetName(target)}"
-    onclick={() => act(target)}>{text}</button
+    onclick={() => act(target)}
   >
+    {text}
+  </button>
 {/snippet}
 
 <SectionHead {heading} {help} {manual} bind:this={head}>

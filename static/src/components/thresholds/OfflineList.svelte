@@ -36,8 +36,10 @@
             type="button"
             class="small"
             aria-label="{SECTION.edit}: {OFFLINE.heading(name)}"
-            onclick={() => openOfflineForm(host)}>{SECTION.edit}</button
+            onclick={() => openOfflineForm(host)}
           >
+            {SECTION.edit}
+          </button>
         {/if}
       </li>
     {/each}

@@ -211,9 +211,9 @@
     </div>
   </details>
   {#if known?.effective.is_removable && canSave}
-    <button type="button" class="link" onclick={(event) => saveInstead(null, event)}
-      >{THRESHOLD.inherit(messages.thresholdText(before, metric))}</button
-    >
+    <button type="button" class="link" onclick={(event) => saveInstead(null, event)}>
+      {THRESHOLD.inherit(messages.thresholdText(before, metric))}
+    </button>
   {/if}
 
   {#if isOn(now) && canSave && turnsOffNarrower}
@@ -225,12 +225,14 @@
       <button
         type="button"
         aria-describedby={turnsOffNarrower ? `${id}-off` : undefined}
-        onclick={(event) => saveInstead({ enabled: false }, event)}>{THRESHOLD.turnOff}</button
+        onclick={(event) => saveInstead({ enabled: false }, event)}
       >
+        {THRESHOLD.turnOff}
+      </button>
     {:else if now.enabled === false && canSave}
-      <button type="button" onclick={(event) => saveInstead({ enabled: true }, event)}
-        >{THRESHOLD.turnOn}</button
-      >
+      <button type="button" onclick={(event) => saveInstead({ enabled: true }, event)}>
+        {THRESHOLD.turnOn}
+      </button>
     {/if}
   {/snippet}
 </Dialog>

@@ -32,18 +32,20 @@
     {#snippet cell({ month, outages, is_running, is_incomplete }: MonthUptime, column: string)}
       {#if column === 'month'}
         {MONTHS.name(month)}
-        <small
-          >{[is_running && MONTHS.running, is_incomplete && MONTHS.incomplete]
+        <small>
+          {[is_running && MONTHS.running, is_incomplete && MONTHS.incomplete]
             .filter(Boolean)
-            .join(', ')}</small
-        >
+            .join(', ')}
+        </small>
       {:else}
         {outages}
         {#if outages > 0}<a
             href={apiUrl(csvPath('outages', { month }, subject))}
             download
-            aria-label={MONTHS.downloadOf(MONTHS.name(month))}><Icon name="download" /></a
-          >{/if}
+            aria-label={MONTHS.downloadOf(MONTHS.name(month))}
+          >
+            <Icon name="download" />
+          </a>{/if}
       {/if}
     {/snippet}
   </Table>

@@ -48,9 +48,9 @@
         </span>
       {:else}
         {outage.cause}
-        {#if outage.places.length > 0}<small
-            >{OUTAGES.locations(outage.places.map(hostTitle))}</small
-          >{/if}
+        {#if outage.places.length > 0}<small>
+            {OUTAGES.locations(outage.places.map(hostTitle))}
+          </small>{/if}
       {/if}
     {/snippet}
   </Table>

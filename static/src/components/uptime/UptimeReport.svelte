@@ -52,10 +52,12 @@
   <div class="cluster">
     <h3 title={messages.MEANING}>{messages.HEADING}</h3>
     {#if shown}
-      {#if periods.length === 1}<b data-period={shown.period}>{messages.percent(shown.total)}</b
-        ><small>{messages.coverage(shown.total)}</small>{/if}
-      {#if report.response?.outages.length === 0}<span class="soft">{messages.OUTAGES.none}</span
-        >{/if}
+      {#if periods.length === 1}<b data-period={shown.period}>
+          {messages.percent(shown.total)}
+        </b><small>{messages.coverage(shown.total)}</small>{/if}
+      {#if report.response?.outages.length === 0}<span class="soft">
+          {messages.OUTAGES.none}
+        </span>{/if}
       <div class="end">
         <Menu label={messages.CSV.menu}><Reports period={shown.period} {subject} /></Menu>
       </div>

@@ -58,15 +58,17 @@
 
 <div class="card cluster" class:shown={isShown}>
   <a class="button" href={route.fleetLink}>{LEAVE}</a>
-  <button type="button" onclick={() => attempt(() => document.documentElement.requestFullscreen())}
-    >{FULL_SCREEN}</button
-  >
+  <button type="button" onclick={() => attempt(() => document.documentElement.requestFullscreen())}>
+    {FULL_SCREEN}
+  </button>
   <button
     type="button"
     onclick={() => {
       theme.toggle();
-    }}>{THEME_LABELS[theme.current === 'dark' ? 'light' : 'dark']}</button
+    }}
   >
+    {THEME_LABELS[theme.current === 'dark' ? 'light' : 'dark']}
+  </button>
 </div>
 
 <style>
