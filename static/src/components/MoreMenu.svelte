@@ -21,7 +21,7 @@
 </script>
 
 {#snippet entry(view: View & keyof typeof MORE.views, href = link(view))}
-  {@const isCurrent = route.view === view && firstScreen.host === undefined}
+  {const isCurrent = $derived(route.view === view && firstScreen.host === undefined)}
   <a {href} aria-current={isCurrent ? 'page' : undefined}>{MORE.views[view]}</a>
 {/snippet}
 

@@ -37,8 +37,8 @@
 
 <div role="group" aria-label={COUNTS_LABEL}>
   {#each [undefined, ...states] as state (state)}
-    {@const count = state ? countOf(state) : total}
-    {@const isChosen = state ? chosen.includes(state) : !chosen.some(Boolean)}
+    {const count = $derived(state ? countOf(state) : total)}
+    {const isChosen = $derived(state ? chosen.includes(state) : !chosen.some(Boolean))}
     {#if !state || count > 0 || isChosen}
       <button
         type="button"

@@ -73,7 +73,7 @@
   <thead>
     <tr data-sort-label={SORT.label}>
       {#each columns as { id, heading, kind, isSortable } (id)}
-        {@const direction = sort?.by === id ? sort.direction : undefined}
+        {const direction = $derived(sort?.by === id ? sort.direction : undefined)}
         <th scope="col" class={kind} data-column={id} aria-sort={direction}>
           {#if isSortable}
             <button type="button" class="bare" onclick={() => sortBy?.(id)}>

@@ -95,7 +95,7 @@
       {#if list?.hasRows()}
         <Menu label={VIEW.menu}>
           {#if active && visitor.may('operator')}
-            {@const { act, selectAll } = active}
+            {const { act, selectAll } = $derived(active)}
             <button type="button" onclick={() => act('acknowledge')}>{VIEW.acknowledgeAll}</button>
             <button type="button" onclick={() => act('silence')}>{VIEW.silenceAll}</button>
             <button type="button" onclick={selectAll}>{VIEW.selectAll}</button>

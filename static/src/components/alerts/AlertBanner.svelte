@@ -47,8 +47,10 @@
     {@attach (banner: HTMLElement) => inView.byPointer(banner.closest('main') ?? banner)}
   >
     {#each shown as alert (alert.id)}
-      {@const nowMs = clock.serverNowMs}
-      {@const details = messages.BANNER.details(alert, currentValue(alert, fleet, nowMs), nowMs)}
+      {const nowMs = $derived(clock.serverNowMs)}
+      {const details = $derived(
+        messages.BANNER.details(alert, currentValue(alert, fleet, nowMs), nowMs),
+      )}
       <a
         class="alert"
         href={link({ alert: alert.id })}

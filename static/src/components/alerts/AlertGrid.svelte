@@ -160,7 +160,7 @@
 >
   <LongList bind:this={list} bind:inSight keys={shown.map(({ id }) => id)} {lineRem}>
     {#snippet line(position: number)}
-      {@const alert = shown[position]}
+      {const alert = $derived(shown[position])}
       {#if alert}
         {#snippet checkbox()}
           <input

@@ -83,7 +83,7 @@
   </p>
   {#if report.problem && !report.isMissing}<HistoryNotice message={failure(report.problem)} />{/if}
   {#if alert}
-    {@const href = subjectLink(alert)}
+    {const href = $derived(subjectLink(alert))}
     <header class="cluster">
       <div>
         <h2 class="view" {@attach (heading: HTMLElement) => void focusNewView(heading)}>

@@ -113,12 +113,14 @@
 </script>
 
 {#snippet endButton(group: SilenceGroup)}
-  {@const { length, 0: first } = group.silences}
-  {@const [verb, message] = first.repeat
-    ? [LIST.endSeries, LIST.endSeriesOf]
-    : (frozenPlanned ?? waiting).has(first.id)
-      ? [LIST.cancel, LIST.cancelOf]
-      : [SILENCES.end, SILENCES.endOf]}
+  {const { length, 0: first } = $derived(group.silences)}
+  {const [verb, message] = $derived(
+    first.repeat
+      ? [LIST.endSeries, LIST.endSeriesOf]
+      : (frozenPlanned ?? waiting).has(first.id)
+        ? [LIST.cancel, LIST.cancelOf]
+        : [SILENCES.end, SILENCES.endOf],
+  )}
   {#if visitor.may('operator')}
     <button
       type="button"
@@ -143,11 +145,12 @@
 {#snippet list(groups: readonly SilenceGroup[], isPlanned: boolean)}
   <ul class="card entries" aria-label={isPlanned ? LIST.planned : SILENCES.active}>
     {#each groups.slice(0, rows) as group (group.silences[0].id)}
-      {@const { id, from_ms, until_ms, repeat, maintenance, by, reason, notice } =
-        group.silences.find((one) => one.maintenance) ?? group.silences[0]}
-      {@const atMs = isPlanned ? from_ms : endOf(group)}
-      {@const nowMs = clock.serverNowMs}
-      {@const [own, ...ownOthers] = group.silences.filter(isMeant)}
+      {const { id, from_ms, until_ms, repeat, maintenance, by, reason, notice } = $derived(
+        group.silences.find((one) => one.maintenance) ?? group.silences[0],
+      )}
+      {const atMs = $derived(isPlanned ? from_ms : endOf(group))}
+      {const nowMs = $derived(clock.serverNowMs)}
+      {const [own, ...ownOthers] = $derived(group.silences.filter(isMeant))}
       <li data-silence={id}>
         <div>
           <p class="cluster">
@@ -209,7 +212,7 @@
 {/snippet}
 
 {#if failure && failed[0]}
-  {@const first = failed[0]}
+  {const first = $derived(failed[0])}
   <HistoryNotice
     message={failure.message}
     retry={() => void end({ silences: [first, ...failed.slice(1)] })}

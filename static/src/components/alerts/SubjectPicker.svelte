@@ -139,7 +139,7 @@
     bind:value={typed}
   />
   {#each isOpen ? KINDS : [] as kind (kind)}
-    {@const { shown, more } = choicesOf(kind)}
+    {const { shown, more } = $derived(choicesOf(kind))}
     {#if shown.size > 0}
       <fieldset>
         {#if PICKER.kinds[kind]}<legend class="soft small">{PICKER.kinds[kind]}</legend>{/if}

@@ -57,7 +57,7 @@
     style:right="{RIGHT_PX}px"
   >
     {#each marks as mark, i (mark.alerts[0]?.id)}
-      {@const text = messages.marks(mark.alerts)}
+      {const text = $derived(messages.marks(mark.alerts))}
       <button
         type="button"
         class="bare"

@@ -62,7 +62,7 @@
 
 <Menu label={messages.optionsOf(chart.heading)} class="quiet small">
   {#each thresholds as threshold (`${threshold.isBelow} ${threshold.value}`)}
-    {@const text = messages.thresholdLine(chart, threshold, cores)}
+    {const text = $derived(messages.thresholdLine(chart, threshold, cores))}
     {#if change}
       <button
         type="button"

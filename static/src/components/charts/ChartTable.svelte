@@ -55,7 +55,7 @@
     isCompact
   >
     {#snippet cell(index: number, id: string)}
-      {@const line = chart.lines[index]}
+      {const line = $derived(chart.lines[index])}
       {#if id === 'line'}
         <span title={line?.name}>
           <LineSwatch

@@ -15,7 +15,7 @@
 </script>
 
 {#each thresholds as threshold (`${threshold.isBelow} ${threshold.value}`)}
-  {@const { text, names, lines, metric } = threshold}
+  {const { text, names, lines, metric } = $derived(threshold)}
   <small title={text}>
     <span
       style:color={names.length === 1 ? lineColour(colourNumber(chart, lines[0] ?? 0)) : undefined}

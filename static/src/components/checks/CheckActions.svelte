@@ -55,7 +55,7 @@
 
 {#snippet main()}
   {#if editable}
-    {@const check = editable}
+    {const check = $derived(editable)}
     <button
       type="button"
       onclick={() => (isJob ? openJob(check) : openDialog(CheckDialog, { check }))}

@@ -193,7 +193,7 @@
     </div>
   {/if}
   {#each ['options', 'request'] as const as section (section)}
-    {@const fields = fieldsOf(section, draft.kind)}
+    {const fields = $derived(fieldsOf(section, draft.kind))}
     {#if fields.length > 0}
       <details open={copy?.lacking.some((field) => field.section === section)}>
         <summary>{MESSAGES[section]}</summary>

@@ -171,14 +171,14 @@
       {:else if href}<a {href} target="_blank" rel="noreferrer">{target}</a>
       {:else}{target}{/if}
       {#if locations.length === 1}
-        {@const [host = ''] = locations}
+        {const [host = ''] = $derived(locations)}
         <span>{messages.ONE.from} <a href={link({ host })}><bdi>{hostTitle(host)}</bdi></a></span>
       {/if}
       {#if check?.group !== undefined}<Badge><bdi>{check.group}</bdi></Badge>{/if}
       {#if title !== (job ?? name)}<small>{messages.ONE.id(name)}</small>{/if}
       {#if hubCheck?.source === 'file'}<Origin {part} source="file" />{/if}
       {#if routed.response?.channels}
-        {@const text = notified(routed.response.channels)}
+        {const text = $derived(notified(routed.response.channels))}
         <span data-notified>
           {#if isAdmin}<a href={link('settings', { tab: 'notifications' })}>
               {text}

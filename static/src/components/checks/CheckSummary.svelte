@@ -66,7 +66,7 @@
     <p><small>{HEADINGS.certificate}</small> <b><Certificate {locations} /></b></p>
   {/if}
   {#if check.domain}
-    {@const expiresMs = check.domain.expires_ms}
+    {const expiresMs = $derived(check.domain.expires_ms)}
     <p class="results">
       <small>{DOMAINS.heading}</small>
       <b>{expiresMs ? DOMAINS.day(expiresMs) : VOTE_NAMES.unknown}</b>

@@ -90,7 +90,7 @@
 </script>
 
 {#snippet checkbox(label: string, some: readonly Check[])}
-  {@const count = some.filter(({ name }) => ticked?.has(name)).length}
+  {const count = $derived(some.filter(({ name }) => ticked?.has(name)).length)}
   <input
     type="checkbox"
     class="screen-only"
@@ -116,16 +116,26 @@
   hasCards
 >
   {#snippet groupHeading(key: string)}
-    {@const heading =
-      key === ATTENTION ? messages.ALL.attention : key === UNGROUPED ? messages.ALL.ungrouped : key}
+    {const heading = $derived(
+      key === ATTENTION ? messages.ALL.attention : key === UNGROUPED ? messages.ALL.ungrouped : key,
+    )}
     <label class="form-choice">
       {#if ticked}{@render checkbox(SELECTION.selectGroup(heading), under(key))}{/if}
       <bdi>{heading}</bdi>
     </label>
   {/snippet}
   {#snippet cell(check: Check, column: string)}
-    {@const { name, verdict, group, job, domain, places: locations, uptime, since_ms } = check}
-    {@const hubCheck = defined.get(name)}
+    {const {
+      name,
+      verdict,
+      group,
+      job,
+      domain,
+      places: locations,
+      uptime,
+      since_ms,
+    } = $derived(check)}
+    {const hubCheck = $derived(defined.get(name))}
     {#if column === 'select'}
       <label class="form-choice">
         {@render checkbox(SELECTION.select(titleOf(check)), [check])}
@@ -135,7 +145,7 @@
     {:else if column === 'state'}
       <VoteBadge vote={stateOf(check)} {locations} {domain} isQuiet={isQuiet(name)} />
     {:else if column === 'name'}
-      {@const cause = messages.causeOf(check)}
+      {const cause = $derived(messages.causeOf(check))}
       <a href={link({ check: name })}><bdi>{titleOf(check)}</bdi></a>
       {#if group !== undefined && group !== groupOf?.(check)}<Badge><bdi>{group}</bdi></Badge>{/if}
       {#if check.has_never_passed}<Badge>{messages.NEVER_PASSED.badge}</Badge>{/if}

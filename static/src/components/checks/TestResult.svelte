@@ -22,7 +22,7 @@
   {#if result === 'running'}
     <p class="soft">{MESSAGES.running}</p>
   {:else if result}
-    {@const { verdict, cause, duration_us, expires_ms, other_scheme: scheme } = result}
+    {const { verdict, cause, duration_us, expires_ms, other_scheme: scheme } = $derived(result)}
     <p>
       <VoteBadge vote={verdict} />
       {#if expires_ms}{DOMAINS.heading} {DOMAINS.day(expires_ms)}{:else}{runTime(

@@ -116,11 +116,11 @@
 </script>
 
 {#snippet cell(line: HostLine, id: string)}
-  {@const summary = summaries.get(line)}
-  {@const index = lines.indexOf(line)}
+  {const summary = $derived(summaries.get(line))}
+  {const index = $derived(lines.indexOf(line))}
   {#if id === 'host'}
-    {@const title = hostTitle(line.host)}
-    {@const freshness = freshnessOf(line)}
+    {const title = $derived(hostTitle(line.host))}
+    {const freshness = $derived(freshnessOf(line))}
     <span
       class="cluster"
       style:flex-wrap={isSmall ? 'nowrap' : undefined}

@@ -242,7 +242,7 @@
   {:else if detail === undefined}
     <EmptyState {...messages.LOADING_HOST(host)} quiet />
   {:else if isUnknown}
-    {@const unknown = messages.UNKNOWN_HOST(host)}
+    {const unknown = $derived(messages.UNKNOWN_HOST(host))}
     <EmptyState heading={unknown.heading} text={unknown.text}>
       <a class="button primary" href={link('table')}>{unknown.action}</a>
     </EmptyState>
@@ -256,7 +256,7 @@
         <a href={link('alerts', { show: 'history', host })}>{messages.MENU.pastAlerts}</a>
         <hr />
         {#if timeline.resolution}
-          {@const { resolution } = timeline}
+          {const { resolution } = $derived(timeline)}
           <CsvButton
             what={messages.MENU.allMetrics}
             text={CSV.label(messages.MENU.allMetrics)}
@@ -341,8 +341,9 @@
         {/if}
       </HostCharts>
     {:else if !exists && timeline.historyErrors.size > 0}
-      {@const [{ kind: errorKind, message } = { kind: 'failed', message: '' } as const] =
-        timeline.historyErrors.values()}
+      {const [{ kind: errorKind, message } = { kind: 'failed', message: '' } as const] = $derived(
+        timeline.historyErrors.values(),
+      )}
       <HistoryNotice message={messages.describeHistoryError(errorKind, message, false)} />
     {/if}
 

@@ -32,8 +32,10 @@
 {#if problems.length > 0}
   <ul class="card entries" aria-label={PROBLEMS_LABEL}>
     {#each problems as hostList (hostList.list.kind)}
-      {@const { kind, items, omitted, item_title } = hostList.list}
-      {@const only = items.length === 1 && !hostList.unknown && !omitted ? items[0] : undefined}
+      {const { kind, items, omitted, item_title } = $derived(hostList.list)}
+      {const only = $derived(
+        items.length === 1 && !hostList.unknown && !omitted ? items[0] : undefined,
+      )}
       <li>
         <p class="cluster">
           <!-- As in the host table, a failure is a warning until it has an alert. -->

@@ -29,7 +29,7 @@
 
 {#if response?.timestamp_ms !== undefined}
   {#if route.host !== undefined && visitor.may('operator')}
-    {@const host = route.host}
+    {const host = $derived(route.host)}
     <p class="cluster screen-only">
       <button type="button" onclick={() => openHostThresholds(host)}>{THRESHOLD.open}</button>
       <button type="button" onclick={() => openOfflineForm(host)}>{OFFLINE.open}</button>

@@ -110,7 +110,7 @@
     <Panel heading={analysis.swap ? messages.PANELS.memoryAndSwap : messages.PANELS.memory}>
       <ul class="usages">
         {#each memories as { name, resource, usage }}
-          {@const parts = messages.memoryParts(usage)}
+          {const parts = $derived(messages.memoryParts(usage))}
           <li>
             <span>{name}</span>
             <span class="soft">{format.usedOfTotal(usage.used_bytes, usage.total_bytes)}</span>
@@ -127,7 +127,7 @@
     <Panel heading={messages.PANELS.disks}>
       <ul class="usages">
         {#each disks as disk}
-          {@const forecast = forecasts.find((one) => one.mount_point === disk.mount_point)}
+          {const forecast = $derived(forecasts.find((one) => one.mount_point === disk.mount_point))}
           <li>
             <span class="cut" title={disk.mount_point}>{disk.mount_point}</span>
             <span class="soft">{format.usedOfTotal(disk.used_bytes, disk.total_bytes)}</span>

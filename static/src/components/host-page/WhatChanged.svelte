@@ -79,10 +79,10 @@
   {#if loader.problem}
     <p>{failure(loader.problem)}</p>
   {:else if changes}
-    {@const { metrics, start_ms, step_ms } = changes}
-    {@const others = changes.alerts.filter((alert) => !except || !isOfRule(alert, except))}
+    {const { metrics, start_ms, step_ms } = $derived(changes)}
+    {const others = $derived(changes.alerts.filter((alert) => !except || !isOfRule(alert, except)))}
     {#if metrics.length > 0}
-      {@const first = Math.floor((fromMs - start_ms) / step_ms)}
+      {const first = $derived(Math.floor((fromMs - start_ms) / step_ms))}
       <ul class="metrics">
         {#each metrics as { resource, unit, before, peak, values } (resource)}
           <li data-moved={resource}>

@@ -317,7 +317,7 @@
         {isInstalling(running) ? INSTALL_COMMAND.takeOver : INSTALL_COMMAND.revokeOther}
       </button>
     {:else if installCommand && isOpen(installCommand) && !needsCommand}
-      {@const open = installCommand}
+      {const open = $derived(installCommand)}
       <button type="button" onclick={() => form.run(() => hubHosts.cancel(open))}>
         {INSTALL_COMMAND.revoke}
       </button>

@@ -31,7 +31,7 @@
 <b role="status">{TRACKERS.summary(hosts, connection.serverVersion)}</b>
 <ul class="card entries">
   {#each listed.slice(0, MAX_SHOWN) as host (host)}
-    {@const tracker = trackerOf(fleet, host)}
+    {const tracker = $derived(trackerOf(fleet, host))}
     <li>
       <span><bdi>{hostTitle(host)}</bdi> <small>{TRACKERS.version(tracker)}</small></span>
       {#if tracker?.state === 'current'}

@@ -129,8 +129,8 @@
       {:else if id === 'since'}
         <Since sinceMs={row.since_ms} {nowMs} />
       {:else}
-        {@const name = id.slice(COLUMN.length)}
-        {@const metric = row.values[name]}
+        {const name = $derived(id.slice(COLUMN.length))}
+        {const metric = $derived(row.values[name])}
         {#if metric}
           <span data-level={alertLevelOf(alerts, `${keyOf(row)}:${name}`)}>
             {itemValue(metric)}

@@ -33,7 +33,7 @@
     <details open={pages.some((one) => one.name === name)}>
       <summary>{title}</summary>
       {#each pages as one (one.name)}
-        {@const isCurrent = one.name === name}
+        {const isCurrent = $derived(one.name === name)}
         <a href={manualLink(one.name)} aria-current={isCurrent ? 'page' : undefined}>{one.title}</a>
         {#if isCurrent}
           {#await page?.catch(() => undefined) then loaded}

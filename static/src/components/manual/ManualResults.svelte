@@ -31,13 +31,13 @@
 {#await loadOnce()}
   <p class="soft">{MANUAL.searching}</p>
 {:then search}
-  {@const results = search.find(query)}
+  {const results = $derived(search.find(query))}
   <p class="soft" role="status">
     {results.length === 0 ? MANUAL.noResults : resultCount(results.length)}
   </p>
   <ol class="card entries" aria-label={MANUAL.results}>
     {#each results as { section, snippet } (section)}
-      {@const part = partOf(section.page)}
+      {const part = $derived(partOf(section.page))}
       <li>
         <div>
           <a href={manualLink(section.page, section.anchor)}>{section.heading}</a>

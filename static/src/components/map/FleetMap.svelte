@@ -296,7 +296,7 @@
     <MapGroups {arrangement} {grouping} {layout} {scale} />
 
     {#if pointed !== undefined && pointedHost !== undefined}
-      {@const cell = cellAt(pointed)}
+      {const cell = $derived(cellAt(pointed))}
       <a
         class="pointed"
         href={link({ host: pointedHost })}

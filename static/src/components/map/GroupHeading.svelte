@@ -30,7 +30,7 @@
     <span>{hosts(tally.hosts)}</span>
     {#if group.kind !== 'level'}
       {#each STATUSES as status (status)}
-        {@const count = tally.counts[status]}
+        {const count = $derived(tally.counts[status])}
         {#if count > 0}
           <span data-status={status} title={STATUS_NAMES[status]}>
             <Shape tone={STATUS_TONES[status]} isColoured />{format.count(count)}

@@ -42,8 +42,8 @@
 
 {#if grouping !== 'none' && layout}
   {#each arrangement.groups as group, i (group.kind + group.key)}
-    {@const block = layout.blocks[i]}
-    {@const counted = tallies[i]}
+    {const block = $derived(layout.blocks[i])}
+    {const counted = $derived(tallies[i])}
     {#if block && counted}
       <GroupHeading
         {group}

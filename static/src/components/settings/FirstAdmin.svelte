@@ -86,8 +86,8 @@
         </button>
       </FormFooter>
     {:else}
-      {@const remedy = availability === 'needs_https' ? visitor.httpsRemedy : undefined}
-      {@const { text, command } = remedy ?? OBSTACLES[availability]}
+      {const remedy = $derived(availability === 'needs_https' ? visitor.httpsRemedy : undefined)}
+      {const { text, command } = $derived(remedy ?? OBSTACLES[availability])}
       <p>{text}</p>
       {#if command}<Command command={hubCommand ?? command} />{/if}
     {/if}

@@ -81,8 +81,10 @@
 {/if}
 <ul class="card entries">
   {#each found.slice(0, MAX_SHOWN) as host (host)}
-    {@const isCluster = hubHosts.credentialsOf(host)?.is_cluster === true}
-    {@const info = fleet.membership > 0 ? fleet.store.info(fleet.indexOf(host) ?? -1) : undefined}
+    {const isCluster = $derived(hubHosts.credentialsOf(host)?.is_cluster === true)}
+    {const info = $derived(
+      fleet.membership > 0 ? fleet.store.info(fleet.indexOf(host) ?? -1) : undefined,
+    )}
     <li>
       <div class="cluster">
         {#if isCluster}

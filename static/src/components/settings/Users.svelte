@@ -60,7 +60,7 @@
   {#if accounts.isLocked}<p class="callout">{SETTINGS.locked}</p>{/if}
   {#if accounts.all}
     {#each Object.keys(GROUPS) as Kind[] as kind (kind)}
-      {@const { heading, add: text, help } = GROUPS[kind]}
+      {const { heading, add: text, help } = $derived(GROUPS[kind])}
       <SectionHead {heading} {help} manual={kind === 'user' ? manualLink('users') : undefined}>
         {#if !accounts.isLocked}
           <button

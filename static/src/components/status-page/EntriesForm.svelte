@@ -170,12 +170,13 @@
   {/if}
   <ul class="card entries">
     {#each [...published, ...listedRows] as row (`${keyOf(row)} ${row.published ?? ''}`)}
-      {@const title =
+      {const title = $derived(
         row.kind === 'host'
           ? hostTitle(row.subject)
           : checksOf(row.source)
               .map((name) => checkTitle(name))
-              .join(', ')}
+              .join(', '),
+      )}
       <li>
         <label class="form-choice">
           <input

@@ -51,12 +51,13 @@
 <FormProblem {form} />
 <ul class="card entries">
   {#each rows.filter(({ isOlder }) => showsOlder || !isOlder) as incident (incident.id)}
-    {@const isWithdrawn = all.some((one) => one.incident === incident.id)}
-    {@const action = isWithdrawn ? MESSAGES.restore : MESSAGES.withdraw}
-    {@const title =
+    {const isWithdrawn = $derived(all.some((one) => one.incident === incident.id))}
+    {const action = $derived(isWithdrawn ? MESSAGES.restore : MESSAGES.withdraw)}
+    {const title = $derived(
       incident.about.length > 0
         ? NOTES.incident(incident, clock.serverNowMs)
-        : MESSAGES.unnamed(incident, clock.serverNowMs)}
+        : MESSAGES.unnamed(incident, clock.serverNowMs),
+    )}
     <li data-incident={incident.id}>
       <span>
         <bdi>{title}</bdi>

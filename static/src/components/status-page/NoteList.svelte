@@ -34,8 +34,8 @@
 <FormProblem {form} />
 <ul class="card entries">
   {#each all as note, index (index)}
-    {@const time = MESSAGES.time(note.at)}
-    {@const isPosted = index < posted.length}
+    {const time = $derived(MESSAGES.time(note.at))}
+    {const isPosted = $derived(index < posted.length)}
     <li>
       <div>
         <p class="soft">

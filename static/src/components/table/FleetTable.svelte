@@ -219,7 +219,7 @@
       coveredBottom={coveredRem * remPx()}
     >
       {#snippet line(at: number)}
-        {@const index = hosts[at] ?? -1}
+        {const index = $derived(hosts[at] ?? -1)}
         {#if fleet.store.has(index)}
           <HostRow
             {index}

@@ -128,8 +128,8 @@
   {:else if column === 'usage'}
     <UsageLevel {level} />
   {:else}
-    {@const series = isMetricColumn(column) ? metricOf(column) : SERIES[column]}
-    {@const alertLevel = series === undefined ? undefined : alertLevelOf(raised, series)}
+    {const series = $derived(isMetricColumn(column) ? metricOf(column) : SERIES[column])}
+    {const alertLevel = $derived(series === undefined ? undefined : alertLevelOf(raised, series))}
     {#snippet figure()}
       <span class="figure" data-alert-level={alertLevel}>{text}</span>
       {#if alertLevel}
@@ -137,8 +137,8 @@
       {/if}
     {/snippet}
     {#if series && isUsage(column)}
-      {@const percentage = live.store.columns[column][index] ?? NaN}
-      {@const level = levelOfNumber(live.store.columns[`${column}Level`][index])}
+      {const percentage = $derived(live.store.columns[column][index] ?? NaN)}
+      {const level = $derived(levelOfNumber(live.store.columns[`${column}Level`][index]))}
       <UsageCell {info} {series} {percentage} {level} {alertLevel} children={figure} />
     {:else}
       {@render figure()}

@@ -63,7 +63,7 @@
   {/if}
   {#if loaded.problem}<p class="form-problem">{failure(loaded.problem)}</p>{/if}
   {#if stored}
-    {@const draft = { ...stored, ...changed }}
+    {const draft = $derived({ ...stored, ...changed })}
     {#if given !== undefined || stored.is_often_off}
       <div>
         <label class="form-choice">

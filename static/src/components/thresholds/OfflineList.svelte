@@ -14,7 +14,7 @@
 </script>
 
 {#if loaded.response}
-  {@const { all, hosts } = loaded.response}
+  {const { all, hosts } = $derived(loaded.response)}
   <SectionHead
     {...OFFLINE.section}
     manual={manualLink('alerts', 'hosts-that-are-often-switched-off')}
@@ -25,7 +25,7 @@
   </SectionHead>
   <ul class="card entries" aria-label={OFFLINE.section.heading}>
     {#each [[undefined, all] as const, ...Object.entries(hosts)] as [host, { effective }] (host ?? '')}
-      {@const name = host && hostTitle(host)}
+      {const name = $derived(host && hostTitle(host))}
       <li>
         <div>
           <b><bdi>{name ?? OFFLINE.all}</bdi></b>

@@ -79,7 +79,7 @@
 >
   <BarShapes bars={items.map(timesOf)} {slots} />
   {#if reading && chosen !== undefined}
-    {@const share = `${(100 * (free + chosen + 0.5)) / slots}%`}
+    {const share = $derived(`${(100 * (free + chosen + 0.5)) / slots}%`)}
     <span class="cursor" style:left={share} style:width="{100 / slots}%"></span>
     <span class="reading card" style:left={share} style:translate="-{share}">
       <b>{reading[0]}</b>

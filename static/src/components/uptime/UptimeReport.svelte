@@ -85,7 +85,7 @@
     </div>
   {/if}
   {#if shown && report.response}
-    {@const total = upToNow(report.response, shown, clock.serverNowMs)}
+    {const total = $derived(upToNow(report.response, shown, clock.serverNowMs))}
     <div>
       <UptimeBars uptime={shown} {title} />
       <small class="cluster" aria-hidden="true">

@@ -20,8 +20,8 @@
 
 <ul>
   {#each shown as alert (alert.id)}
-    {@const time = asOf(alert, nowMs)}
-    {@const problem = alert.text?.predicate ?? condition(alert)}
+    {const time = $derived(asOf(alert, nowMs))}
+    {const problem = $derived(alert.text?.predicate ?? condition(alert))}
     <li data-alert={alert.id} data-status={statusOfAlert(alert) ?? 'ok'}>
       <b title={subjectName(alert)}><bdi>{subjectName(alert)}</bdi></b>
       <p title={problem}>{problem}</p>
