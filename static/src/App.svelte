@@ -197,7 +197,7 @@
   </header>
 {/if}
 
-<div class="page" data-view={name === 'onlyHost' ? 'host' : name} class:wall={isWall}>
+<div class={['page', { wall: isWall }]} data-view={name === 'onlyHost' ? 'host' : name}>
   {#if !visitor.mustSignIn}<Notices {isWall} />{/if}
 
   <main>

@@ -23,8 +23,7 @@
 
 <span class="track" aria-hidden="true">
   <span
-    class="fill"
-    class:pending={isPending}
+    class={['fill', { pending: isPending }]}
     data-level={level}
     data-alert-level={alertLevel}
     style:transform="scaleX({Math.min(1, percentage / 100 || 0).toFixed(3)})"

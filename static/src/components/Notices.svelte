@@ -27,7 +27,7 @@
 </script>
 
 {#snippet callout({ health, summary, why, next, command, needsCa, action }: Notice, detail = '')}
-  <div class="notice callout cluster" class:bad={health === 'bad'} data-mood={health}>
+  <div class={['notice callout cluster', { bad: health === 'bad' }]} data-mood={health}>
     <p>
       <strong>{summary}</strong>
       {why}
@@ -68,7 +68,7 @@
   {#if problem}
     <p class="callout bad" data-alerting>
       <strong>{problem.summary}</strong>
-      <span class:not-on-phone={!isStatus}>{problem.why}</span>
+      <span class={{ 'not-on-phone': !isStatus }}>{problem.why}</span>
       {#if !isStatus}<a href={link('status')}>{DETAILS}</a>{/if}
     </p>
   {/if}

@@ -8,7 +8,7 @@
   const { isFrozen }: { isFrozen: boolean } = $props();
 </script>
 
-<small class="screen-only" class:held={isFrozen} title={ORDER_PAUSED.explanation}>
+<small class={['screen-only', { held: isFrozen }]} title={ORDER_PAUSED.explanation}>
   {ORDER_PAUSED.text}
 </small>
 

@@ -17,7 +17,7 @@
   const { tone, isCount = false, isQuiet = false, children, ...others }: Props = $props();
 </script>
 
-<span {...others} class="badge" class:quiet={isQuiet} data-tone={tone}>
+<span {...others} class={['badge', { quiet: isQuiet }]} data-tone={tone}>
   {#if tone && !isCount}<Shape {tone} />{/if}
   {@render children?.()}
 </span>

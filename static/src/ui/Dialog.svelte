@@ -115,8 +115,7 @@
       {#if submit}
         <button
           type="submit"
-          class="primary"
-          class:danger={isDangerous}
+          class={['primary', { danger: isDangerous }]}
           aria-disabled={form.isBusy}
         >
           {submitLabel}

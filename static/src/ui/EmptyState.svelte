@@ -18,7 +18,7 @@
   const { heading, text, command, after, quiet = false, children }: Props = $props();
 </script>
 
-<section class="stack" class:quiet>
+<section class={['stack', { quiet }]}>
   <h2>{heading}</h2>
   {#if text}<p class="soft">{text}</p>{/if}
   {#if command}<Command {command} />{/if}

@@ -68,7 +68,7 @@
   }: Props = $props();
 </script>
 
-<table class:cards={hasCards} class:compact={isCompact}>
+<table class={{ cards: hasCards, compact: isCompact }}>
   <caption class="unseen">{caption}</caption>
   <thead>
     <tr data-sort-label={SORT.label}>
@@ -81,7 +81,7 @@
               {#if direction}<Icon name={direction === 'ascending' ? 'up' : 'down'} />{/if}
             </button>
           {:else}
-            <span class:unseen={kind === 'control'}>{heading}</span>
+            <span class={{ unseen: kind === 'control' }}>{heading}</span>
           {/if}
         </th>
       {/each}

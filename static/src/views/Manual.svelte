@@ -69,7 +69,7 @@
         <nav class="cluster" aria-label={MANUAL.neighbours}>
           {#each neighbours as [side, to] (side)}
             {#if to}
-              <a class="button" class:end={side === 'next'} href={manualLink(to.name)}>
+              <a class={['button', { end: side === 'next' }]} href={manualLink(to.name)}>
                 <small>{MANUAL[side]}</small>
                 {to.title}
               </a>

@@ -22,7 +22,7 @@
 />
 
 {#snippet actions()}
-  <span role="status" class:unseen={fleet.total === 1}>
+  <span role="status" class={{ unseen: fleet.total === 1 }}>
     {#if fleet.total > 1}<a href={firstScreen.link('table')}>{moreHosts(fleet.total)}</a>{/if}
   </span>
   {#if visitor.seesAddHostCommand}<AddButton isShort />{/if}

@@ -147,7 +147,7 @@
       {#if isLive}<span>{messages.LIVE} {format.recentTime(nowMs, nowMs)}</span>{/if}
     </div>
   {/if}
-  <div class="body" class:alerted={openCount > 0}>
+  <div class={['body', { alerted: openCount > 0 }]}>
     {#if openCount > 0}<WallAlerts
         {open}
         total={openCount}

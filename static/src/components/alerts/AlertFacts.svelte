@@ -52,7 +52,7 @@
 
 {#snippet lines(some: readonly AlertDelivery[])}
   {#each some as one, at (at)}
-    <p class:form-problem={one.failed}>
+    <p class={{ 'form-problem': one.failed }}>
       {@render time(one.at_ms)} · <b>{one.channel}</b>: {delivery(one)}
     </p>
   {/each}

@@ -27,7 +27,7 @@
 </script>
 
 {#if shown.length > 0 || recent.problem}
-  <section class="stack" class:indented={visitor.may('operator') && alerts.total > 0}>
+  <section class={['stack', { indented: visitor.may('operator') && alerts.total > 0 }]}>
     <div class="cluster">
       <h3>{VIEW.resolved}</h3>
       <a class="end" href={link('alerts', { show: 'history' })}>{VIEW.allResolved}</a>

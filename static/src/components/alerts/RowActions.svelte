@@ -41,7 +41,13 @@
 </script>
 
 {#snippet button(label: string, onclick: () => unknown)}
-  <button type="button" class:small={!isFull} {tabindex} aria-label={about(label, alert)} {onclick}>
+  <button
+    type="button"
+    class={{ small: !isFull }}
+    {tabindex}
+    aria-label={about(label, alert)}
+    {onclick}
+  >
     {label}
   </button>
 {/snippet}

@@ -76,7 +76,7 @@
         {onkeydown}
       >
         <span class="bar"></span>
-        <span class="tip" class:late={mark.from > 0.5} aria-hidden="true">
+        <span class={['tip', { late: mark.from > 0.5 }]} aria-hidden="true">
           {text} <small>{messages.marksUtc(mark.alerts)}</small>
         </span>
       </button>

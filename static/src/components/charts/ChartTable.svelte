@@ -44,9 +44,11 @@
 </script>
 
 <div
-  class:line={!isExpanded}
-  class:many={chart.stack !== undefined && chart.lines.length > 2}
-  class:single={chart.lines.length === 1 && !chart.stack}
+  class={{
+    line: !isExpanded,
+    many: chart.stack !== undefined && chart.lines.length > 2,
+    single: chart.lines.length === 1 && !chart.stack,
+  }}
 >
   <Table
     caption={SUMMARY.caption(chart.heading)}

@@ -26,7 +26,7 @@
   const type = (typed: string) => (draft.texts[key] = typed);
 </script>
 
-<div class:wide={!isNarrow(field)}>
+<div class={{ wide: !isNarrow(field) }}>
   {#if field.is_secret}
     <SecretField
       {...common}

@@ -192,8 +192,7 @@
   <HostAlerts alerts={[...checkAlerts.active, ...expiryAlerts.active]} />
   <!-- An active alert already names the cause, so it is not repeated. -->
   {#if cause && checkAlerts.active.length === 0}<p
-      class="callout"
-      class:bad={check?.verdict === 'down'}
+      class={['callout', { bad: check?.verdict === 'down' }]}
     >
       <b>{messages.withoutCommand(cause, command)}</b>
     </p>{/if}

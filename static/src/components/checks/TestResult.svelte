@@ -18,7 +18,7 @@
   const { result, asks, useScheme }: Props = $props();
 </script>
 
-<div role="status" class:unseen={!result}>
+<div role="status" class={{ unseen: !result }}>
   {#if result === 'running'}
     <p class="soft">{MESSAGES.running}</p>
   {:else if result}

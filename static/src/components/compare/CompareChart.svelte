@@ -155,7 +155,7 @@
   {/if}
 {/snippet}
 
-<figure class="card" class:large={!isSmall} data-chart="compare" aria-busy={isPending}>
+<figure class={['card', { large: !isSmall }]} data-chart="compare" aria-busy={isPending}>
   <figcaption class="cluster">
     <h3>{metric.name}</h3>
     <small class="end">

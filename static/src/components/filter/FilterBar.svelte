@@ -82,8 +82,7 @@
   <p
     role="status"
     aria-live={isTyping ? 'polite' : 'off'}
-    class="listed soft"
-    class:unseen={listed === undefined && !selection.isFiltered}
+    class={['listed soft', { unseen: listed === undefined && !selection.isFiltered }]}
   >
     {listed ?? messages.listed(selection.indices.length, fleet.total, selection.isByContainer)}
   </p>

@@ -67,7 +67,7 @@
       {/if}
     {/if}
     <dt>{messages.FACTS.clock}</dt>
-    <dd class:off={isClockWrong}>{messages.clockOffset(detail.clock_offset_ms)}</dd>
+    <dd class={{ off: isClockWrong }}>{messages.clockOffset(detail.clock_offset_ms)}</dd>
     {#if detail.late_samples > 0}
       <dt>{messages.FACTS.late}</dt>
       <dd>{messages.samples(detail.late_samples)}</dd>

@@ -41,8 +41,8 @@
 </script>
 
 {#if gauges.length > 0}
-  <section class="card" class:soft={!isFresh}>
-    <h3 class:unseen={isFresh}>{isFresh ? messages.NOW : messages.LAST_KNOWN_VALUES}</h3>
+  <section class={['card', { soft: !isFresh }]}>
+    <h3 class={{ unseen: isFresh }}>{isFresh ? messages.NOW : messages.LAST_KNOWN_VALUES}</h3>
     <dl>
       {#each gauges as { id, resource, name, value, note, filled, level, alert, reason } (id)}
         <div data-gauge={id} data-level={alert ?? level}>

@@ -211,7 +211,7 @@
     <WhatChanged {host} span={navigation.range} />
   {/if}
   {#if navigation.pinnedMs !== undefined}
-    <div data-pinned class:left={isPinnedAtRight}>
+    <div data-pinned class={{ left: isPinnedAtRight }}>
       <PastProcesses
         {host}
         {timeline}

@@ -77,7 +77,7 @@
 <!-- eslint-disable svelte/require-each-key -->
 <section
   aria-label={isFresh ? messages.DETAILS : messages.LAST_KNOWN_DETAILS}
-  class:soft={!isFresh}
+  class={{ soft: !isFresh }}
 >
   {#if isOn('other') && customMetrics.length > 0}
     {@render table(

@@ -24,7 +24,7 @@
   const { heading, wide = false, file, what = heading, action, children }: Props = $props();
 </script>
 
-<section class="card" class:wide>
+<section class={['card', { wide }]}>
   <div class="cluster">
     {#if file}
       <Menu label={optionsOf(what)} class="quiet small">

@@ -16,11 +16,10 @@
 
 <button
   type="button"
-  class="screen-only"
-  class:primary={!isQuiet}
+  class={['screen-only', { primary: !isQuiet }]}
   aria-label={ADD_HOST.heading}
   data-adds-machine
   onclick={add}
 >
-  <Icon name="add" /><span class:not-on-phone={isShort}>{ADD_HOST.heading}</span>
+  <Icon name="add" /><span class={{ 'not-on-phone': isShort }}>{ADD_HOST.heading}</span>
 </button>

@@ -89,7 +89,7 @@
         {:else if column === 'outcome' && outcome !== 'log'}
           <Badge tone={TONES[outcome]}>{OUTCOME_NAMES[outcome]}</Badge>
         {:else if column === 'time'}
-          <span class:soft={outcome === 'log'}><Instant atMs={at_ms} /></span>
+          <span class={{ soft: outcome === 'log' }}><Instant atMs={at_ms} /></span>
           {#if outcome === 'unknown'}<small>{RUNS.notReceived}</small>{/if}
         {:else if output}
           <button

@@ -113,7 +113,7 @@
             {ROW.dismiss}
           </button>
         {/if}
-        <div class:minor={summary === undefined}>
+        <div class={{ minor: summary === undefined }}>
           <ItemText facts={row.facts} values={summary?.(row) ?? {}} without={[...without, fact]} />
         </div>
       {:else if id === 'state'}

@@ -27,7 +27,7 @@
 >
   <Icon name="menu" />{MANUAL.contents}
 </button>
-<nav class:open={isOpen} aria-label={MANUAL.contents}>
+<nav class={{ open: isOpen }} aria-label={MANUAL.contents}>
   <a href={link('manual')} aria-current={name === home ? 'page' : undefined}>{MANUAL.heading}</a>
   {#each chapters as { title, pages } (title)}
     <details open={pages.some((one) => one.name === name)}>

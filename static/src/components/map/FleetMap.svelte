@@ -277,8 +277,7 @@
       {#if focusedHost}
         {#key focusedHost.host}
           <div
-            class="ring"
-            class:seen={isFocusSeen}
+            class={['ring', { seen: isFocusSeen }]}
             role="option"
             id="map-{focusedHost.host}"
             aria-selected="true"

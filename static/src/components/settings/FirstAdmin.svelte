@@ -51,7 +51,7 @@
 {:else if availability === undefined}
   <FormProblem {form} />
 {:else}
-  <form class="form card" class:alone={isAlone} aria-labelledby={id} onsubmit={submit}>
+  <form class={['form card', { alone: isAlone }]} aria-labelledby={id} onsubmit={submit}>
     <svelte:element this={isAlone ? 'h2' : 'h3'} {id}>
       {FIRST_ADMIN.heading}
     </svelte:element>

@@ -65,7 +65,7 @@
         {#if !accounts.isLocked}
           <button
             type="button"
-            class:primary={kind === 'user'}
+            class={{ primary: kind === 'user' }}
             bind:this={adders[kind]}
             onclick={() => add(kind)}
           >

@@ -15,7 +15,7 @@
 </script>
 
 {#if shown.length + count + silences.length > 0}
-  <div role="gridcell" data-cell="problems" class:soft={isQuiet}>
+  <div role="gridcell" data-cell="problems" class={{ soft: isQuiet }}>
     {#if shown.length > 0}
       <span class="problems" title={problems.slice(0, 10).join('\n')}>{shown.join(' · ')}</span>
     {/if}

@@ -148,8 +148,10 @@
 
 <div
   {id}
-  class="row"
-  class:stale={freshness !== 'fresh' || !live.canDetectLateness || status === 'paused'}
+  class={[
+    'row',
+    { stale: freshness !== 'fresh' || !live.canDetectLateness || status === 'paused' },
+  ]}
   role="row"
   tabindex="-1"
   aria-rowindex={position + 1}
@@ -179,15 +181,14 @@
     {:else}
       <div
         role="gridcell"
-        class="value"
-        class:number={isNumber(column)}
+        class={['value', { number: isNumber(column) }]}
         data-cell={column}
         title={titleOf(column)}
       >
         <!--
           Each cell repeats its heading, because screen readers do not get it from the column.
         -->
-        <small class="label" class:unseen={hasHeadings}>{messages.heading(column)}</small>
+        <small class={['label', { unseen: hasHeadings }]}>{messages.heading(column)}</small>
         {@render value(column, textOf(column))}
       </div>
     {/if}

@@ -14,7 +14,7 @@
 </script>
 
 <div
-  class:number={isNumber(column)}
+  class={{ number: isNumber(column) }}
   title={messages.explanation(column)}
   data-column={column}
   data-order={direction}

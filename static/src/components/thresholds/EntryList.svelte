@@ -69,7 +69,9 @@
 
 <SectionHead {heading} {help} {manual} bind:this={head}>
   {#if mayChange}
-    <button type="button" class:primary={topic === 'rules'} onclick={() => edit()}>{add}</button>
+    <button type="button" class={{ primary: topic === 'rules' }} onclick={() => edit()}>
+      {add}
+    </button>
   {/if}
 </SectionHead>
 <PartNotice {part} />
@@ -87,7 +89,7 @@
       {#snippet cell({ target, source, is_removable }: EffectiveThreshold, column: string)}
         {#if column === 'metric'}
           <b title={target.metric}>{messages.metricTitle(target.metric)}</b>
-          <bdi class:soft={target.scope.kind === 'all'}>{messages.onScope(target.scope)}</bdi>
+          <bdi class={{ soft: target.scope.kind === 'all' }}>{messages.onScope(target.scope)}</bdi>
           {#if source !== 'default' || is_removable}
             <Origin {part} source={is_removable ? 'page' : source} />
           {/if}

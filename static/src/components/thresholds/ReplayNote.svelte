@@ -23,8 +23,7 @@
 </script>
 
 <div
-  class="card"
-  class:soft={!response}
+  class={['card', { soft: !response }]}
   role="status"
   aria-busy={!response && !problem}
   data-replay

@@ -43,7 +43,7 @@
       {#if column === 'began'}
         <Instant atMs={outage.from_ms} />
       {:else if column === 'lasted'}
-        <span class:form-problem={outage.until_ms === undefined}>
+        <span class={{ 'form-problem': outage.until_ms === undefined }}>
           {OUTAGES.length(outage, clock.serverNowMs)}
         </span>
       {:else}

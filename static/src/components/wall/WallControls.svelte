@@ -56,7 +56,7 @@
   {onkeydown}
 />
 
-<div class="card cluster" class:shown={isShown}>
+<div class={['card cluster', { shown: isShown }]}>
   <a class="button" href={route.fleetLink}>{LEAVE}</a>
   <button type="button" onclick={() => attempt(() => document.documentElement.requestFullscreen())}>
     {FULL_SCREEN}

@@ -59,7 +59,7 @@
     <p><span>{shown.text}</span><UsageLevel level={shown.level} /></p>
     {#if shown.silence}<small>{shown.silence}</small>{/if}
     {#each shown.metrics as { name, percentage, level, alertLevel }, i (i)}
-      <div class:stale={level === undefined} data-alert-level={alertLevel}>
+      <div class={{ stale: level === undefined }} data-alert-level={alertLevel}>
         <b>{format.wholePercentage(percentage)}</b>
         <Meter {percentage} {level} {alertLevel} />
         {METRIC_NAMES[name]}
