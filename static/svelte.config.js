@@ -1,6 +1,7 @@
-/** This file configures the Svelte compiler, so that every component uses runes. */
+/** This file configures the Svelte compiler. Every component uses runes. */
 
 /** @type {import('@sveltejs/vite-plugin-svelte').SvelteConfig} */
 export default {
-  compilerOptions: { runes: true },
+  // Nothing reads the version that Svelte would otherwise store in `window.__svelte`.
+  compilerOptions: { runes: true, discloseVersion: false },
 };

@@ -6,7 +6,8 @@
 <script lang="ts">
   import { onDestroy, untrack, type Snippet } from 'svelte';
   import { FORM } from '../lib/messages/settings';
-  import { Form, provideForm } from '../lib/settings/form.svelte';
+  import { Form } from '../lib/settings/form.svelte';
+  import { provideForm } from '../lib/settings/form-context';
   import { pinRevisions } from '../lib/settings/part.svelte';
   import FormFooter from './FormFooter.svelte';
   import TemporaryNote from './TemporaryNote.svelte';

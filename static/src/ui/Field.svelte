@@ -5,7 +5,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import type { HTMLInputAttributes } from 'svelte/elements';
-  import { surroundingForm } from '../lib/settings/form.svelte';
+  import { surroundingForm } from '../lib/settings/form-context';
   import type { Path } from '../lib/settings/values';
 
   /** The attributes that a custom control must spread onto its element. */

@@ -8,7 +8,8 @@
   import { rangeOfAlert, spanOfAlert } from '../../lib/alerts/diagnosis';
   import { withLeadTime } from '../../lib/alerts/evidence';
   import { checkOf, isRealHost, jobOf } from '../../lib/alerts/kinds';
-  import { chartLink, historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
+  import { chartLink } from '../../lib/alerts/chart-link';
+  import { historyLink, isOfRule, subjectLink } from '../../lib/alerts/list';
   import { earlierEpisodes } from '../../lib/alerts/recurrence';
   import { checksVersion, LiveLoader } from '../../lib/checks/live-loader.svelte';
   import { clock } from '../../lib/clock.svelte';

@@ -8,7 +8,8 @@
   import { OWN_PASSWORD } from '../../lib/messages/accounts';
   import { failure } from '../../lib/messages/settings';
   import { send } from '../../lib/request';
-  import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
+  import { provideForm } from '../../lib/settings/form-context';
   import { confirm } from '../../lib/settings/saved';
   import { visitor } from '../../lib/visitor.svelte';
   import Field from '../../ui/Field.svelte';

@@ -8,7 +8,8 @@
   import { FIRST_ADMIN, NEW, OBSTACLES, OWN_PASSWORD } from '../../lib/messages/accounts';
   import { NO_USERS } from '../../lib/messages/sign-in';
   import { send } from '../../lib/request';
-  import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
+  import { provideForm } from '../../lib/settings/form-context';
   import { visitor } from '../../lib/visitor.svelte';
   import Command from '../../ui/Command.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';

@@ -10,7 +10,8 @@
   import { channelsOf, type Channel } from '../../lib/notifications/draft';
   import { ZONE_PATH, zoneOf } from '../../lib/notifications/zone';
   import { link, route } from '../../lib/route.svelte';
-  import { Form, provideForm } from '../../lib/settings/form.svelte';
+  import { Form } from '../../lib/settings/form.svelte';
+  import { provideForm } from '../../lib/settings/form-context';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { isHidden, valueAt } from '../../lib/settings/values';
   import EmptyState from '../../ui/EmptyState.svelte';

@@ -11,7 +11,8 @@
   import { checkTitle, hostTitle } from '../../lib/fleet/display-names.svelte';
   import type { Checks } from '../../lib/generated';
   import { COMBINED, ENTRIES as MESSAGES, NOTES, ORDER } from '../../lib/messages/status-page';
-  import { Form, provideForm, validationError } from '../../lib/settings/form.svelte';
+  import { Form, validationError } from '../../lib/settings/form.svelte';
+  import { provideForm } from '../../lib/settings/form-context';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import { rebased } from '../../lib/settings/values';
   import {

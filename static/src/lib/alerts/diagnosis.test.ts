@@ -8,7 +8,8 @@ import { UNKNOWN_ALERTING } from './alert-mirror';
 import { alertLevelOf, statusOfAlert } from './colour';
 import { chartsOfAlert, pathOf, rangeOfAlert, spanOfAlert } from './diagnosis';
 import { alertOf, MINUTE_MS } from './fixtures';
-import { chartLink, mostUrgent, ordered } from './list';
+import { chartLink } from './chart-link';
+import { mostUrgent, ordered } from './list';
 import { earlierEpisodes, latestEpisode } from './recurrence';
 
 describe('a recurring alert', () => {

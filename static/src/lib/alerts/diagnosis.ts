@@ -14,7 +14,7 @@ import { CHART_NAMES } from '../messages/host-page';
 import { metricName } from '../messages/metrics';
 import { familyUnit } from '../metrics';
 import { isAbout } from './colour';
-import { chartRange } from './list';
+import { chartRange } from './chart-link';
 import { latestEpisode } from './recurrence';
 
 const MINUTE_MS = 60_000;

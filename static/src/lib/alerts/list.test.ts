@@ -1,17 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { AlertEntry } from '../generated';
 import { alertOf, MINUTE_MS } from './fixtures';
-import {
-  chartLink,
-  chartRange,
-  isOfRule,
-  isOpen,
-  mostUrgent,
-  oneOrFirst,
-  ordered,
-  ORDERS,
-  type Order,
-} from './list';
+import { chartLink, chartRange } from './chart-link';
+import { isOfRule, isOpen, mostUrgent, oneOrFirst, ordered, ORDERS, type Order } from './list';
 
 const NOW_MS = 1_000 * MINUTE_MS;
 const ids = (list: readonly AlertEntry[], order: Order) =>

@@ -1,17 +1,15 @@
 /**
- * Filters and sorts alerts, and builds the links to their charts and history. The functions have no
- * side effects.
+ * Filters and sorts alerts, and builds the links to their subjects and history. The functions have
+ * no side effects.
  */
 
-import { between, rangeQuery, type RangeQuery } from '../charts/range';
 import type { Grade } from '../fleet/levels';
 import { compareNames } from '../fleet/names';
 import type { AlertEntry } from '../generated';
-import { ALERT_MINUTES_MS } from '../generated/constants';
 import { formatHash, type Query } from '../route';
 import { levelOfAlert, statusOfAlert } from './colour';
-import { CHECK, checkOf, CUT_OFF, isRealHost, LIST } from './kinds';
-import { isDormant, latestEpisode, startOf } from './recurrence';
+import { checkOf, isRealHost } from './kinds';
+import { isDormant, startOf } from './recurrence';
 
 export const TABS = ['active', 'history', 'silences'] as const;
 export type AlertTab = (typeof TABS)[number];
@@ -118,26 +116,6 @@ export function mostUrgent(newestFirst: readonly AlertEntry[], max: number): Ale
     .slice(0, max);
 }
 
-const MINUTE_MS = 60_000;
-const MIN_MARGIN_MS = 5 * MINUTE_MS;
-const MAX_MARGIN_MS = 12 * 3_600_000;
-
-/** The range of a host's charts that shows an alert and some time around it. */
-export function chartRange({ since_ms, cleared_ms }: AlertEntry, serverNowMs: number): RangeQuery {
-  // Round up to a whole minute, so that the link does not change with every tick.
-  const nowMs = Math.ceil(serverNowMs / MINUTE_MS) * MINUTE_MS;
-  const endMs = cleared_ms ?? nowMs;
-  const share = (endMs - since_ms) / 4;
-  const marginMs = Math.min(MAX_MARGIN_MS, Math.max(MIN_MARGIN_MS, share));
-  // History keeps every sample of the minutes around an alert's start. For an old alert, only a
-  // range within those minutes still shows single samples.
-  const keptMs = since_ms + ALERT_MINUTES_MS;
-  const latestMs = endMs <= keptMs ? Math.min(nowMs, keptMs) : nowMs;
-  const toMs = Math.max(since_ms + MINUTE_MS, Math.min(latestMs, endMs + marginMs));
-  const range = between(Math.max(0, since_ms - marginMs), toMs);
-  return range === null ? {} : rangeQuery(range);
-}
-
 /** The link to earlier alerts of the same rule and host. */
 export function historyLink({ host, kind, resource = '' }: AlertEntry): string {
   return formatHash('alerts', { show: 'history', host, kind, resource });
@@ -148,18 +126,4 @@ export function subjectLink(alert: AlertEntry, query: Query = {}): string | unde
   const check = checkOf(alert);
   if (check !== undefined) return formatHash({ check }, query);
   return isRealHost(alert.host) ? formatHash({ host: alert.host }, query) : undefined;
-}
-
-/**
- * The link to the chart at the start of the alert's latest episode. An alert about the hub has no
- * chart, and links to its earlier alerts instead.
- */
-export function chartLink(entry: AlertEntry, serverNowMs: number): string {
-  const alert = latestEpisode(entry);
-  const { host, since_ms, resource = '' } = alert;
-  const moment = isRealHost(host) && {
-    at: String(since_ms),
-    resource: resource === CUT_OFF ? `${LIST}:${CHECK}` : resource,
-  };
-  return subjectLink(alert, { ...chartRange(alert, serverNowMs), ...moment }) ?? historyLink(alert);
 }

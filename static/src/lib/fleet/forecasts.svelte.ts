@@ -1,12 +1,13 @@
 /** Loads the server's forecasts of when disks will be full. */
 
 import { alerts } from '../alerts/alerts.svelte';
-import { HOUR_MS } from '../charts/range';
 import { clock } from '../clock.svelte';
 import type { Forecasts } from '../generated';
 import { connection } from '../live/connection.svelte';
 import { Loader } from '../loader.svelte';
 import { fleet } from './fleet.svelte';
+
+const HOUR_MS = 3_600_000;
 
 /** In a large fleet, hosts come and go all the time, and each reload reads all disks. */
 const MIN_RELOAD_MS = 10_000;

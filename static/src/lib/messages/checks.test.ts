@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { alertOf } from '../alerts/fixtures';
 import { CHECKS_HOST } from '../alerts/kinds';
-import { chartLink, subjectLink } from '../alerts/list';
+import { chartLink } from '../alerts/chart-link';
+import { subjectLink } from '../alerts/list';
 import { sampleCheck, sampleTimes } from '../checks/fixtures';
 import { parseFilter } from '../filter/filter';
 import { alertMatcher } from '../filter/match';

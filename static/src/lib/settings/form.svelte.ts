@@ -1,6 +1,5 @@
 /** Runs a form's request, and shows its error beside the field that caused it. */
 
-import { getContext, setContext } from 'svelte';
 import { SvelteSet } from 'svelte/reactivity';
 import { failure, forForm } from '../messages/settings';
 import { RequestError } from '../request';
@@ -61,8 +60,3 @@ export class Form {
     return failure({ status, serverMessage: text && forForm(text, labels, at.at(-1)) });
   }
 }
-
-/** Provides `form` to the fields inside the calling component, as Svelte context. */
-export const provideForm = (form: Form): Form => setContext(Form, form);
-
-export const surroundingForm = (): Form | undefined => getContext(Form);
