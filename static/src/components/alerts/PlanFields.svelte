@@ -5,6 +5,7 @@
 <script lang="ts">
   import { firstDays, localZone, REPEATS, WEEKDAYS, type Plan } from '../../lib/alerts/plan';
   import { clock } from '../../lib/clock.svelte';
+  import type { Weekday } from '../../lib/generated';
   import { MAX_NOTE_CHARACTERS } from '../../lib/generated/constants';
   import { DAYS, FORM } from '../../lib/messages/schedule';
   import Field from '../../ui/Field.svelte';
@@ -20,6 +21,10 @@
 
   function updateDefaultDays() {
     if (!hasChosenDays) Object.assign(plan, firstDays(plan, clock.serverNowMs));
+  }
+
+  function tick(day: Weekday, isTicked: boolean) {
+    plan.days = WEEKDAYS.filter((one) => (one === day ? isTicked : plan.days.includes(one)));
   }
 </script>
 
@@ -52,7 +57,16 @@
     <legend>{FORM.days}</legend>
     {#each WEEKDAYS as day (day)}
       <label class="form-choice">
-        <input type="checkbox" bind:group={plan.days} value={day} />
+        <input
+          type="checkbox"
+          value={day}
+          bind:checked={
+            () => plan.days.includes(day),
+            (isTicked: boolean) => {
+              tick(day, isTicked);
+            }
+          }
+        />
         {DAYS[day]}
       </label>
     {/each}

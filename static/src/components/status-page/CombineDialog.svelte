@@ -39,6 +39,10 @@
   const counts = $derived(['', ...chosen.slice(1).map((_, index) => String(index + 1))]);
   const count = $derived(counts.includes(needed) ? needed : '');
 
+  function tick(check: string, isTicked: boolean) {
+    chosen = all.filter((one) => (one === check ? isTicked : chosen.includes(one)));
+  }
+
   async function submit() {
     if (chosen.length < 2) throw validationError([], COMBINED.tooFew);
     const value = {
@@ -73,7 +77,16 @@
     <legend>{ENTRIES.kinds.checks}</legend>
     {#each all.filter((one) => found.includes(one) || chosen.includes(one)) as value (value)}
       <label class="form-choice">
-        <input type="checkbox" {value} bind:group={chosen} /><bdi>{checkTitle(value)}</bdi>
+        <input
+          type="checkbox"
+          {value}
+          bind:checked={
+            () => chosen.includes(value),
+            (isTicked: boolean) => {
+              tick(value, isTicked);
+            }
+          }
+        /><bdi>{checkTitle(value)}</bdi>
       </label>
     {/each}
   </fieldset>
