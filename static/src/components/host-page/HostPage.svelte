@@ -256,7 +256,7 @@
         <a href={link('alerts', { show: 'history', host })}>{messages.MENU.pastAlerts}</a>
         <hr />
         {#if timeline.resolution}
-          {const { resolution } = $derived(timeline)}
+          {const resolution = $derived(timeline.resolution)}
           <CsvButton
             what={messages.MENU.allMetrics}
             text={CSV.label(messages.MENU.allMetrics)}

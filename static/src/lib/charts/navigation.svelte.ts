@@ -18,7 +18,7 @@ const STEPS_PER_RANGE = 1_200;
 const MIN_EMPTY_MS = 90_000;
 
 /** The range that the user last chose on a host's page. */
-let lastChosen: TimeRange = ranges.DEFAULT_RANGE;
+let lastChosen = ranges.DEFAULT_RANGE;
 
 export class Navigation {
   readonly #hostNowMs: () => number;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Pipeline } from '../generated';
+import type { Link, Pipeline } from '../generated';
 import * as text from './status';
 
 describe('the notice about the dashboard', () => {
@@ -52,7 +52,7 @@ describe('the state of the broker', () => {
   });
 
   it('is unknown when only a newer server has a word for it', () => {
-    const link = { state: 'resting', since_ms: 0 } as never;
+    const link = { state: 'resting', since_ms: 0 } as unknown as Link;
     expect(text.brokerCondition(link, true).text).toBe('unknown');
     expect(text.brokerNotice(link)?.summary).not.toBe('');
   });
