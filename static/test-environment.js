@@ -7,5 +7,12 @@
 export default {
   name: 'client',
   viteEnvironment: 'client',
-  setup: () => ({ teardown: () => undefined }),
+  setup(global) {
+    // Node.js has a `localStorage` of its own, which only warns unless it is given a file.
+    const storage = Object.getOwnPropertyDescriptor(global, 'localStorage');
+    delete global.localStorage;
+    return {
+      teardown: () => void (storage && Object.defineProperty(global, 'localStorage', storage)),
+    };
+  },
 };

@@ -1,3 +1,6 @@
+// The tested module imports a component, which needs a DOM as soon as it is loaded.
+// @vitest-environment happy-dom
+
 import { expect, it } from 'vitest';
 import { OFFLINE_DEFAULTS } from '../../testing/fixtures';
 import { offlineEdits } from './offline';
