@@ -1,9 +1,8 @@
 /** Checks a page for accessibility violations with axe-core. */
 
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 
-const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const source = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 
 const GRAVE = ['serious', 'critical'];
 

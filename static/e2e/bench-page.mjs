@@ -12,13 +12,13 @@
  * dashboard.
  */
 
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { firstViewBytes } from '../script-size.js';
 import { launchBrowser } from './browser.mjs';
 import { Debugger, round } from './debugger.mjs';
 
-const DIST = fileURLToPath(new URL('../dist', import.meta.url));
+const DIST = join(import.meta.dirname, '../dist');
 
 const VIEWPORT = { width: 1280, height: 800 };
 

@@ -8,8 +8,8 @@
 
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, afterEach, before, beforeEach } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { graveFindings } from './axe.mjs';
 import { connectBrowser } from './browser.mjs';
 import { PATIENCE_MS, until } from './programs.mjs';
@@ -19,7 +19,7 @@ export * from './programs.mjs';
 export * from './shared.mjs';
 export * from './tiers.mjs';
 
-const SCREENSHOTS = fileURLToPath(new URL('./screenshots', import.meta.url));
+const SCREENSHOTS = join(import.meta.dirname, 'screenshots');
 
 const SCREEN = { width: 1280, height: 800 };
 

@@ -8,7 +8,6 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { PATIENCE_MS, Program } from './programs.mjs';
 
 /** The server's name in the configurations. The tests' browser resolves it to 127.0.0.1. */
@@ -29,8 +28,7 @@ const ATTEMPTS = 3;
  */
 export const READ_TIMEOUT_MS = 15_000;
 
-const deployed = (name) =>
-  readFileSync(fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url)), 'utf8');
+const deployed = (name) => readFileSync(join(import.meta.dirname, '../../deploy', name), 'utf8');
 
 /** The block of code in the status page's guide that begins with `start`. */
 const inGuide = (start) =>

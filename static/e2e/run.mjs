@@ -8,9 +8,9 @@
 
 import { setMaxListeners } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { run } from 'node:test';
 import { spec as SpecReporter } from 'node:test/reporters';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Broker } from './broker.mjs';
 import { startBrowserServer } from './browser.mjs';
@@ -44,7 +44,7 @@ const FLEET_ARGS = [
   ...['--push-interval', '500ms'],
 ];
 
-const all = readdirSync(fileURLToPath(new URL('.', import.meta.url)))
+const all = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith(SUFFIX))
   .map((file) => file.slice(0, -SUFFIX.length));
 const {
@@ -61,7 +61,7 @@ if (unknown.length > 0) {
   console.error(`No test file is called ${unknown.join(', ')}. There are ${all.join(', ')}.`);
   process.exit(2);
 }
-const fileOf = (name) => fileURLToPath(new URL(name + SUFFIX, import.meta.url));
+const fileOf = (name) => join(import.meta.dirname, name + SUFFIX);
 const has = (sign) => (name) => sign.test(readFileSync(fileOf(name), 'utf8'));
 const named = wanted.length === 0 ? all : all.filter((name) => wanted.includes(name));
 const chosen = tier === undefined ? named : named.filter(has(TIERS[tier]));
