@@ -58,7 +58,10 @@ async fn a_threshold_is_replayed_for_a_host_a_label_or_all() {
     let dashboard = Dashboard::start(&["--history", &archive.path()]).await;
     add(&dashboard, &["web-1".into(), "web-2".into()]).await;
 
-    let one = replay(&dashboard, "host=web-1&raise=90&hold=1m&clear_hold=0s").await;
+    let query = "host=web-1&raise=90&hold=1m&clear_hold=0s";
+    // A host is known before history has its sample, which has the lowest value.
+    eventually("it is recorded", async || replay(&dashboard, query).await["lowest"] == 1.0).await;
+    let one = replay(&dashboard, query).await;
     assert_eq!([&one["alerts"], &one["brief_peaks"], &one["hosts_with_data"]], [1, 1, 1]);
     assert_eq!((&one["highest"], &one["unit"]), (&json!(95.0), &json!("%")));
     assert_eq!(one["most"][0]["last_ms"], (past_hour_s() + 120) * 1_000);
