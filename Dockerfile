@@ -11,7 +11,7 @@ ARG RABBITMQ_IMAGE=rabbitmq:4.2-management
 # Only the nats-server binary of this image is used.
 ARG NATS_IMAGE=nats:2.15
 
-FROM node:22-bookworm-slim AS page
+FROM node:26-bookworm-slim AS page
 WORKDIR /resources/static
 COPY --chmod=755 scripts/image-build.sh /usr/local/bin/
 COPY static/package.json static/package-lock.json static/.npmrc ./
@@ -28,7 +28,7 @@ RUN rm -r /resources/deploy/trackers
 
 
 # This must be the rust-version in Cargo.toml.
-FROM rust:1.95-bookworm AS compiler
+FROM rust:1.100-bookworm AS compiler
 # Each build mounts a cache here, with a copy of the source and what was compiled from it.
 WORKDIR /resources
 

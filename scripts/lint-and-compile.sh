@@ -13,7 +13,8 @@ arguments=()
 while (($#)); do
   case $1 in
     --crate-name | --crate-type | --cfg | --check-cfg | --extern | -L) arguments+=("$1" "$2") && shift ;;
-    --out-dir) profile=$2/.. && arguments+=("$1" "$profile/doc") && shift ;;
+    # Cargo writes into <profile>/build/<package>/<hash>/out.
+    --out-dir) profile=$2/../../../.. && arguments+=("$1" "$profile/doc") && shift ;;
     --edition=* | *.rs) arguments+=("$1") ;;
   esac
   shift

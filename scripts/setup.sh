@@ -13,9 +13,8 @@ case $what in
   *) echo "usage: $0 [build|check|databases|package|measure|test]" >&2; exit 2 ;;
 esac
 
-# The oldest Node that the page's tools run on, and the one installed when apt has only older ones.
-node_oldest=20.19
-node_wanted=22
+# The oldest Node that builds the page. It is also the one installed when apt has only older ones.
+node_oldest=26
 
 # The oldest NATS server that the programs accept, the release of Debian that it is taken from when
 # apt has only older ones, and where it is installed.
@@ -199,8 +198,8 @@ if [ -n "${packages[*]}$lacks_nats" ] && [ "$(id -u)" = 0 ] && has apt-get; then
   fi
   # Debian 12 has Node 18. Its npm fetches a newer one, beside it in /usr/local.
   if ! node_fits && has npm; then
-    echo "setup: installing Node.js $node_wanted by npm" >&2
-    npm install --global --no-fund --no-audit "node@$node_wanted" npm@10
+    echo "setup: installing Node.js $node_oldest by npm" >&2
+    npm install --global --no-fund --no-audit "node@$node_oldest" npm@11
     hash -r
   fi
   look

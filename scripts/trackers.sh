@@ -21,9 +21,6 @@ for arch; do
     if [ ! -d "$sysroot/lib/rustlib/$target" ]; then
       [ -d "$sysroot/lib/rustlib/src" ] || { echo "$0: run: rustup target add $target" >&2; exit 1; }
       export RUSTC_BOOTSTRAP=1 CARGO_UNSTABLE_BUILD_STD=std,panic_unwind
-    else
-      # tracker.ld needs v0 symbol mangling, which is the default only with RUSTC_BOOTSTRAP.
-      RUSTFLAGS="${RUSTFLAGS-} -C symbol-mangling-version=v0"
     fi
     # Zig compiles musl for exactly this processor. A C library for a newer ARM crashes on ARMv6.
     RUSTFLAGS="${RUSTFLAGS-} -C link-self-contained=no" \

@@ -42,7 +42,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       # The packages that are bundled into the dashboard are devDependencies too, so none are omitted.
       - run: npm audit --package-lock-only --audit-level=moderate
         working-directory: static

@@ -27,7 +27,7 @@ jobs:
     timeout-minutes: 90
     # Debian as root: `make setup` installs RabbitMQ, NATS and the browser.
     container:
-      image: rust:1.95-trixie
+      image: rust:1.100-trixie
       # The privilege is for the tests that make network namespaces and mount a small disk.
       options: --shm-size=1g --privileged
     steps:
@@ -62,7 +62,7 @@ jobs:
     name: the fuzz targets build
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    container: rust:1.95-trixie
+    container: rust:1.100-trixie
     steps:
       - uses: actions/checkout@v6
         with:
@@ -87,9 +87,9 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: rustup toolchain install 1.95 --profile minimal --no-self-update
+      - run: rustup toolchain install 1.100 --profile minimal --no-self-update
       - uses: Swatinem/rust-cache@v2.9.2
-      - run: cargo +1.95 check --locked -p resources-tracker
+      - run: cargo +1.100 check --locked -p resources-tracker
 
   images:
     name: docker compose up

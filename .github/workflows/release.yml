@@ -79,8 +79,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
-      - run: rustup toolchain install 1.95 --profile minimal && rustup default 1.95
+          node-version: 26
+      - run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
       - run: rustup target add {x86_64,aarch64}-unknown-linux-musl arm-unknown-linux-musleabihf
       - run: >-
           sudo apt-get update &&
@@ -209,7 +209,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: rustup toolchain install 1.95 --profile minimal --no-self-update && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile minimal --no-self-update && rustup default 1.100
       - run: cargo build --release --locked -p resources-tracker
       - name: The tracker reads this machine
         run: scripts/check-tracker.sh "$SYSTEM" "$PROGRAM"

@@ -17,7 +17,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
-      image: rust:1.95-trixie
+      image: rust:1.100-trixie
     steps:
       - uses: actions/checkout@v6
         with:

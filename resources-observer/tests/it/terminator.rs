@@ -14,7 +14,8 @@ use tokio::io::{AsyncBufReadExt as _, BufReader};
 /// The path of the example program. It is built here if `cargo test` has not built it.
 fn example() -> PathBuf {
     let this = std::env::current_exe().expect("a path");
-    let dir = this.ancestors().nth(2).expect("the folder of the profile");
+    // This executable is in <profile>/build/<package>/<hash>/out.
+    let dir = this.ancestors().nth(5).expect("the folder of the profile");
     let example = dir.join("examples/terminator");
     if !example.exists() {
         let build = ["build", "--locked", "-p", "resources-observer", "--example", "terminator"];

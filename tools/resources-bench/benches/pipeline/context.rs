@@ -28,10 +28,10 @@ pub(crate) struct Context {
 impl Context {
     /// Finds the programs in `dir`, or else in the build that contains this benchmark.
     pub(crate) fn new(broker: Broker, dir: Option<&Path>, quick: bool) -> anyhow::Result<Self> {
-        // This executable is <target>/<profile>/deps/pipeline-…, and the programs are in <profile>.
+        // This executable is in <profile>/build/<package>/<hash>/out, the programs in <profile>.
         let own = std::env::current_exe()?;
         let programs =
-            dir.or(own.ancestors().nth(2)).context("this program has no folder")?.to_owned();
+            dir.or(own.ancestors().nth(5)).context("this program has no folder")?.to_owned();
         for program in PROGRAMS {
             ensure!(
                 programs.join(program).is_file(),
