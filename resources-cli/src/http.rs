@@ -109,7 +109,7 @@ impl ApiClient {
     /// because `base` uses the name `localhost`, which the certificate may not include.
     pub(crate) fn for_local_server(base: Url, address: SocketAddr) -> Self {
         // Ignore the error, which only means that a crypto provider is already installed.
-        rustls::crypto::ring::default_provider().install_default().ok();
+        resources_service::trust::crypto_provider().install_default().ok();
         let client = Client::builder()
             .tls_danger_accept_invalid_certs(true)
             .tls_info(true)

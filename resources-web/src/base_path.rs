@@ -6,7 +6,7 @@ use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::Uri;
 use axum::middleware::{Next, from_fn_with_state};
-use axum::response::{IntoResponse as _, Redirect, Response};
+use axum::response::Response;
 
 use crate::error::ApiError;
 
@@ -66,7 +66,7 @@ async fn redirect(State(base): State<BasePath>, request: Request, next: Next) ->
         Some(query) => format!("{base}?{query}"),
         None => base.to_string(),
     };
-    Redirect::temporary(&target).into_response()
+    crate::redirect::temporary(&target)
 }
 
 #[cfg(test)]

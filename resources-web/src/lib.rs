@@ -48,6 +48,7 @@ mod operation;
 mod pings;
 mod pipeline;
 pub mod protocol;
+mod redirect;
 mod rejecter;
 mod relay;
 mod remedies;

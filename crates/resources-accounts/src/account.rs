@@ -3,7 +3,7 @@
 use clap::ValueEnum;
 use resources_model::contract::Acknowledgement;
 use rusqlite::ToSql;
-use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSqlOutput, ValueRef};
+use rusqlite::types::{Assign, FromSql, FromSqlError, FromSqlResult, ValueRef};
 use serde::{Deserialize, Serialize};
 
 /// The suffix of the name of every [`AccountKind::Sso`] account. No other new account may have it.
@@ -87,8 +87,8 @@ impl AccountKind {
 }
 
 impl ToSql for Role {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(self.name().into())
+    fn to_sql(&self, target: Assign) -> rusqlite::Result<()> {
+        self.name().to_sql(target)
     }
 }
 
@@ -100,8 +100,8 @@ impl FromSql for Role {
 }
 
 impl ToSql for AccountKind {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(self.name().into())
+    fn to_sql(&self, target: Assign) -> rusqlite::Result<()> {
+        self.name().to_sql(target)
     }
 }
 

@@ -3,7 +3,6 @@
 use std::fmt;
 use std::io;
 
-use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHash, PasswordHasher as _, PasswordVerifier as _};
 use ring::rand::{SecureRandom as _, SystemRandom};
 
@@ -51,8 +50,9 @@ impl HashedPassword {
         let no_salt = |_| io::Error::other("the system gives no random bytes");
         SystemRandom::new().fill(&mut salt).map_err(no_salt)?;
         let failed = |error: argon2::password_hash::Error| io::Error::other(error.to_string());
-        let salt = SaltString::encode_b64(&salt).map_err(failed)?;
-        let hash = Argon2::default().hash_password(password.as_bytes(), &salt).map_err(failed)?;
+        let hash = Argon2::default()
+            .hash_password_with_salt(password.as_bytes(), &salt)
+            .map_err(failed)?;
         Ok(Self(hash.to_string().into()))
     }
 

@@ -1,7 +1,7 @@
 //! Implements the time zones of settings files and repeating silences, with jiff's database.
 
 use jiff::tz::{Offset, TimeZone};
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 use serde::Deserialize;
 
 use crate::calendar;
@@ -69,8 +69,8 @@ impl Zone {
     }
 
     /// The local date and time at `time_ms`.
-    pub fn at(&self, time_ms: u64) -> Zoned {
-        timestamp(time_ms).to_zoned(self.zone.clone())
+    pub fn at(&self, time_ms: u64) -> ZonedDateTime {
+        timestamp(time_ms).to_zoned_datetime(self.zone.clone())
     }
 }
 

@@ -98,7 +98,7 @@ pub fn parse<T: Parser>() -> T {
             one_line(&Secrets::likely(values).hide(&error.to_string()))
         }
     };
-    report(T::command().get_name(), Err(Failure::Settings(message)));
+    let _code = report(T::command().get_name(), Err(Failure::Settings(message)));
     std::process::exit(2);
 }
 

@@ -85,7 +85,7 @@ fn without_pieces(text: &str, secret: &str) -> String {
         hidden.extend([if is_piece && (is_quoted || !is_letters) { MASK } else { word }, end]);
         quote = match (quote, end) {
             // A quote that the secret has too may not be the closing one.
-            (Some(open), _) => Some(open).filter(|_| end != open || secret.contains(open)),
+            (Some(open), _) => (end != open || secret.contains(open)).then_some(open),
             // After a word, this is an apostrophe.
             (None, "'" | "\"") if word.is_empty() => Some(end),
             (None, _) => None,

@@ -10,7 +10,7 @@ use rustls::client::{
     WantsClientCert, verify_server_cert_signed_by_trust_anchor, verify_server_name,
 };
 use rustls::crypto::{
-    WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
+    CryptoProvider, WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature,
 };
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
@@ -23,6 +23,16 @@ use x509_cert::Certificate;
 use x509_cert::der::Decode as _;
 use x509_cert::der::oid::db::rfc4519::COMMON_NAME;
 use x509_cert::ext::pkix::SubjectAltName;
+
+/// The cryptography of every TLS connection.
+///
+/// rustls deprecates `ring`, as it has no post-quantum key exchange. The alternative, AWS-LC, is a
+/// large C library, which every tracker would contain beside `ring`.
+#[expect(deprecated)]
+#[must_use]
+pub fn crypto_provider() -> CryptoProvider {
+    ring::default_provider()
+}
 
 /// A verifier that accepts a set of trusted certificates, and every certificate that they signed.
 /// By default the set is the system's, or that of `SSL_CERT_FILE` and `SSL_CERT_DIR`.
@@ -61,7 +71,7 @@ impl Trust {
         let mut roots = RootCertStore::empty();
         // A certificate that cannot be parsed is skipped.
         roots.add_parsable_certificates(certificates.iter().cloned());
-        let algorithms = ring::default_provider().signature_verification_algorithms;
+        let algorithms = crypto_provider().signature_verification_algorithms;
         Self { certificates, roots, algorithms }
     }
 
@@ -82,7 +92,7 @@ impl Trust {
 
     /// Like [`into_builder`](Self::into_builder), for a verifier that is [shared](Self::shared).
     pub fn builder(self: Arc<Self>) -> ConfigBuilder<ClientConfig, WantsClientCert> {
-        ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        ClientConfig::builder_with_provider(Arc::new(crypto_provider()))
             .with_safe_default_protocol_versions()
             .unwrap_or_else(|_| unreachable!("the provider has the usual versions"))
             .dangerous()
@@ -94,7 +104,7 @@ impl Trust {
 /// be parsed.
 #[must_use]
 pub fn validity_ms(der: &[u8]) -> Option<Range<u64>> {
-    let validity = Certificate::from_der(der).ok()?.tbs_certificate.validity;
+    let validity = *Certificate::from_der(der).ok()?.tbs_certificate().validity();
     let ms = |time: x509_cert::time::Time| time.to_unix_duration().as_secs() * 1_000;
     Some(ms(validity.not_before)..ms(validity.not_after))
 }
@@ -112,21 +122,21 @@ fn verify_trusted(
     now: UnixTime,
 ) -> Result<(), Error> {
     let certificate = Certificate::from_der(der).map_err(|_| CertificateError::BadEncoding)?;
-    let fields = certificate.tbs_certificate;
-    if now.as_secs() < fields.validity.not_before.to_unix_duration().as_secs() {
+    let fields = certificate.tbs_certificate();
+    if now.as_secs() < fields.validity().not_before.to_unix_duration().as_secs() {
         return Err(CertificateError::NotValidYet.into());
     }
-    if now.as_secs() > fields.validity.not_after.to_unix_duration().as_secs() {
+    if now.as_secs() > fields.validity().not_after.to_unix_duration().as_secs() {
         return Err(CertificateError::Expired.into());
     }
     // Accept a matching common name if there is no subject alternative name, because by default
     // `openssl req` writes only the former.
-    let mut attributes = fields.subject.0.iter().flat_map(|names| names.0.iter());
+    let mut attributes = fields.subject().iter();
     let has_common_name = attributes.any(|attribute| {
         attribute.oid == COMMON_NAME
             && attribute.value.value().eq_ignore_ascii_case(name.to_str().as_bytes())
     });
-    if has_common_name && matches!(fields.get::<SubjectAltName>(), Ok(None)) {
+    if has_common_name && matches!(fields.get_extension::<SubjectAltName>(), Ok(None)) {
         return Ok(());
     }
     verify_server_name(&ParsedCertificate::try_from(der)?, name)

@@ -94,7 +94,7 @@ fn start_hub(dir: &Path, disk: &Disk, broker_url: &str, hook: &Hook) -> (Program
         vec!["up", "--host=hub", "--collectors-exclude=*", "--listen", &listen, broker_url];
     arguments.extend(files.iter().map(String::as_str));
     // This fails only if a provider is already installed.
-    rustls::crypto::ring::default_provider().install_default().ok();
+    resources_service::trust::crypto_provider().install_default().ok();
     let client = Client::builder().no_proxy().build().expect("a client");
     (
         Program::start(dir, "hub", "resources", &arguments),

@@ -113,7 +113,7 @@ struct Session {
 impl Session {
     async fn begin(url: &str, credentials: Value) -> Self {
         // This fails only if a provider is already installed.
-        rustls::crypto::ring::default_provider().install_default().ok();
+        resources_service::trust::crypto_provider().install_default().ok();
         let client = Client::builder().no_proxy().build().expect("a client");
         let request = client.post(format!("{url}api/v1/session")).body(credentials.to_string());
         let response = request.send().await.expect("a response");

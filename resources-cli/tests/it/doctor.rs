@@ -265,7 +265,7 @@ async fn an_analyzer_that_hangs_is_wrong(broker: Broker) {
     assert!(hanging.ready().await);
     let tracker = bus.publisher();
     let publishing = tokio::spawn(async move {
-        for sequence in 0.. {
+        for sequence in 0..u64::MAX {
             let topic = "web.measure".parse().expect("a topic");
             let measure = full_measure("web", sequence);
             let message = Message::json(topic, &measure, 7, TraceParent::begin());

@@ -75,7 +75,7 @@ struct LogTable {}
 
 /// The result of a successful attempt.
 #[derive(Debug)]
-pub(super) struct Sent {
+pub(crate) struct Sent {
     /// Says who accepted the notification, without secrets.
     pub(super) description: String,
     /// The beginning of the response, if there is one, without secrets.

@@ -49,7 +49,7 @@ async fn until_down(mut link: watch::Receiver<Link>) {
 async fn keep_publishing(host: &str, publisher: Publisher) {
     let mut ticks = interval(Duration::from_millis(500));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    for sequence in 1.. {
+    for sequence in 1..u64::MAX {
         ticks.tick().await;
         publish(&publisher, host, sequence, 1).await;
     }

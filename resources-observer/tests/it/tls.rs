@@ -41,7 +41,7 @@ fn server(certificate_authority: &Issuer, name: &str) -> Arc<ServerConfig> {
     let mut params = CertificateParams::new(vec![name.to_owned()]).expect("a name");
     params.distinguished_name.push(DnType::CommonName, name);
     let certificate = params.signed_by(&key, certificate_authority).expect("signed");
-    let provider = rustls::crypto::ring::default_provider();
+    let provider = resources_service::trust::crypto_provider();
     let config = ServerConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
         .expect("the usual versions")

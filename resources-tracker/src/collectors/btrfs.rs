@@ -268,8 +268,7 @@ impl MetadataSpace {
         let growth = unallocated * total / on_disks;
         let metadata = (used / (total + growth) * 1000.0).round() / 10.0;
         let is_full = metadata >= FULL && growth < CHUNK;
-        Some(Self { metadata: metadata.min(100.0), unallocated, is_full })
-            .filter(|_| metadata.is_finite())
+        metadata.is_finite().then_some(Self { metadata: metadata.min(100.0), unallocated, is_full })
     }
 }
 

@@ -9,7 +9,7 @@ use axum::extract::{FromRequest, Path, RawQuery, Request};
 use axum::http::header::{ACCEPT, REFRESH};
 use axum::http::{HeaderMap, HeaderValue};
 use axum::middleware::Next;
-use axum::response::{Html, IntoResponse as _, Redirect, Response};
+use axum::response::{Html, IntoResponse as _, Response};
 use axum::{Extension, RequestExt as _};
 use percent_encoding::percent_decode_str;
 use resources_status::{DEFAULT_PERIOD, Document, Rendered, error_page};
@@ -91,10 +91,10 @@ impl Visit {
     }
 
     /// Redirects if the page exists. `target` is relative, to work behind a reverse proxy.
-    async fn redirect(&self, target: String) -> ApiResult<Redirect> {
+    async fn redirect(&self, target: String) -> ApiResult {
         self.rendered(&Document::Json).await?;
         let query = self.query.0.as_ref().map(|query| format!("?{query}")).unwrap_or_default();
-        Ok(Redirect::temporary(&(target + &query)))
+        Ok(crate::redirect::temporary(&(target + &query)))
     }
 }
 
@@ -117,13 +117,13 @@ pub(super) async fn errors_for_browsers(request: Request, next: Next) -> Respons
 }
 
 /// Adds the slash that a page's relative links need.
-pub(super) async fn redirect(visit: Visit) -> ApiResult<Redirect> {
+pub(super) async fn redirect(visit: Visit) -> ApiResult {
     visit.redirect(format!("{}/", visit.key().unwrap_or("status"))).await
 }
 
 /// Redirects one of Uptime Kuma's addresses to a `document` of that page. `root` leads from that
 /// address to `/status/`.
-pub(super) async fn from_kuma(mut visit: Visit, root: &str, document: &str) -> ApiResult<Redirect> {
+pub(super) async fn from_kuma(mut visit: Visit, root: &str, document: &str) -> ApiResult {
     visit.path.values_mut().for_each(|slug| slug.make_ascii_lowercase());
     visit.redirect(format!("{root}p/{}/{document}", visit.key().unwrap_or_default())).await
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use axum::body::{Body, HttpBody as _};
 use axum::extract::{Request, State};
-use axum::http::header::{ACCEPT, LOCATION, WWW_AUTHENTICATE};
+use axum::http::header::{ACCEPT, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse as _, Response};
@@ -195,8 +195,7 @@ pub(super) async fn redirect_to_https(
             remedies::page(StatusCode::FORBIDDEN, heading, &rejected.plain_http())
         }
         Ok(host) if !would_loop && is_read(request.method()) => {
-            let target = format!("https://{host}{target}");
-            (StatusCode::TEMPORARY_REDIRECT, [(LOCATION, target)]).into_response()
+            crate::redirect::temporary(&format!("https://{host}{target}"))
         }
         _ => ApiError::from(AuthError::NeedsHttps(connection.peer)).into_response(),
     }

@@ -180,7 +180,7 @@ impl Files {
             format!("{} is damaged, or has no private key without a passphrase", key.display())
         })?;
         // The connections to the broker use `ring` too, and no other provider is compiled in.
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(resources_service::trust::crypto_provider());
         let config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, private_key));

@@ -66,7 +66,7 @@ impl Certificates {
     async fn listen_before(&self, plain: String) -> SocketAddr {
         let chain = vec![CertificateDer::from_pem_file(self.path("chain")).unwrap()];
         let key = PrivateKeyDer::from_pem_file(self.path("key")).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(resources_service::trust::crypto_provider());
         let config = rustls::ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key));

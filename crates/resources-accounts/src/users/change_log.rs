@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use rusqlite::types::{FromSql, FromSqlResult, ToSqlOutput, ValueRef};
+use rusqlite::types::{Assign, FromSql, FromSqlResult, ValueRef};
 use rusqlite::{Connection, OptionalExtension as _, Row, ToSql};
 use serde::Serialize;
 
@@ -163,13 +163,13 @@ const fn oldest_undo_ms(now_ms: u64) -> u64 {
 }
 
 impl ToSql for Undo {
-    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+    fn to_sql(&self, target: Assign) -> rusqlite::Result<()> {
         let text = match self {
             Self::Remove => "remove",
             Self::Restore => "restore",
             Self::SetRole(role) => role.name(),
         };
-        Ok(text.into())
+        text.to_sql(target)
     }
 }
 

@@ -87,7 +87,7 @@ proptest! {
         is_in_query: bool,
     ) {
         let zone = Offset::from_seconds(quarters * 900).unwrap().to_time_zone();
-        let zoned = Timestamp::from_millisecond(time_ms).unwrap().to_zoned(zone);
+        let zoned = Timestamp::from_millisecond(time_ms).unwrap().to_zoned_datetime(zone);
         let text = zoned.strftime(&format!("{date}{time}")).to_string();
         let text = if is_in_query { text.replace('+', " ") } else { text };
         prop_assert_eq!(parse_time(&text), u64::try_from(time_ms).ok(), "{}", text);

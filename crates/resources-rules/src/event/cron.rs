@@ -1,12 +1,6 @@
 //! Parses and evaluates cron expressions, with the meaning that cron gives them on Linux.
 
-use std::cmp::Ordering;
-
 use croner::parser::{CronParser, FixedTimeRule, Year};
-use croner::{CivilDate, CivilDateTime, CivilTime, CronDateTime, CronError, Resolution, Weekday};
-use jiff::civil::DateTime;
-use jiff::tz::AmbiguousOffset;
-use jiff::{SignedDuration, Zoned};
 use resources_model::zone::Zone;
 use serde::Deserialize;
 
@@ -111,65 +105,9 @@ impl Cron {
 
     /// The first matching time after `after_ms`.
     pub fn next_after(&self, after_ms: u64, zone: &Zone) -> Option<u64> {
-        let after = Local(zone.at(after_ms - after_ms % 1_000));
-        let Local(next) = self.times.find_next_occurrence(&after, false).ok()?;
+        let after = zone.at(after_ms - after_ms % 1_000);
+        let next = self.times.find_next_occurrence(&after, false).ok()?;
         next.timestamp().as_millisecond().try_into().ok()
-    }
-}
-
-/// Adapts `jiff` to `croner`. The adapter that `croner` ships is for another major version of
-/// `jiff`, which would add a second time zone database.
-#[derive(Clone)]
-struct Local(Zoned);
-
-impl CronDateTime for Local {
-    fn to_civil(&self) -> CivilDateTime {
-        let (time, part) = (self.0.datetime(), |part: i8| u32::from(part.unsigned_abs()));
-        CivilDateTime::new(
-            CivilDate::from_parts_unchecked(
-                time.year().into(),
-                part(time.month()),
-                part(time.day()),
-            ),
-            CivilTime::from_parts_unchecked(
-                part(time.hour()),
-                part(time.minute()),
-                part(time.second()),
-            ),
-        )
-    }
-
-    fn civil_weekday(&self) -> Weekday {
-        Weekday::from_days_from_sunday(
-            self.0.weekday().to_sunday_zero_offset().unsigned_abs().into(),
-        )
-    }
-
-    fn resolve_civil(&self, civil: CivilDateTime) -> Result<Resolution<Self>, CronError> {
-        let [month, day, hour, minute, second] =
-            [civil.month(), civil.day(), civil.hour(), civil.minute(), civil.second()]
-                .map(|part| i8::try_from(part).unwrap_or(i8::MAX));
-        let year = i16::try_from(civil.year()).unwrap_or(i16::MAX);
-        let resolve = || -> Result<_, jiff::Error> {
-            let local = DateTime::new(year, month, day, hour, minute, second, 0)?;
-            let found = self.0.time_zone().to_ambiguous_zoned(local);
-            Ok(match found.offset() {
-                AmbiguousOffset::Gap { .. } => Resolution::Gap,
-                AmbiguousOffset::Fold { .. } => {
-                    Resolution::Ambiguous(Self(found.clone().earlier()?), Self(found.later()?))
-                }
-                AmbiguousOffset::Unambiguous { .. } => Resolution::Single(Self(found.earlier()?)),
-            })
-        };
-        resolve().map_err(|_| CronError::InvalidDate)
-    }
-
-    fn checked_add_seconds(&self, seconds: i64) -> Option<Self> {
-        self.0.checked_add(SignedDuration::from_secs(seconds)).ok().map(Self)
-    }
-
-    fn cmp_instant(&self, other: &Self) -> Ordering {
-        self.0.cmp(&other.0)
     }
 }
 

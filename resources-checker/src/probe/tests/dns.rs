@@ -23,7 +23,7 @@ fn records(question: &Message) -> Message {
         RData::A(A::new(10, 0, 0, 2)),
         RData::A(A::new(10, 0, 0, 1)),
         RData::MX(MX::new(10, name("xn--bcher-kva.test."))),
-        RData::TXT(TXT::new(vec!["v=spf1 ".into(), "-All".into()])),
+        RData::TXT(TXT::try_new(["v=spf1 ", "-All"].into_iter().map(str::as_bytes)).unwrap()),
     ];
     reply.add_answers(data.map(|data| Record::from_rdata(name("shop.test."), 60, data)));
     reply

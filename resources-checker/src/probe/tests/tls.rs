@@ -76,7 +76,7 @@ impl Party {
         let der = |party: &&Self| -> CertificateDer<'static> { party.certificate.der().clone() };
         let chain = [self].iter().chain(chain).map(der).collect();
         let key = PrivateKeyDer::try_from(self.key.serialize_der()).unwrap();
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(resources_service::trust::crypto_provider());
         let clients = client_authority.map_or_else(WebPkiClientVerifier::no_client_auth, |it| {
             let mut roots = RootCertStore::empty();
             roots.add(der(&it)).unwrap();

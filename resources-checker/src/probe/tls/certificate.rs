@@ -3,9 +3,9 @@
 
 use std::sync::LazyLock;
 
+use resources_service::trust::crypto_provider;
 use ring::digest::{SHA256, SHA384, SHA512, digest};
 use rustls::crypto::WebPkiSupportedAlgorithms;
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{IpAddr, ServerName, SignatureVerificationAlgorithm};
 use x509_cert::der::asn1::{AnyRef, BitStringRef};
 use x509_cert::der::oid::db::{rfc4519, rfc5280, rfc5912};
@@ -20,7 +20,7 @@ use x509_cert::time::{Time, Validity};
 use crate::outcome::Certificate;
 
 pub(super) static ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> =
-    LazyLock::new(|| default_provider().signature_verification_algorithms);
+    LazyLock::new(|| crypto_provider().signature_verification_algorithms);
 
 /// The encoded size of an 8,192-bit RSA key, which is the largest that ring verifies.
 const MAX_KEY_BYTES: usize = 1040;
@@ -74,7 +74,7 @@ impl<'a> Fields<'a> {
             next(&mut fields)?;
         }
         let issuer = fields.tlv_bytes().ok()?;
-        let Validity { not_before, not_after } = fields.decode().ok()?;
+        let Validity { not_before, not_after, .. } = fields.decode::<Validity>().ok()?;
         let ms = |time: Time| time.to_unix_duration().as_secs() * 1000;
         let (subject, key_info) = (fields.tlv_bytes().ok()?, fields.tlv_bytes().ok()?);
         let mut key = inside(key_info)?;
@@ -246,8 +246,9 @@ impl<'a> Fields<'a> {
         let names = self.alternative_names();
         if names.is_empty() && !self.has_damaged::<SubjectAltName>() {
             let subject = Name::from_der(self.subject).unwrap_or_default();
-            let mut attributes = subject.0.iter().flat_map(|names| names.0.iter());
-            return attributes.any(|it| it.oid == rfc4519::COMMON_NAME && fits(it.value.value()));
+            return subject
+                .iter()
+                .any(|it| it.oid == rfc4519::COMMON_NAME && fits(it.value.value()));
         }
         names.iter().any(|it| match (it, name) {
             (GeneralName::DnsName(pattern), ServerName::DnsName(_)) => fits(pattern.as_bytes()),

@@ -152,8 +152,8 @@ impl Database {
                     Err(_) => {
                         trace.wait = Wait::Waited;
                         // One response is enough for all who wait.
-                        Some(login.turn.lock().await)
-                            .filter(|_| accepted().is_none() && current_pause().is_none())
+                        let turn = login.turn.lock().await;
+                        (accepted().is_none() && current_pause().is_none()).then_some(turn)
                     }
                 },
             };

@@ -230,7 +230,7 @@ impl Lookup<'_> {
             method: Method::GET,
             headers: [(ACCEPT, accepted)].into(),
             body: Default::default(),
-            statuses: [200..=200].into(),
+            statuses: std::iter::once(200..=200).collect(),
             redirects: 5,
             tls: self.tls.clone(),
             content: Arc::new(Content { max_bytes: MAX_RESPONSE_BYTES, ..Content::default() }),

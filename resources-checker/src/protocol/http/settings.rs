@@ -63,7 +63,8 @@ pub(super) fn read(url: Url, keys: &Keys<'_>, tls: Tls) -> Result<Http, SpannedE
         }
         headers.push((AUTHORIZATION, credentials));
     }
-    let statuses = keys.read_all("status", statuses)?.unwrap_or_else(|| [200..=299].into());
+    let statuses =
+        keys.read_all("status", statuses)?.unwrap_or_else(|| std::iter::once(200..=299).collect());
     if statuses.is_empty() {
         return Err(keys.error("status", "`status` is empty, so no response passes; remove it"));
     }

@@ -46,7 +46,7 @@ pub(super) fn pinned_tls() -> Result<(TlsAcceptor, String), Failure> {
         .map_err(Failure::failed)?;
     let pin = STANDARD.encode(digest(&SHA256, &key.subject_public_key_info()));
     let private_key = PrivatePkcs8KeyDer::from(key.serialize_der());
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = Arc::new(resources_service::trust::crypto_provider());
     let config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .and_then(|builder| {

@@ -121,7 +121,7 @@ pub(crate) async fn start(
             && let Err(failure) =
                 check_unopened(&Record::read(Path::new(TLS_DIR)).unwrap_or_default())
         {
-            resources_service::report("resources", Err(failure));
+            let _code = resources_service::report("resources", Err(failure));
             return Err(Failure::failed(resources_service::wait_for_correction()));
         }
         prepare_rabbitmq()?;

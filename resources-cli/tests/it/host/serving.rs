@@ -94,7 +94,7 @@ impl Routes {
 /// taken before it.
 async fn keep_sending_now(bus: &Bus, host: &str) {
     let publisher = bus.publisher();
-    for sequence in 0.. {
+    for sequence in 0..u64::MAX {
         let mut measure = full_measure(host, sequence);
         measure.timestamp_ms = now_ms();
         let topic = format!("{host}.measure").parse().expect("a topic");
@@ -138,7 +138,7 @@ impl<B: Broker> Hub<B> {
         let url = format!("http://{}/api/v1/machines", server.address());
         tokio::spawn(server.run(stop.clone()));
         // This fails only if a provider is already installed.
-        rustls::crypto::ring::default_provider().install_default().ok();
+        resources_service::trust::crypto_provider().install_default().ok();
         let client = Client::builder().no_proxy().timeout(Duration::from_secs(120));
         Routes { url, client: client.build().expect("a client") }
     }

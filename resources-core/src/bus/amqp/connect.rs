@@ -226,7 +226,13 @@ pub(super) async fn connect(
             .with_connection_name(format!("{} {purpose}", config.application).into()),
     );
     let connected = match timeout(HANDSHAKE_TIMEOUT, handshake).await {
-        Ok(connected) => connected.map_err(SessionError::from),
+        Ok(connected) => connected.map_err(|error| match protocol_error(&error) {
+            // lapin reads the greeting of another protocol as the header of a huge frame.
+            Some(AMQPErrorKind::Hard(AMQPHardError::FRAMEERROR)) => {
+                SessionError::unreachable(NO_AMQP)
+            }
+            _ => error.into(),
+        }),
         Err(_) => Err(unreachable("no AMQP handshake", &format!("{HANDSHAKE_TIMEOUT:?} are over"))),
     };
     // Shut the socket down, because an abandoned handshake would continue in lapin's thread.

@@ -45,9 +45,13 @@ async fn a_named_self_signed_certificate_is_trusted_although_it_is_a_ca() {
     let mut params = rcgen::CertificateParams::new(["hub".to_owned()]).unwrap();
     params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
     let certificate = params.self_signed(&key).unwrap();
-    let server = rustls::ServerConfig::builder()
-        .with_no_client_auth()
-        .with_single_cert(vec![certificate.der().clone()], key.into());
+    let server = rustls::ServerConfig::builder_with_provider(
+        resources_service::trust::crypto_provider().into(),
+    )
+    .with_safe_default_protocol_versions()
+    .unwrap()
+    .with_no_client_auth()
+    .with_single_cert(vec![certificate.der().clone()], key.into());
     let server = tokio_rustls::TlsAcceptor::from(std::sync::Arc::new(server.unwrap()));
     for (is_named, host, expected) in
         [(true, "hub", true), (true, "other", false), (false, "hub", false)]

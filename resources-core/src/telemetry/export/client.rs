@@ -27,7 +27,7 @@ pub(super) struct Client {
 
 impl Client {
     pub(super) fn new(traces: &Url) -> Self {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = Arc::new(resources_service::trust::crypto_provider());
         let tls = TlsConfig::builder()
             .root_certs(RootCerts::PlatformVerifier)
             .unversioned_rustls_crypto_provider(provider)

@@ -65,7 +65,7 @@ fn row(line: &str) -> Option<Item> {
 fn unreachable_card(line: &str) -> Option<Item> {
     let (_, rest) = line.split_once("device handle for GPU")?;
     let address = rest.split(' ').find_map(|word| address(word.trim_end_matches(':')))?;
-    Some(lost(&address)).filter(|_| rest.contains("Unknown Error") || rest.contains("is lost"))
+    (rest.contains("Unknown Error") || rest.contains("is lost")).then(|| lost(&address))
 }
 
 /// Converts a bus id such as `00000000:0B:00.0` to the kernel's form, `0000:0b:00.0`.

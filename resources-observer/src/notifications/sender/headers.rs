@@ -72,7 +72,7 @@ impl TryFrom<Hidden> for SecretHeader {
     type Error = &'static str;
 
     fn try_from(value: Hidden) -> Result<Self, Self::Error> {
-        let mut value = HeaderValue::try_from(value.reveal())
+        let mut value = HeaderValue::from_bytes(value.reveal().as_bytes())
             .map_err(|_| "a header cannot contain a line break or another control character")?;
         value.set_sensitive(true);
         Ok(Self(value))

@@ -182,7 +182,8 @@ impl Preset {
         let request = self.endpoint.request(method, url).body(body);
         let login = self.service.authorization().map(|login| ("authorization", login));
         let service_headers = headers.into_iter().chain(login);
-        let request = service_headers.fold(request, |it, (name, value)| it.header(name, value));
+        let request =
+            service_headers.fold(request, |it, (name, value)| it.header(name, value.into_bytes()));
         let response = self.endpoint.fetch(request.headers(self.headers.clone())).await;
         response.map_err(|error| SendError {
             retry: self.service.with_pause(error.retry, None),

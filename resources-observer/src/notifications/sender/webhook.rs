@@ -164,7 +164,7 @@ fn content_type_of(
     };
     let is_type =
         essence.split_once('/').is_some_and(|(kind, of)| !(kind.is_empty() || of.is_empty()));
-    match HeaderValue::try_from(given.get_ref()) {
+    match HeaderValue::from_bytes(given.get_ref().as_bytes()) {
         Ok(value) if is_type => Ok((value, escaping)),
         _ => Err(SpannedError::of(&given, "write a type such as \"text/plain; charset=utf-8\"")),
     }

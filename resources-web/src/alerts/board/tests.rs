@@ -482,7 +482,7 @@ proptest! {
             }
             let expected = model(&events, now_ms);
             let all = board.snapshot(0);
-            prop_assert_eq!(known(all.active.as_ref().unwrap()), expected.clone());
+            prop_assert_eq!(&known(all.active.as_ref().unwrap()), &expected);
             let loud = expected.values().filter(|entry| **entry == (None, None)).count();
             prop_assert_eq!((all.count, all.total), (loud as u64, expected.len() as u64));
         }

@@ -137,7 +137,7 @@ proptest! {
     ) {
         let zone = Zone::named(name).unwrap();
         let start = Timestamp::from_millisecond(from_ms.cast_signed()).unwrap();
-        let first = start.to_zoned(zone.at(0).time_zone().clone()).date().yesterday().unwrap();
+        let first = start.to_zoned_datetime(zone.at(0).time_zone().clone()).date().yesterday().unwrap();
         let expected: Vec<u64> = (first.series(jiff::Span::new().days(1)).take(400))
             .filter(|date| match day_of_month {
                 Some(day) => date.day() == day.min(date.days_in_month()),

@@ -125,7 +125,7 @@ impl Hub {
 }
 
 fn ping(signal: Signal, run_id: &str, output: &str) -> Ping {
-    let text = |text: &str| Some(text.into()).filter(|_| !text.is_empty());
+    let text = |text: &str| (!text.is_empty()).then(|| text.into());
     let (run_id, output) = (text(run_id), text(output).map(Output));
     Ping { job: "a".into(), signal, run_id, duration_ms: None, output }
 }

@@ -1,8 +1,9 @@
 //! Runs a template within limits of memory and time.
 //!
-//! MiniJinja itself only counts steps, but one step such as `a ~ a` can double the memory in use.
-//! So this module rewrites the compiled template: every instruction that reads or creates whole
-//! values gets a check from [`meter`] before and after it.
+//! MiniJinja's own limit, fuel, is one budget for steps and copied bytes. An amount that lets a
+//! template collect a thousand alerts in a string would also let it hold gigabytes. So this module
+//! rewrites the compiled template: every instruction that reads or creates whole values gets a
+//! check from [`meter`] before and after it, and every repetition is counted.
 
 use std::borrow::Cow;
 use std::collections::HashSet;
@@ -16,10 +17,7 @@ use minijinja::{AutoEscape, Environment, Error, ErrorKind, Value};
 use resources_model::limit;
 
 use super::NAME;
-use super::meter::{self, MAX_TEXT_BYTES, too_long, too_much};
-
-/// Allows a million steps, which is enough for a thousand alerts, plus the steps that measure them.
-const FUEL: u64 = 5_000_000;
+use super::meter::{self, MAX_TEXT_BYTES, too_much};
 
 /// The maximum number of tokens in a template: names, operators and pieces of text. It also limits
 /// the depth, as MiniJinja limits that of brackets and blocks, but not that of `a ~ b ~ c ~ …`.
@@ -36,13 +34,12 @@ const NOT_CACHED: u8 = u8::MAX;
 /// included template would run without the checks.
 pub(super) fn environment() -> Environment<'static> {
     let mut environment = Environment::new();
-    environment.set_fuel(Some(FUEL));
     meter::add_filters(&mut environment);
     environment
 }
 
 /// Rewrites `source` so that MiniJinja's compiler cannot evaluate a constant product such as
-/// `'x' * 99999999`, which it would do without any limit. A filter is inserted before the `*`, so
+/// `['x'] * 99999999`, which it would do without our limits. A filter is inserted before the `*`, so
 /// that the product is only computed at run time, where it is checked.
 pub(super) fn without_constant_products(source: &str) -> String {
     let (mut text, mut copied, mut may_be_constant) = (String::new(), 0, false);
@@ -122,8 +119,7 @@ fn run(
     let (mut program, mut blocks) = generator.finish();
     blocks.values_mut().chain([&mut program]).for_each(add_meters);
     let mut text = String::new();
-    eval(environment, &program, context, &blocks, &mut make_string_output(&mut text), escape)
-        .map_err(|error| if error.kind() == ErrorKind::OutOfFuel { too_long() } else { error })?;
+    eval(environment, &program, context, &blocks, &mut make_string_output(&mut text), escape)?;
     if text.len() > MAX_TEXT_BYTES { Err(too_much()) } else { Ok(text) }
 }
 
@@ -148,12 +144,14 @@ fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
     use meter::{FACTORS, OPERANDS, RESULT, STORED, SUMMANDS, WRITTEN};
 
     let filter = |name, count| I::ApplyFilter(name, Some(count), NOT_CACHED);
+    let after_writing = |text: &str| {
+        vec![I::LoadConst(text.into()), filter(WRITTEN, 1), I::DiscardTop, instruction.clone()]
+    };
     let (check, operands) = match *instruction {
         I::Emit => return Some(vec![filter(WRITTEN, 1), I::Emit]),
-        I::EmitRaw(text) => {
-            let count = [I::LoadConst(text.into()), filter(WRITTEN, 1), I::DiscardTop];
-            return Some(count.into_iter().chain([I::EmitRaw(text)]).collect());
-        }
+        I::EmitRaw(text) => return Some(after_writing(text)),
+        // A loop or a block may have no other check in it.
+        I::Iterate(_) | I::CallBlock(_) => return Some(after_writing("")),
         I::SetAttr(name) => {
             return Some(vec![filter(STORED, 2), I::UnpackList(2), I::SetAttr(name)]);
         }

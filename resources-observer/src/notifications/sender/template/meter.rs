@@ -33,10 +33,14 @@ const ITEM_BYTES: usize = 16;
 const OBJECT_BYTES: usize = 512;
 
 /// Shorter strings do not count towards [`MAX_RETAINED_BYTES`], as the limit on the number of
-/// instructions already bounds how many there can be.
+/// checks already bounds how many there can be.
 const LONG_TEXT_BYTES: usize = 256;
 
 const MAX_DEPTH: usize = 64;
+
+/// The maximum number of checks. Most steps of a template need two, and a million steps are enough
+/// for a thousand alerts.
+const MAX_CHECKS: usize = 2_000_000;
 
 /// The time limit for rendering. The limit on steps is not enough, as one step may read megabytes.
 const RENDER_TIMEOUT: Duration = Duration::from_secs(5);
@@ -64,7 +68,7 @@ pub(super) fn too_much() -> Error {
     refused("it produces more than 1 MiB of text; make it shorter").with_source(OverBudget)
 }
 
-pub(super) fn too_long() -> Error {
+fn too_long() -> Error {
     refused("it runs for too long; make its loops shorter").with_source(OverBudget)
 }
 
@@ -88,6 +92,7 @@ const fn thread_cpu_time() -> Duration {
 /// What one rendering of a template has used.
 struct Meter {
     begun: Instant,
+    checks: usize,
     written_bytes: usize,
     /// How much filters have added during the current instruction. `map` calls a filter for each
     /// item.
@@ -103,16 +108,18 @@ impl Meter {
     fn of<'a>(state: &'a mut State<'_, '_>) -> Result<&'a mut Self, Error> {
         let meter = state.get_or_insert_extension_with(|| Self {
             begun: Instant::now(),
+            checks: 0,
             written_bytes: 0,
             growth_bytes: 0,
             texts: HashMap::new(),
             text_bytes: 0,
             list_bytes: 0,
         });
+        meter.checks += 1;
         // Both the elapsed time and the CPU time must exceed the limit, so that no notification is
         // lost just because the host has stalled.
         let is_over = meter.begun.elapsed() > RENDER_TIMEOUT && thread_cpu_time() > RENDER_TIMEOUT;
-        if is_over { Err(too_long()) } else { Ok(meter) }
+        if is_over || meter.checks > MAX_CHECKS { Err(too_long()) } else { Ok(meter) }
     }
 
     fn operands(&mut self, values: &[Value]) -> Result<usize, Error> {

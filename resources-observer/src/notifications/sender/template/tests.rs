@@ -213,6 +213,11 @@ fn the_limits_change_no_text() {
 
 #[test]
 fn a_template_that_cannot_work_is_refused() {
+    let block = |n: u8| {
+        let next = format!("{{{{ self.b{}() }}}}", n + 1);
+        format!("{{% block b{n} %}}{next}{next}{{% endblock %}}")
+    };
+    let doubling_blocks = (0..40).map(block).collect::<String>() + "{% block b40 %}{% endblock %}";
     for (source, escaping, expected) in [
         ("a\n{% if %}", Escaping::Plain, "in its line 2"),
         ("{{ txet }}", Escaping::Plain, "names txet, but there is only alerts, group"),
@@ -229,6 +234,7 @@ fn a_template_that_cannot_work_is_refused() {
             Escaping::Plain,
             "runs for too long",
         ),
+        (&doubling_blocks, Escaping::Plain, "runs for too long"),
     ] {
         let error = render(source, escaping).unwrap_err().to_string();
         assert!(error.contains(expected), "{source}: {error}");

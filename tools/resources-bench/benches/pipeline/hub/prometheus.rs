@@ -122,7 +122,10 @@ async fn serve_targets(hosts: usize, series: usize, identity: &str) -> anyhow::R
     let (certificate, key) =
         (CertificateDer::from_pem_slice(pem)?, PrivateKeyDer::from_pem_slice(pem)?);
     let tls =
-        ServerConfig::builder().with_no_client_auth().with_single_cert(vec![certificate], key)?;
+        ServerConfig::builder_with_provider(resources_service::trust::crypto_provider().into())
+            .with_safe_default_protocol_versions()?
+            .with_no_client_auth()
+            .with_single_cert(vec![certificate], key)?;
     let (acceptor, mut ports) = (TlsAcceptor::from(Arc::new(tls)), Vec::new());
     for _ in 0..hosts {
         let tcp = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
