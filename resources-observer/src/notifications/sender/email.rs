@@ -10,6 +10,7 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use lettre::Message;
+use lettre::address::Envelope;
 use lettre::message::header::{ContentType, HeaderName, HeaderValue, MIME_VERSION_1_0};
 use lettre::message::{Mailbox, Mailboxes};
 use resources_core::service::settings_file::SpannedError;
@@ -64,10 +65,19 @@ impl TryFrom<String> for Address {
     type Error = String;
 
     fn try_from(text: String) -> Result<Self, String> {
-        text.parse().map(Self).map_err(|error| {
+        // lettre refuses `_` in a domain, but the name of a local host may have one. So it checks
+        // the address with a letter in that place.
+        let (user, rest) = text.split_at(text.rfind('@').unwrap_or(text.len()));
+        let checked = format!("{user}{}", rest.replace('_', "x"));
+        let mut mailbox: Mailbox = checked.parse().map_err(|error| {
             let example = "write ops@example.com or \"Operations <ops@example.com>\"";
             format!("{text:?} is not a valid address ({error}); {example}")
-        })
+        })?;
+        if rest.contains('_') {
+            let domain = rest.trim_matches(|c: char| matches!(c, '@' | '>') || c.is_whitespace());
+            mailbox.email = lettre::Address::new_dangerous(mailbox.email.user(), domain);
+        }
+        Ok(Self(mailbox))
     }
 }
 
@@ -235,8 +245,12 @@ impl Email {
     fn message(&self, notification: &Notification) -> Result<Message, SendError> {
         let (subject, body) = self.subject_and_body(notification);
         let domain = self.from.email.domain();
+        let receivers = self.to.iter().map(|receiver| receiver.email.clone()).collect();
+        let envelope = Envelope::new(Some(self.from.email.clone()), receivers);
+        // The builder parses the sender again, and would refuse `_`. So the real one is set later.
         let mut message = Message::builder()
-            .from(self.from.clone())
+            .from(lettre::Address::new_dangerous("sender", "localhost").into())
+            .envelope(envelope.map_err(SendError::template)?)
             .mailbox(lettre::message::header::To::from(Mailboxes::from_iter(self.to.clone())))
             .subject(one_line(&subject, SUBJECT_CHARACTERS))
             .message_id(Some(format!("<{}@{domain}>", notification.id)))
@@ -244,6 +258,9 @@ impl Email {
             .header(ContentType::TEXT_PLAIN)
             .body(body)
             .map_err(SendError::template)?;
+        message
+            .headers_mut()
+            .set(lettre::message::header::From::from(Mailboxes::from(self.from.clone())));
         let mut add = |name: &'static str, value: &str| {
             let name = HeaderName::new_from_ascii_str(name);
             message.headers_mut().insert_raw(HeaderValue::new(name, value.to_owned()));
@@ -320,6 +337,16 @@ mod tests {
         let (subject, body) = email.subject_and_body(&notification);
         assert!(subject.ends_with(&notification.subject()), "{subject}");
         assert!(body.starts_with(&notification.text()) && body.contains("1 MiB"), "{body}");
+    }
+
+    #[test]
+    fn the_domain_of_an_address_may_have_an_underscore() {
+        let table = "server = 'a'\nfrom = 'Hub <a_b@my_hub>'\nto = ['b@b.c', 'c@mail_relay.c']";
+        let email = Email::new(toml::from_str(table).unwrap()).unwrap();
+        let message = email.message(&Notification::example("mail", 0, None, false)).unwrap();
+        assert_eq!(message.headers().get_raw("From"), Some("Hub <a_b@my_hub>"));
+        assert_eq!(message.headers().get_raw("To"), Some("b@b.c, c@mail_relay.c"));
+        assert!(Address::try_from("a@my_hub>".to_owned()).is_err());
     }
 
     #[test]
