@@ -141,7 +141,7 @@ fn add_meters(program: &mut Instructions<'_>) {
 /// `instruction` with its checks; `None` when it needs none.
 fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
     use Instruction as I;
-    use meter::{FACTORS, OPERANDS, RESULT, STORED, SUMMANDS, WRITTEN};
+    use meter::{FACTORS, JOINED, OPERANDS, RESULT, STORED, SUMMANDS, WRITTEN};
 
     let filter = |name, count| I::ApplyFilter(name, Some(count), NOT_CACHED);
     let after_writing = |text: &str| {
@@ -150,8 +150,18 @@ fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
     let (check, operands) = match *instruction {
         I::Emit => return Some(vec![filter(WRITTEN, 1), I::Emit]),
         I::EmitRaw(text) => return Some(after_writing(text)),
-        // A loop or a block may have no other check in it.
-        I::Iterate(_) | I::CallBlock(_) => return Some(after_writing("")),
+        // A loop or a block may have no other check in it, and a macro's closure keeps a copy of
+        // each variable that is set.
+        I::Iterate(_) | I::CallBlock(_) | I::StoreLocal(_) => return Some(after_writing("")),
+        // A closure lives until the rendering ends, so it counts like a list.
+        I::Enclose(name) => {
+            return Some(vec![
+                I::BuildList(Some(0)),
+                filter(RESULT, 1),
+                I::DiscardTop,
+                I::Enclose(name),
+            ]);
+        }
         I::SetAttr(name) => {
             return Some(vec![filter(STORED, 2), I::UnpackList(2), I::SetAttr(name)]);
         }
@@ -162,7 +172,8 @@ fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
         I::ApplyFilter(RESULT | "length" | "count", ..) => return None,
         I::Add => (SUMMANDS, 2),
         I::Mul => (FACTORS, 2),
-        I::StringConcat | I::In | I::CompareAndPreserve(_) => (OPERANDS, 2),
+        I::StringConcat => (JOINED, 2),
+        I::In | I::CompareAndPreserve(_) => (OPERANDS, 2),
         I::PerformTest(_, Some(count @ 2..), _) => (OPERANDS, count),
         // A call without a count of arguments, as with `*args`, follows an `UnpackLists`, whose
         // check above has already covered the arguments.

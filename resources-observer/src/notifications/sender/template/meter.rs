@@ -47,6 +47,7 @@ const RENDER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The filters that check the operands of an instruction, and return them for `UnpackList`.
 pub(super) const OPERANDS: &str = "__operands";
+pub(super) const JOINED: &str = "__joined";
 pub(super) const SUMMANDS: &str = "__summands";
 pub(super) const FACTORS: &str = "__factors";
 pub(super) const STORED: &str = "__stored";
@@ -224,6 +225,7 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
     type Count = fn(&mut Meter, &Value) -> Result<(), Error>;
     for (name, check) in [
         (OPERANDS, Meter::operands as Check),
+        (JOINED, Meter::operands),
         (SUMMANDS, Meter::summands),
         (FACTORS, Meter::factors),
         (STORED, Meter::stored),
@@ -231,6 +233,9 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
         let filter = move |state: &mut State<'_, '_>, values: Rest<ValueOrKwargs>| {
             let mut values = values.into_values();
             check(Meter::of(state)?, &values)?;
+            if matches!(name, JOINED | SUMMANDS | FACTORS) {
+                values.iter_mut().for_each(make_plain);
+            }
             // Reverse the operands to restore their order, as `UnpackList` leaves the first item on
             // top of the stack.
             values.reverse();
@@ -268,6 +273,16 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
         environment.add_filter(name, bounded);
     }
     environment.add_function("debug", debug);
+}
+
+/// Removes the mark that a string is escaped already, as the result of a macro is. Otherwise `~` and
+/// `+` would escape their other operand by itself, which for JSON puts quotes inside the text.
+fn make_plain(value: &mut Value) {
+    if value.is_safe()
+        && let Some(text) = value.to_str()
+    {
+        *value = Value::from(text);
+    }
 }
 
 /// Wraps MiniJinja's `debug`. Without arguments it prints all variables, so their size is checked

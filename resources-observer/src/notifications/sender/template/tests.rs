@@ -185,6 +185,21 @@ fn a_template_may_collect_a_thousand_alerts_in_a_variable() {
 }
 
 #[test]
+fn joined_strings_are_escaped_as_a_whole() {
+    let parts = "{% set a %}one{% endset %}{% macro b() %}two{% endmacro %}";
+    for (expression, expected) in [
+        ("'<' ~ a", r#""<one""#),
+        ("'<' + b()", r#""<two""#),
+        ("a ~ b()", r#""onetwo""#),
+        ("a * 2", r#""oneone""#),
+        ("('is ' ~ b()) | tojson", r#""is two""#),
+    ] {
+        let text = render(&format!("{parts}{{{{ {expression} }}}}"), Escaping::Json).unwrap();
+        assert_eq!(text, expected, "{expression}");
+    }
+}
+
+#[test]
 fn the_limits_change_no_text() {
     for source in [
         "{{ 7 - 2 * 3 }} {{ -2 * 2 ** 3 * 1.5 }} {{ 'a' ~ 1 ~ none ~ [].x }} {{ '* ' * 2 }} 1 * 2",
@@ -233,6 +248,12 @@ fn a_template_that_cannot_work_is_refused() {
             "{% for a in range(9999) %}{% for b in range(9999) %}{% endfor %}{% endfor %}",
             Escaping::Plain,
             "runs for too long",
+        ),
+        (
+            "{% for a in range(9999) %}{% for b in range(99) %}\
+             {% macro m() %}{{ text }}{% endmacro %}{% endfor %}{% endfor %}",
+            Escaping::Plain,
+            "make it shorter",
         ),
         (&doubling_blocks, Escaping::Plain, "runs for too long"),
     ] {
