@@ -1,8 +1,7 @@
 /* Linux maps a program's code in chunks of 64 KiB, so running one function makes its neighbours resident too.
    This script groups functions by purpose, so that the groups that a tracker never runs stay on disk.
 
-   The patterns match mangled names, and the first match wins. Patterns with the arguments of a generic function
-   need v0 symbol mangling, which the static programs use. A pattern that matches nothing is not an error, so
+   The patterns match mangled names, and the first match wins. A pattern that matches nothing is not an error, so
    renaming code can silently raise the memory. resources-tracker/tests/it/linker_script.rs guards the patterns
    that name the tracker's own code. */
 SECTIONS {
@@ -11,8 +10,8 @@ SECTIONS {
        their names, so a helper could match a group below and make a chunk of that group resident. */
     *(.text.*raw_vec* .text.*drop_slow* .text.*RawTableInner* .text.*hash_one* .text.*make_hash*)
     *(.text.*3Vec*7reserve* .text.*3Vec*6resize* .text.*3Vec*5Clone5clone* .text.*from_elem* .text.*slice_contains*)
-    *(.text.*drop_in_placeINtNtC*_5alloc3vec3Vec* .text.*drop_in_place*3BoxD*5Error*)
-    *(.text.*drop_in_place*3std2io5error* .text.*3std2fs* .text.*4Path4join* .text.*bufreader*)
+    *(.text.*drop_glueINtNtC*_5alloc3vec3Vec* .text.*drop_glue*3BoxD*5Error*)
+    *(.text.*drop_glueNt*2io5error* .text.*3std2fs* .text.*4Path4join* .text.*bufreader*)
     *(.text.*5alloc3str* .text.*starts_with* .text.*call_once_force*)
     *(.text.*6String*9from_iter* .text.*4itoa* .text.*insert_tail* .text.*DisplayValue* .text.*MatchesError*)
     /* Other code that always runs, although a pattern below matches it. */
