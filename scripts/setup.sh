@@ -197,9 +197,10 @@ if [ -n "${packages[*]}$lacks_nats" ] && [ "$(id -u)" = 0 ] && has apt-get; then
     install_nats || echo "setup: cannot install $nats_installed" >&2
   fi
   # Debian 12 has Node 18. Its npm fetches a newer one, beside it in /usr/local.
+  # It refuses to install npm 11, which does not run on Node 18.
   if ! node_fits && has npm; then
     echo "setup: installing Node.js $node_oldest by npm" >&2
-    npm install --global --no-fund --no-audit "node@$node_oldest" npm@11
+    npm install --global --no-fund --no-audit "node@$node_oldest" npm@10
     hash -r
   fi
   look
