@@ -40,7 +40,7 @@ impl TryFrom<String> for Cron {
             .fixed_time_rule(FixedTimeRule::NoWildcard)
             .build();
         let text = fields.join(" ");
-        let times = parser.parse(&text).map_err(|error| {
+        let times = parser.parse(&with_steps_until_sunday(&text)).map_err(|error| {
             let cause = error.to_string().replace("Component error: ", "").to_lowercase();
             wrong(cause.trim_end_matches('.'))
         })?;
@@ -48,6 +48,19 @@ impl TryFrom<String> for Cron {
         let never = "this cron expression has no date that exists; check its day and month";
         cron.next_after(0, &Zone::default()).map(|_| cron).ok_or_else(|| never.to_owned())
     }
+}
+
+/// Writes a weekday with a step, such as `1/2`, as the range `1-7/2`. `croner` would end it on
+/// Saturday, so that a job's missing run on a Sunday would raise no alert.
+fn with_steps_until_sunday(text: &str) -> String {
+    let Some((others, weekdays)) = text.rsplit_once(' ') else { return text.to_owned() };
+    let as_range = |entry: &str| match entry.split_once('/') {
+        Some((first, step)) if first.ends_with(char::is_alphanumeric) && !first.contains('-') => {
+            format!("{first}-7/{step}")
+        }
+        _ => entry.to_owned(),
+    };
+    format!("{others} {}", weekdays.split(',').map(as_range).collect::<Vec<_>>().join(","))
 }
 
 impl Cron {
@@ -113,7 +126,30 @@ impl Cron {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
+
+    #[test]
+    fn a_step_from_one_weekday_runs_until_sunday() {
+        let zone = Zone::default();
+        for (weekdays, expected) in [
+            ("1/2", &[1, 3, 5, 7][..]),
+            ("fri/2", &[5, 7]),
+            ("2,4/3", &[2, 4, 7]),
+            ("2/2", &[2, 4, 6]),
+            ("1-5/2", &[1, 3, 5]),
+            ("*/3", &[3, 6, 7]),
+        ] {
+            let cron = Cron::try_from(format!("0 3 * * {weekdays}")).unwrap();
+            let days: Vec<_> = std::iter::successors(Some(0), |&ms| cron.next_after(ms, &zone))
+                .skip(1)
+                .take_while(|&ms| ms < 7 * 86_400_000)
+                .map(|ms| zone.at(ms).weekday().to_monday_one_offset())
+                .collect();
+            assert_eq!(BTreeSet::from_iter(&days), BTreeSet::from_iter(expected), "{weekdays}");
+        }
+    }
 
     #[test]
     fn only_common_expressions_are_put_into_words() {
