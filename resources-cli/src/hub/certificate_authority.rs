@@ -287,9 +287,15 @@ fn key(path: &Path, mode: u32) -> Result<KeyPair, Failure> {
         return KeyPair::from_pem(&pem)
             .map_err(|_| failure!("{} has no private key that can be read", path.display()));
     }
-    let key = KeyPair::generate().map_err(Failure::failed)?;
+    let key = generate_key()?;
     write(path, &key.serialize_pem(), mode)?;
     Ok(key)
+}
+
+/// Generates a P-256 key. rcgen's default, P-384, makes each handshake several times as expensive,
+/// and all hosts connect at once when the hub returns.
+pub(super) fn generate_key() -> Result<KeyPair, Failure> {
+    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(Failure::failed)
 }
 
 #[cfg(test)]

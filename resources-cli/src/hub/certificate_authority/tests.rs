@@ -7,6 +7,13 @@ fn mode(path: PathBuf) -> u32 {
 }
 
 #[test]
+fn a_new_key_is_on_the_curve_p256() {
+    let dir = tempfile::tempdir().unwrap();
+    let new = key(&dir.path().join(KEY_FILE), 0o600).unwrap();
+    assert_eq!(new.algorithm(), &rcgen::PKCS_ECDSA_P256_SHA256);
+}
+
+#[test]
 fn a_renewed_certificate_keeps_its_key_and_its_ca() {
     let dir = tempfile::tempdir().unwrap();
     let files =

@@ -14,7 +14,7 @@ use hyper::body::Bytes;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
-use rcgen::{CertificateParams, KeyPair, PublicKeyData as _};
+use rcgen::{CertificateParams, PublicKeyData as _};
 use resources_core::service::Failure;
 use ring::digest::{SHA256, digest};
 use rustls::ServerConfig;
@@ -26,6 +26,7 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use super::HttpHandler;
+use crate::hub::certificate_authority::generate_key;
 
 /// The limit for concurrent connections. Further ones are closed.
 pub(super) const MAX_CONNECTIONS: usize = 16;
@@ -40,7 +41,7 @@ const LIFETIME: Duration = Duration::from_secs(600);
 /// Generates a TLS key. Returns the acceptor, and the key's hash in the form that curl's
 /// `--pinnedpubkey` takes.
 pub(super) fn pinned_tls() -> Result<(TlsAcceptor, String), Failure> {
-    let key = KeyPair::generate().map_err(Failure::failed)?;
+    let key = generate_key()?;
     let certificate = CertificateParams::new(Vec::new())
         .and_then(|params| params.self_signed(&key))
         .map_err(Failure::failed)?;

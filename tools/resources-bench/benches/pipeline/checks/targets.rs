@@ -93,8 +93,9 @@ pub(crate) fn certificate() -> anyhow::Result<(String, String)> {
     let mut ca = CertificateParams::new([])?;
     ca.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     ca.distinguished_name.push(DnType::CommonName, "Benchmark");
-    let ca = CertifiedIssuer::self_signed(ca, KeyPair::generate()?)?;
-    let key = KeyPair::generate()?;
+    let ca =
+        CertifiedIssuer::self_signed(ca, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let leaf = CertificateParams::new(["localhost".to_owned()])?.signed_by(&key, &ca)?;
     Ok((ca.pem(), leaf.pem() + &key.serialize_pem()))
 }
