@@ -132,6 +132,12 @@ fn many_tiny_values_count_towards_the_size_limit() {
 }
 
 #[test]
+fn the_parser_stops_at_a_quarter_of_a_million_values() {
+    let error = yaml::parse(&format!("[{}]", "1,".repeat(250_000))).err();
+    assert_eq!(error, Some(format!("line 1: {}", yaml::TOO_LARGE)));
+}
+
+#[test]
 fn names_are_valid_and_unique_and_the_number_of_checks_is_limited() {
     let long = "x".repeat(70);
     let names = ["Shop API", "shop/api", "..", "⭐ Büro", "Почта", &long, &long]

@@ -15,6 +15,9 @@ use serde_saphyr::{Error, NonFiniteFloatPolicy, Options};
 /// The size limit of a file's text once its anchors are resolved.
 pub(crate) const MAX_BYTES: usize = 8 << 20;
 
+/// The maximum number of scalars, lists and tables in a document.
+const MAX_NODES: usize = 250_000;
+
 pub(crate) const TOO_LARGE: &str = "the YAML is too large or too deep; divide the file";
 
 /// Parses one document, and resolves anchors and merge keys.
@@ -58,6 +61,7 @@ fn options() -> Options {
         // Hundreds of endpoints may share one anchor. The other limits still bound the expansion.
         budget.enforce_alias_anchor_ratio = false;
         budget.max_total_scalar_bytes = MAX_BYTES;
+        budget.max_nodes = MAX_NODES;
     }
     options
 }
