@@ -256,8 +256,8 @@ fn prepare(tcp: &TcpStream, url: &ServerUrl) -> io::Result<Socket> {
     socket.try_clone()
 }
 
-/// Builds lapin's URI from our parsed URL, because lapin's parser mistakes an IPv6 address for
-/// `localhost`.
+/// Builds lapin's URI from our parsed URL, so that a URL has the same meaning for the socket, for
+/// lapin and in error messages.
 fn uri(url: &ServerUrl) -> AMQPUri {
     AMQPUri {
         scheme: if url.tls { AMQPScheme::AMQPS } else { AMQPScheme::AMQP },
