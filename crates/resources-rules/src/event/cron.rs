@@ -40,7 +40,9 @@ impl TryFrom<String> for Cron {
             .fixed_time_rule(FixedTimeRule::NoWildcard)
             .build();
         let text = fields.join(" ");
-        let times = parser.parse(&with_steps_until_sunday(&text)).map_err(|error| {
+        // The text is first parsed as it was written, because an error quotes it.
+        let times = parser.parse(&text).and_then(|_| parser.parse(&with_steps_until_sunday(&text)));
+        let times = times.map_err(|error| {
             let cause = error.to_string().replace("Component error: ", "").to_lowercase();
             wrong(cause.trim_end_matches('.'))
         })?;
@@ -149,6 +151,12 @@ mod tests {
                 .collect();
             assert_eq!(BTreeSet::from_iter(&days), BTreeSet::from_iter(expected), "{weekdays}");
         }
+    }
+
+    #[test]
+    fn an_error_quotes_a_step_as_it_was_written() {
+        let error = Cron::try_from("0 3 * * monday/2".to_owned()).unwrap_err();
+        assert!(error.contains("'monday/2'"), "{error}");
     }
 
     #[test]
