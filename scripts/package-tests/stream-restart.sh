@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A hub comes back with all samples after RabbitMQ has died in the middle of restarting its streams.
-# A full disk does that by chance; this test does it every time.
+# A hub comes back with all samples after RabbitMQ has died in the middle of restarting its streams, or of
+# rewriting its configuration files. A full disk does both by chance; this test does them every time.
 set -euo pipefail
 . scripts/machines.sh
 . scripts/hub.sh
@@ -27,3 +27,23 @@ quiet on hub systemctl kill --signal KILL "$broker_unit"
 
 wait_for_all_samples hub 1
 wait_for 180 on hub resources doctor
+
+# Version 4 replaces those files atomically.
+[[ $(on hub rabbitmqctl version) == 3.* ]] || exit 0
+
+step 'emptying the configuration files of the stream coordinator and the quorum queues'
+limits() {
+  on hub rabbitmqctl eval '
+    lists:sort([{amqqueue:get_name(Q), maps:with([max_bytes, dead_lettering_enabled, delivery_limit], Config)}
+      || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
+      {ok, {_, #{config := Config}}, _} <- [ra:local_query(amqqueue:get_pid(Q), fun rabbit_fifo:overview/1)]]).'
+}
+before=$(limits)
+[[ $before == *max_bytes* ]] || fail "no quorum queue has a limit: $before"
+on hub systemctl stop "$broker_unit"
+truncate --no-create --size 0 "$machines"/hub/var/lib/rabbitmq/mnesia/*/{coordination,quorum}/*/*/config
+on hub systemctl start "$broker_unit"
+
+wait_for_all_samples hub 1
+wait_for 180 on hub resources doctor
+[ "$(limits)" = "$before" ] || fail 'the quorum queues have lost their limits'

@@ -113,6 +113,30 @@ impl RabbitMqInventory {
     }
 }
 
+/// Erlang code that starts the stream coordinator and the quorum queues of the virtual host `V`, if
+/// their configuration files have been emptied.
+///
+/// RabbitMQ 3.10 rewrites such a file in place when its process has crashed, as on a full disk, and
+/// then never starts that process again. Its messages are intact, so it gets a new file. In a
+/// cluster the list of members would be lost too, so this is done only on a single node.
+const RESTORE_CONFIGURATIONS: &str = "\
+    Restore = fun(System, Name, Key, Machine, Formatter) -> \
+      U = ra_directory:uid_of(System, Name), \
+      {error, {_, erl_parse, _}} = ra_log:read_config(ra_env:server_data_dir(System, U)), \
+      [Node] = rabbit_mnesia:cluster_nodes(all), \
+      ok = ra:start_server(System, #{cluster_name => Name, id => {Name, Node}, uid => U, \
+        initial_members => [{Name, Node}], log_init_args => #{uid => U}, metrics_key => Key, \
+        machine => Machine, ra_event_formatter => Formatter}) \
+    end, \
+    C = rabbit_stream_coordinator, \
+    catch Restore(coordination, C, C, {module, C, #{}}, {C, format_ra_event, []}), \
+    [catch begin \
+       Restore(quorum_queues, N, R, {module, rabbit_fifo, #{name => N, queue_resource => R}}, \
+         {rabbit_quorum_queue, format_ra_event, [R]}), \
+       rabbit_quorum_queue:policy_changed(Q) \
+     end || Q <- rabbit_amqqueue:list(V), amqqueue:get_type(Q) == rabbit_quorum_queue, \
+     {N, _} <- [amqqueue:get_pid(Q)], R <- [amqqueue:get_name(Q)]]";
+
 /// Erlang code that starts a leader election in each quorum queue of the virtual host `V` that has
 /// no leader. A queue whose files are gone, as after a reboot with the flash storage setting, comes
 /// back empty and does not elect a leader by itself.
@@ -146,7 +170,7 @@ pub(crate) async fn prepare_queues(
     };
     let code = format!(
         "V = <<\"{virtual_host}\">>, P = <<\"resources-flash-storage\">>, \
-         {ELECT_LEADERS}, {REGISTER_STREAMS}, {policy}, ok."
+         {RESTORE_CONFIGURATIONS}, {ELECT_LEADERS}, {REGISTER_STREAMS}, {policy}, ok."
     );
     match run(&["eval", &code]).await {
         // If no limit is wanted, this call normally has nothing to change, so its failure is only a
