@@ -41,7 +41,7 @@ limits() {
 before=$(limits)
 [[ $before == *max_bytes* ]] || fail "no quorum queue has a limit: $before"
 on hub systemctl stop "$broker_unit"
-truncate --no-create --size 0 "$machines"/hub/var/lib/rabbitmq/mnesia/*/{coordination,quorum}/*/*/config
+truncate --size 0 "$machines"/hub/var/lib/rabbitmq/mnesia/*/{coordination,quorum}/*/*/config
 on hub systemctl start "$broker_unit"
 
 wait_for_all_samples hub 1

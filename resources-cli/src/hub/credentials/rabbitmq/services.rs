@@ -119,21 +119,22 @@ impl RabbitMqInventory {
 /// RabbitMQ 3.10 rewrites such a file in place when its process has crashed, as on a full disk, and
 /// then never starts that process again. Its messages are intact, so it gets a new file. In a
 /// cluster the list of members would be lost too, so this is done only on a single node.
+/// A queue gets its limits in the background, as that waits for [`ELECT_LEADERS`].
 const RESTORE_CONFIGURATIONS: &str = "\
     Restore = fun(System, Name, Key, Machine, Formatter) -> \
       U = ra_directory:uid_of(System, Name), \
-      {error, {_, erl_parse, _}} = ra_log:read_config(ra_env:server_data_dir(System, U)), \
+      {error, {_Line, _Parser, _Cause}} = ra_log:read_config(ra_env:server_data_dir(System, U)), \
       [Node] = rabbit_mnesia:cluster_nodes(all), \
       ok = ra:start_server(System, #{cluster_name => Name, id => {Name, Node}, uid => U, \
         initial_members => [{Name, Node}], log_init_args => #{uid => U}, metrics_key => Key, \
-        machine => Machine, ra_event_formatter => Formatter}) \
+        machine => Machine, ra_event_formatter => Formatter, tick_timeout => 5000}) \
     end, \
     C = rabbit_stream_coordinator, \
     catch Restore(coordination, C, C, {module, C, #{}}, {C, format_ra_event, []}), \
     [catch begin \
        Restore(quorum_queues, N, R, {module, rabbit_fifo, #{name => N, queue_resource => R}}, \
          {rabbit_quorum_queue, format_ra_event, [R]}), \
-       rabbit_quorum_queue:policy_changed(Q) \
+       spawn(rabbit_quorum_queue, policy_changed, [Q]) \
      end || Q <- rabbit_amqqueue:list(V), amqqueue:get_type(Q) == rabbit_quorum_queue, \
      {N, _} <- [amqqueue:get_pid(Q)], R <- [amqqueue:get_name(Q)]]";
 
