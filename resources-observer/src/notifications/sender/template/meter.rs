@@ -66,7 +66,13 @@ fn refused(cause: &'static str) -> Error {
 }
 
 pub(super) fn too_much() -> Error {
-    refused("it produces more than 1 MiB of text; make it shorter").with_source(OverBudget)
+    refused("it produces more than 1 MiB of text, or a value of over 4 MiB; make it shorter")
+        .with_source(OverBudget)
+}
+
+fn too_many_values() -> Error {
+    refused("it holds more than 64 MiB; create fewer lists, macros and long strings")
+        .with_source(OverBudget)
 }
 
 fn too_long() -> Error {
@@ -172,7 +178,8 @@ impl Meter {
             self.texts.retain(|_, text| Arc::strong_count(text) > 1);
             self.text_bytes = self.texts.values().map(|text| text.len()).sum();
         }
-        within(self.text_bytes + self.list_bytes, MAX_RETAINED_BYTES).map(drop)
+        let is_over = self.text_bytes + self.list_bytes > MAX_RETAINED_BYTES;
+        if is_over { Err(too_many_values()) } else { Ok(()) }
     }
 
     fn written(&mut self, value: &Value) -> Result<(), Error> {

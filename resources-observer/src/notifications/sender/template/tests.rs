@@ -185,6 +185,16 @@ fn a_template_may_collect_a_thousand_alerts_in_a_variable() {
 }
 
 #[test]
+fn a_closure_counts_once_however_many_variables_it_reads() {
+    let names = (0..100).map(|number| format!("v{number}")).collect::<Vec<_>>().join(", ");
+    let source = format!(
+        "{{% set {names} = range(100) %}}{{% for _ in range(1500) %}}\
+         {{% macro m() %}}{{{{ [{names}] }}}}{{% endmacro %}}{{% endfor %}}done"
+    );
+    assert_eq!(render(&source, Escaping::Plain).unwrap(), "done");
+}
+
+#[test]
 fn joined_strings_are_escaped_as_a_whole() {
     let parts = "{% set a %}one{% endset %}{% macro b() %}two{% endmacro %}";
     for (expression, expected) in [
@@ -253,7 +263,7 @@ fn a_template_that_cannot_work_is_refused() {
             "{% for a in range(9999) %}{% for b in range(99) %}\
              {% macro m() %}{{ text }}{% endmacro %}{% endfor %}{% endfor %}",
             Escaping::Plain,
-            "make it shorter",
+            "holds more than 64 MiB",
         ),
         (&doubling_blocks, Escaping::Plain, "runs for too long"),
     ] {
