@@ -151,14 +151,9 @@ fn measured<'a>(instruction: &Instruction<'a>) -> Option<Vec<Instruction<'a>>> {
         I::Emit => return Some(vec![filter(WRITTEN, 1), I::Emit]),
         I::EmitRaw(text) => return Some(after_writing(text)),
         // A loop or a block may have no other check in it, and a macro's closure keeps a copy of
-        // each variable that is read or set.
+        // each variable that is read or set, until the rendering ends.
         I::Iterate(_) | I::CallBlock(_) | I::Enclose(_) | I::StoreLocal(_) => {
             return Some(after_writing(""));
-        }
-        // A closure lives until the rendering ends, so it counts like a list.
-        I::GetClosure => {
-            let list = I::BuildList(Some(0));
-            return Some(vec![list, filter(RESULT, 1), I::DiscardTop, I::GetClosure]);
         }
         I::SetAttr(name) => {
             return Some(vec![filter(STORED, 2), I::UnpackList(2), I::SetAttr(name)]);

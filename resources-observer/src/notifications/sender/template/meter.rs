@@ -32,8 +32,8 @@ const ITEM_BYTES: usize = 16;
 /// enforce that, as a namespace can be changed after it was stored in another.
 const OBJECT_BYTES: usize = 512;
 
-/// Shorter strings do not count towards [`MAX_RETAINED_BYTES`], as the limit on the number of
-/// checks already bounds how many there can be.
+/// Shorter strings and the closures of macros do not count towards [`MAX_RETAINED_BYTES`]. The limit
+/// on the number of checks bounds them, at a few hundred MiB.
 const LONG_TEXT_BYTES: usize = 256;
 
 const MAX_DEPTH: usize = 64;
@@ -65,22 +65,23 @@ fn refused(cause: &'static str) -> Error {
     Error::new(ErrorKind::InvalidOperation, cause)
 }
 
-pub(super) fn too_much() -> Error {
-    refused("it produces more than 1 MiB of text, or a value of over 4 MiB; make it shorter")
-        .with_source(OverBudget)
+fn over_budget(cause: &'static str) -> Error {
+    refused(cause).with_source(OverBudget)
 }
 
-fn too_many_values() -> Error {
-    refused("it holds more than 64 MiB; create fewer lists, macros and long strings")
-        .with_source(OverBudget)
+pub(super) fn too_much() -> Error {
+    over_budget("it produces more than 1 MiB of text, or 8 MiB within blocks; make it shorter")
 }
 
 fn too_long() -> Error {
-    refused("it runs for too long; make its loops shorter").with_source(OverBudget)
+    over_budget("it runs for too long; make its loops shorter")
 }
 
-fn within(bytes: usize, limit: usize) -> Result<usize, Error> {
-    if bytes > limit { Err(too_much()) } else { Ok(bytes) }
+fn within_value_limit(bytes: usize) -> Result<usize, Error> {
+    if bytes > MAX_VALUE_BYTES {
+        return Err(over_budget("it uses a value of more than 4 MiB; make it shorter"));
+    }
+    Ok(bytes)
 }
 
 /// The CPU time of the current thread. Each rendering has a thread of its own, so this is the time
@@ -137,12 +138,12 @@ impl Meter {
     /// Checks the operands of `+`. Only their lengths count, as adding lists reads none of their
     /// items.
     fn summands(&mut self, values: &[Value]) -> Result<usize, Error> {
-        within(values.iter().map(length_bytes).sum(), MAX_VALUE_BYTES)
+        within_value_limit(values.iter().map(length_bytes).sum())
     }
 
     fn factors(&mut self, values: &[Value]) -> Result<usize, Error> {
         let times = values.iter().filter_map(Value::as_usize).max().unwrap_or(0);
-        within(self.summands(values)?.saturating_mul(times), MAX_VALUE_BYTES)
+        within_value_limit(self.summands(values)?.saturating_mul(times))
     }
 
     /// Refuses to store a namespace in itself, as it would never be freed.
@@ -178,13 +179,15 @@ impl Meter {
             self.texts.retain(|_, text| Arc::strong_count(text) > 1);
             self.text_bytes = self.texts.values().map(|text| text.len()).sum();
         }
-        let is_over = self.text_bytes + self.list_bytes > MAX_RETAINED_BYTES;
-        if is_over { Err(too_many_values()) } else { Ok(()) }
+        if self.text_bytes + self.list_bytes > MAX_RETAINED_BYTES {
+            return Err(over_budget("its lists and strings take more than 64 MiB; create fewer"));
+        }
+        Ok(())
     }
 
     fn written(&mut self, value: &Value) -> Result<(), Error> {
-        self.written_bytes += size(value);
-        within(self.written_bytes, MAX_WRITTEN_BYTES).map(drop)
+        self.written_bytes += walk(value, 0, 0, &mut |_| Ok(()))?;
+        if self.written_bytes > MAX_WRITTEN_BYTES { Err(too_much()) } else { Ok(()) }
     }
 }
 
@@ -200,7 +203,7 @@ fn walk(
         return Err(refused("its lists or maps are nested too deeply; make them flatter"));
     }
     visit(value)?;
-    let bytes = within(before + value.as_str().map_or(0, str::len), MAX_VALUE_BYTES)?;
+    let bytes = within_value_limit(before + value.as_str().map_or(0, str::len))?;
     let Some(object) = value.as_object() else { return Ok(bytes) };
     let mut add = |bytes, part: Value| walk(&part, bytes + ITEM_BYTES, depth + 1, visit);
     if value.kind() == ValueKind::Map {
@@ -274,7 +277,7 @@ pub(super) fn add_filters(environment: &mut Environment<'static>) {
             let (values, meter) = (values.into_values(), Meter::of(state)?);
             let added =
                 growth(name, &values).unwrap_or(0).saturating_add(characters(name, &values));
-            meter.growth_bytes = within(meter.growth_bytes.saturating_add(added), MAX_VALUE_BYTES)?;
+            meter.growth_bytes = within_value_limit(meter.growth_bytes.saturating_add(added))?;
             filter.call(state, &values)
         };
         environment.add_filter(name, bounded);

@@ -96,20 +96,24 @@ fn secrets_are_written_by_name_and_known_as_secrets() {
 #[test]
 fn a_template_ends_as_soon_as_it_makes_too_much_text() {
     let many = "{% for a in range(99999) %}{{ text * 1000 }}{% endfor %}";
-    for source in [
+    let texts: [&str; _] = [
         many,
         &format!("{{% for a in range(99999) %}}{}{{% endfor %}}", "x".repeat(100_000)),
         &format!("{{% set all %}}{many}{{% endset %}}"),
         &format!("{{% macro all() %}}{many}{{% endmacro %}}{{{{ all() | length }}}}"),
+    ];
+    let values = [
         "{{ [text * 1000] * 99999 }}",
         "{{ range(99999) | join(text * 1000) | length }}",
         "{{ ([text * 1000] * 99999) | join | length }}",
         "{{ (text * 1000) | replace('e', text * 1000) | length }}",
         "{{ text | indent(width=9999999999) | length }}",
-    ] {
+    ];
+    let texts = texts.into_iter().map(|source| (source, "more than 1 MiB of text"));
+    for (source, expected) in texts.chain(values.map(|source| (source, "more than 4 MiB"))) {
         for escaping in [Escaping::Plain, Escaping::Json, Escaping::UrlEncoded] {
             let error = render(source, escaping).unwrap_err().to_string();
-            assert!(error.contains("more than 1 MiB"), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
     let usual =
@@ -185,7 +189,7 @@ fn a_template_may_collect_a_thousand_alerts_in_a_variable() {
 }
 
 #[test]
-fn a_closure_counts_once_however_many_variables_it_reads() {
+fn the_variables_that_a_macro_reads_do_not_count_as_lists() {
     let names = (0..100).map(|number| format!("v{number}")).collect::<Vec<_>>().join(", ");
     let source = format!(
         "{{% set {names} = range(100) %}}{{% for _ in range(1500) %}}\
@@ -260,10 +264,16 @@ fn a_template_that_cannot_work_is_refused() {
             "runs for too long",
         ),
         (
-            "{% for a in range(9999) %}{% for b in range(99) %}\
-             {% macro m() %}{{ text }}{% endmacro %}{% endfor %}{% endfor %}",
+            "{% for a in range(99) %}{% set b = range(99999) | list %}{% endfor %}",
             Escaping::Plain,
-            "holds more than 64 MiB",
+            "more than 64 MiB",
+        ),
+        (
+            "{% set n = namespace() %}{% set last = namespace(n=n) %}{% for _ in range(70) %}\
+             {% set inner, outer = namespace(), last.n %}{% set outer.n = inner %}\
+             {% set last.n = inner %}{% endfor %}{{ n }}",
+            Escaping::Plain,
+            "nested too deeply",
         ),
         (&doubling_blocks, Escaping::Plain, "runs for too long"),
     ] {
