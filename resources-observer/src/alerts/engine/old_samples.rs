@@ -12,8 +12,9 @@ const MAX_REREAD_MS: u64 = 120_000;
 /// What each skipped sample adds to that limit, as a day of samples may take longer to read.
 const REREAD_MS_PER_SAMPLE: u64 = 10;
 
-/// A stream that still has a sample this much older than its host's newest one was not emptied.
-const KEPT_STREAM_MS: u64 = 60_000;
+/// A stream that still has a sample this much older than its host's newest one was not emptied. A
+/// new stream may begin with samples that a tracker has sent again, which are a few minutes old.
+const KEPT_STREAM_MS: u64 = 300_000;
 
 /// A sample whose time is this close to the observer's is probably live.
 const LIVE_WITHIN_MS: u64 = 5_000;

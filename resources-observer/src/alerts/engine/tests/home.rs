@@ -199,6 +199,20 @@ fn after_lost_samples_only_a_later_boot_is_a_restart() {
 }
 
 #[test]
+fn a_resent_sample_is_no_sign_that_the_stream_was_kept() {
+    for (age_s, expected) in [(140, Vec::new()), (900, one(AlertKind::Restarted, true))] {
+        let mut stage = Stage::new("");
+        stage.observe(&after_boot("a", 5_000, 1_000), 1_000 * SECOND_MS);
+        let now_ms = START_MS + 1_040 * SECOND_MS;
+        stage.engine.record_lost_samples(now_ms);
+        let old = after_boot("a", 5_000 - age_s, 1_000 - age_s);
+        assert!(stage.engine.skips_as_reread(&old, now_ms));
+        stage.observe(&after_boot("b", 5_040, 1_040), 1_040 * SECOND_MS);
+        assert_eq!(stage.take(), expected, "{age_s}");
+    }
+}
+
+#[test]
 fn a_stream_that_is_read_again_is_skipped_by_the_clock_of_each_host() {
     // The host's clock is ten minutes ahead, right, or ten minutes behind.
     for now_s in [400, 1_000, 1_600] {
