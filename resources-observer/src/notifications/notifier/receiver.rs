@@ -180,10 +180,10 @@ impl ReceiverState {
             return;
         }
         for listed in std::mem::take(&mut self.outbox.refused_ends) {
-            if !episodes.has_returned(&listed.alert) {
-                self.add(Entry { listed, window_ms: 0, began_in: None }, episodes, now_ms);
-            } else if !listed.stays_open {
+            if episodes.has_returned(&listed.alert) {
                 self.outbox.refused_ends.push(listed);
+            } else {
+                self.add(Entry { listed, window_ms: 0, began_in: None }, episodes, now_ms);
             }
         }
     }
@@ -268,6 +268,8 @@ impl ReceiverState {
         self.has_routine_changes = true;
         for listed in &notification.alerts {
             self.resend.suspects.remove(&listed.alert.id);
+            // News of a later episode replaces the end of an earlier one.
+            self.outbox.refused_ends.retain(|end| end.alert.id != listed.alert.id);
         }
         // Some ends leave an incident open at a service such as PagerDuty. They may count as
         // delivered without any request, so they do not prove that the receiver works.

@@ -877,6 +877,18 @@ fn an_end_that_a_channel_refuses_is_sent_once_the_channel_works() {
 }
 
 #[test]
+fn a_refused_end_outlasts_an_episode_that_notifies_nobody() {
+    assert_holds(
+        "escalation = 60
+         day 1 06:56:22 for 1459 s: check 0 fails
+         day 2 05:12:55 for 285 s: check 0 fails
+         day 2 05:21:21 for 285 s: check 0 fails
+         day 2 05:25:06 for 839 s: the channel on-call refuses
+         day 2 05:27:12 for 138 s: check 0 fails",
+    );
+}
+
+#[test]
 fn a_failure_during_a_pause_is_not_reported_from_an_outdated_file() {
     let transcript = assert_holds(
         "day 1 13:03:13 for 1454 s: the observer's disk is read-only
