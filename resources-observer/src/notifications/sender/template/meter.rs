@@ -70,7 +70,7 @@ fn over_budget(cause: &'static str) -> Error {
 }
 
 pub(super) fn too_much() -> Error {
-    over_budget("it produces more than 1 MiB of text, or 8 MiB within blocks; make it shorter")
+    over_budget("it produces more than 1 MiB of text; make it shorter")
 }
 
 fn too_long() -> Error {
@@ -180,14 +180,19 @@ impl Meter {
             self.text_bytes = self.texts.values().map(|text| text.len()).sum();
         }
         if self.text_bytes + self.list_bytes > MAX_RETAINED_BYTES {
-            return Err(over_budget("its lists and strings take more than 64 MiB; create fewer"));
+            return Err(over_budget("it creates over 64 MiB of lists and strings; create fewer"));
         }
         Ok(())
     }
 
     fn written(&mut self, value: &Value) -> Result<(), Error> {
         self.written_bytes += walk(value, 0, 0, &mut |_| Ok(()))?;
-        if self.written_bytes > MAX_WRITTEN_BYTES { Err(too_much()) } else { Ok(()) }
+        if self.written_bytes > MAX_WRITTEN_BYTES {
+            return Err(over_budget(
+                "it writes more than 8 MiB with its macros and blocks; write less",
+            ));
+        }
+        Ok(())
     }
 }
 

@@ -109,7 +109,7 @@ fn a_template_ends_as_soon_as_it_makes_too_much_text() {
         "{{ (text * 1000) | replace('e', text * 1000) | length }}",
         "{{ text | indent(width=9999999999) | length }}",
     ];
-    let texts = texts.into_iter().map(|source| (source, "more than 1 MiB of text"));
+    let texts = texts.into_iter().map(|source| (source, "more than 8 MiB"));
     for (source, expected) in texts.chain(values.map(|source| (source, "more than 4 MiB"))) {
         for escaping in [Escaping::Plain, Escaping::Json, Escaping::UrlEncoded] {
             let error = render(source, escaping).unwrap_err().to_string();
@@ -266,7 +266,7 @@ fn a_template_that_cannot_work_is_refused() {
         (
             "{% for a in range(99) %}{% set b = range(99999) | list %}{% endfor %}",
             Escaping::Plain,
-            "more than 64 MiB",
+            "over 64 MiB",
         ),
         (
             "{% set n = namespace() %}{% set last = namespace(n=n) %}{% for _ in range(70) %}\
@@ -275,6 +275,7 @@ fn a_template_that_cannot_work_is_refused() {
             Escaping::Plain,
             "nested too deeply",
         ),
+        ("{{ 'x' * 1100000 }}", Escaping::Plain, "more than 1 MiB of text"),
         (&doubling_blocks, Escaping::Plain, "runs for too long"),
     ] {
         let error = render(source, escaping).unwrap_err().to_string();
