@@ -13,7 +13,7 @@ const MAX_REREAD_MS: u64 = 120_000;
 const REREAD_MS_PER_SAMPLE: u64 = 10;
 
 /// A stream that still has a sample this much older than its host's newest one was not emptied. A
-/// new stream may begin with samples that a tracker has sent again, which are a few minutes old.
+/// new stream may begin with samples that a tracker has sent again after a restart of the broker.
 const KEPT_STREAM_MS: u64 = 300_000;
 
 /// A sample whose time is this close to the observer's is probably live.

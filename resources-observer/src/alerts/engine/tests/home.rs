@@ -199,7 +199,7 @@ fn after_lost_samples_only_a_later_boot_is_a_restart() {
 }
 
 #[test]
-fn a_resent_sample_is_no_sign_that_the_stream_was_kept() {
+fn samples_resent_after_a_short_outage_are_no_sign_that_the_stream_was_kept() {
     for (age_s, expected) in [(140, Vec::new()), (900, one(AlertKind::Restarted, true))] {
         let mut stage = Stage::new("");
         stage.observe(&after_boot("a", 5_000, 1_000), 1_000 * SECOND_MS);
