@@ -53,8 +53,14 @@ wait_for 75 anna "docker compose ps resources-analyzer | grep '(unhealthy)'"
 step "it was unhealthy after $((SECONDS - started)) s"
 quiet anna 'docker compose kill --signal CONT resources-analyzer'
 wait_for 30 is_healthy
+started=$SECONDS
 quiet on hub pkill --signal INT --exact docker-compose
 wait $attached || true
+# Compose sometimes counts one signal twice, and kills everything at once. It kills a service that does not
+# stop only after 10 s. So stop them again in that case.
+if ((SECONDS - started < 10)) && anna 'docker compose ps --all rabbitmq' | grep -q 'Exited (137)'; then
+  quiet anna 'docker compose up -d --wait && docker compose stop'
+fi
 # Compose 2.26 panics if the last attached container ends before its own stop does. That is certain with a
 # detached broker, which stops last. Otherwise it is a race in Compose, so the log is not searched for it.
 grep -q 'rabbitmq-1 *|' "$log" || fail 'the broker is not attached'
