@@ -336,7 +336,7 @@ mod tests {
         let notification = Notification::example("mail", 0, None, false);
         let (subject, body) = email.subject_and_body(&notification);
         assert!(subject.ends_with(&notification.subject()), "{subject}");
-        assert!(body.starts_with(&notification.text()) && body.contains("1 MiB"), "{body}");
+        assert!(body.starts_with(&notification.text()) && body.contains("4 MiB"), "{body}");
     }
 
     #[test]
