@@ -337,6 +337,7 @@ impl Notifier {
                 self.triage.episodes.keep_first_host(&removal.host);
             }
             self.triage.rename_host(&removal.host, successor);
+            self.receivers.rename_host(&removal.host, successor);
         }
         self.hub.summaries.apply_removal(removal);
         self.hub.missed.apply_removal(removal);

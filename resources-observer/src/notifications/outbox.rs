@@ -340,10 +340,13 @@ impl Outbox {
         }
     }
 
-    /// Removes a notification that was delivered or rejected.
+    /// Removes a notification that was delivered or rejected, and the refused ends that it replaces.
     pub(super) fn settle(&mut self, id: &str) -> Option<InFlight> {
         let at = self.in_flight.iter().position(|outgoing| &*outgoing.notification.id == id)?;
-        Some(self.in_flight.remove(at))
+        let settled = self.in_flight.remove(at);
+        let alerts = &settled.notification.alerts;
+        self.refused_ends.retain(|end| !alerts.iter().any(|listed| listed.replaces(end)));
+        Some(settled)
     }
 
     /// Drops the waiting ends and reminders of the alerts whose beginning was in the group

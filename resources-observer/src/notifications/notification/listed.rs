@@ -72,6 +72,14 @@ impl ListedAlert {
         delivery
     }
 
+    /// Whether `end` is about one outage of this alert, and this message is a later end.
+    pub(crate) fn replaces(&self, end: &Self) -> bool {
+        let revision = |listed: &Self| listed.alert.progress().revision;
+        end.stays_open
+            && (&self.alert.id, self.alert.state) == (&end.alert.id, AlertState::Cleared)
+            && (!self.stays_open || revision(self) > revision(end))
+    }
+
     /// Whether the message says that something is wrong now. An alert about a restart does not, as
     /// the host is back. Nor does a warning about a collector, which may have been uninstalled,
     /// or about a disk that will be full in a week.

@@ -15,7 +15,9 @@ use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
 use resources_model::alert_subject::AlertSubject;
-use resources_model::contract::{Alert, AlertMessage, AlertState, EndReason, TraceParent};
+use resources_model::contract::{
+    Alert, AlertMessage, AlertState, EndReason, HostName, TraceParent,
+};
 
 use super::status::Status;
 use crate::notifications::config::ReceiverConfig;
@@ -174,17 +176,31 @@ impl ReceiverState {
     }
 
     /// Adds the ends that this receiver has refused, once it may accept them. An end waits while its
-    /// problem is present again, as it would read as an all-clear.
+    /// problem is present again, as it would read as an all-clear. It also waits for other messages
+    /// of its alert, which may replace it.
     fn add_refused_ends(&mut self, episodes: &mut Episodes, now_ms: u64) {
         if self.resend.holds_ends {
             return;
         }
         for listed in std::mem::take(&mut self.outbox.refused_ends) {
-            if episodes.has_returned(&listed.alert) {
+            let is_busy = self.outbox.listed().any(|other| other.alert.id == listed.alert.id);
+            if is_busy || episodes.has_returned(&listed.alert) {
                 self.outbox.refused_ends.push(listed);
             } else {
                 self.add(Entry { listed, window_ms: 0, began_in: None }, episodes, now_ms);
             }
+        }
+    }
+
+    /// Moves the refused ends of `host` to its new name, under which their problem may be present.
+    pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
+        let needs_first_host = self.config.channel().sender.resend_every().is_some();
+        for end in self.outbox.refused_ends.iter_mut().filter(|end| end.alert.host == *host) {
+            if needs_first_host {
+                end.first_host.get_or_insert_with(|| host.clone());
+            }
+            end.alert.host = successor.clone();
+            self.has_changes = true;
         }
     }
 
@@ -268,8 +284,6 @@ impl ReceiverState {
         self.has_routine_changes = true;
         for listed in &notification.alerts {
             self.resend.suspects.remove(&listed.alert.id);
-            // News of a later episode replaces the end of an earlier one.
-            self.outbox.refused_ends.retain(|end| end.alert.id != listed.alert.id);
         }
         // Some ends leave an incident open at a service such as PagerDuty. They may count as
         // delivered without any request, so they do not prove that the receiver works.

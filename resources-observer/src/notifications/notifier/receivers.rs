@@ -6,7 +6,7 @@ use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
 use resources_model::alert_subject::AlertSubject;
-use resources_model::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat};
+use resources_model::contract::{AlertDelivery, AlertMessage, ChannelStatus, Heartbeat, HostName};
 use serde::{Deserialize, Serialize};
 
 use super::receiver::ReceiverState;
@@ -152,6 +152,11 @@ impl Receivers {
     /// See [`ReceiverState::expect_due_alerts`].
     pub(super) fn expect_due_alerts(&mut self) {
         self.states.iter_mut().for_each(ReceiverState::expect_due_alerts);
+    }
+
+    /// See [`ReceiverState::rename_host`].
+    pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
+        self.states.iter_mut().for_each(|state| state.rename_host(host, successor));
     }
 
     /// Adds the alerts that each receiver lacks, and turns its due groups into notifications.

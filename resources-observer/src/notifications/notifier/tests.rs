@@ -2,6 +2,7 @@ mod catch_up;
 mod edits;
 mod heartbeat;
 mod observers;
+mod refused_ends;
 mod related;
 mod resend;
 mod stream;

@@ -110,7 +110,7 @@ fn people_are_not_told_that_a_host_stayed_up_after_one_restart() {
 }
 
 /// An update that begins or ends the episode `number` of a recurring alert.
-fn episode(kind: &str, number: u64, is_over: bool) -> Value {
+pub(super) fn episode(kind: &str, number: u64, is_over: bool) -> Value {
     let recurrence = json!({"episodes": number, "first_ms": 1, "latest_ms": number, "ended_ms": is_over.then_some(number)});
     let revision = 2 * number + u64::from(is_over);
     json!({"kind": kind, "is_update": true, "progress": {"revision": revision, "recurrence": recurrence}})

@@ -1,0 +1,115 @@
+//! Tests how a refused end relates to the other messages of its alert, and to a rename.
+
+use serde_json::json;
+
+use super::related::episode;
+use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
+use super::*;
+use crate::notifications::delivery::ResendPolicy;
+
+impl Stage {
+    /// A stage whose channel `one` knows the alert `a` about an outage, and now refuses everything.
+    fn refusing(rules: &str) -> Self {
+        let mut stage = Self::new(rules);
+        stage.receive("a", json!({"kind": "failed"}));
+        stage.calls();
+        stage.refused = vec!["one"];
+        stage
+    }
+
+    /// Ends the outage `number` of `a`, with that number as its note.
+    fn end_outage(&mut self, number: u64) {
+        let mut end = episode("failed", number, true);
+        end["note"] = number.to_string().into();
+        self.receive("a", end);
+    }
+
+    fn rename(&mut self, host: &str, successor: &str) {
+        let removal = json!({"host": host, "successor": successor, "timestamp_ms": self.now_ms});
+        self.notifier.apply_removal(&serde_json::from_value(removal).unwrap());
+    }
+
+    fn take_one(&mut self) -> Notification {
+        self.notifier.tick(self.now_ms);
+        let [(_, one)] = self.notifier.take_notifications().try_into().unwrap();
+        one.notification
+    }
+}
+
+#[test]
+fn it_outlasts_an_outage_that_notifies_nobody() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.end_outage(3);
+    assert_eq!(stage.calls(), ["one a Recovered (3) refused"]);
+    stage.refused.clear();
+    stage.receive("a", episode("failed", 4, false));
+    assert_eq!(stage.calls_after(MINUTE_MS), NONE);
+    stage.end_outage(4);
+    assert_eq!(stage.calls(), ["one a Recovered (3)"]);
+}
+
+#[test]
+fn the_end_of_a_later_outage_replaces_it() {
+    for is_refused in [false, true] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.end_outage(3);
+        stage.calls();
+        let mut reminder = episode("failed", 4, false);
+        (reminder["is_update"], reminder["repeat"]) = (false.into(), 1.into());
+        stage.receive("a", reminder);
+        assert_eq!(stage.calls_after(MINUTE_MS), ["one a refused"]);
+        stage.end_outage(4);
+        if is_refused {
+            assert_eq!(stage.calls(), ["one a Recovered (4) refused"]);
+        }
+        stage.refused.clear();
+        assert_eq!(stage.calls_after(15 * MINUTE_MS), ["one a Recovered (4)"], "{is_refused}");
+        assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
+    }
+}
+
+#[test]
+fn it_follows_a_beginning_that_is_delivered_late() {
+    let mut stage = Stage::new(&hook("one").replace("url =", "parallel = 2\nurl ="));
+    stage.raise("a");
+    let beginning = stage.take_one();
+    stage.receive("a", json!({"state": "cleared"}));
+    let end = stage.take_one();
+    let resend_policy = ResendPolicy::AfterPause;
+    let refusal = Undelivered { listed: [0].into(), resend_policy, ..Default::default() };
+    stage.notifier.record_settled(0, &end.id, Some(&refusal), stage.now_ms);
+    stage.notifier.record_settled(0, &beginning.id, None, stage.now_ms);
+    assert_eq!(stage.calls(), ["one a Recovered"]);
+}
+
+#[test]
+fn it_keeps_waiting_when_the_host_is_renamed() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    stage.calls();
+    stage.refused.clear();
+    stage.receive("again", json!({"kind": "failed", "resource": "a"}));
+    assert_eq!(stage.calls(), ["one again"]);
+    stage.rename("db", "pg");
+    assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
+    let end = json!({"host": "pg", "kind": "failed", "resource": "a", "state": "cleared"});
+    stage.receive("again", end);
+    assert_eq!(stage.calls(), ["one a Recovered", "one again Recovered"]);
+}
+
+#[test]
+fn only_alertmanager_also_gets_the_first_name_of_its_host() {
+    for (kind, first_host) in [("webhook", None), ("alertmanager", Some("db"))] {
+        let rules = channel("one", kind, "");
+        let mut stage = Stage::refusing(&rules);
+        stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+        stage.calls();
+        stage.notifier.store().unwrap();
+        stage.rename("db", "pg");
+        stage.rename("pg", "sql");
+        stage.restart(&rules);
+        let end = stage.take_one().alerts.remove(0);
+        assert_eq!(end.alert.host.as_str(), "sql");
+        assert_eq!(end.first_host.as_ref().map(HostName::as_str), first_host);
+    }
+}
