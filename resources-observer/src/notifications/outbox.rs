@@ -29,6 +29,9 @@ pub(super) const MAX_PARALLEL: usize = 64;
 /// belongs to a beginning that was accepted.
 const MAX_QUEUED: usize = 256;
 
+/// The most refused ends that an outbox keeps. Beyond that the oldest is dropped.
+const MAX_REFUSED_ENDS: usize = 256;
+
 /// At most `count` notifications in each period.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Rate {
@@ -169,6 +172,7 @@ impl Outbox {
     /// Adds an alert, and returns the number of its group.
     pub(super) fn add(&mut self, entry: Entry, now_ms: u64, limits: &Limits) -> u64 {
         let Entry { listed, window_ms, began_in } = entry;
+        self.refused_ends.retain(|end| !listed.replaces(end));
         let began_in = began_in.filter(|number| self.is_unsettled(*number));
         // If the open group is full and due, and the channel may send another notification in
         // parallel, close the group. The alert is then listed in a new group, instead of only being
@@ -226,6 +230,14 @@ impl Outbox {
     pub(super) fn listed(&self) -> impl Iterator<Item = &ListedAlert> {
         let outgoing = self.in_flight.iter().map(|outgoing| &outgoing.notification.alerts);
         outgoing.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
+    }
+
+    /// The listed ends that are not settled, and the refused ones.
+    pub(super) fn ends_mut(&mut self) -> impl Iterator<Item = &mut ListedAlert> {
+        let outgoing = self.in_flight.iter_mut().map(|outgoing| &mut outgoing.notification.alerts);
+        let waiting = self.queue.iter_mut().chain(&mut self.group).map(|group| &mut group.alerts);
+        let all = outgoing.chain(waiting).chain([&mut self.refused_ends]).flatten();
+        all.filter(|listed| listed.alert.state == AlertState::Cleared)
     }
 
     /// Drops the oldest message of the alert `id`.
@@ -340,13 +352,21 @@ impl Outbox {
         }
     }
 
-    /// Removes a notification that was delivered or rejected, and the refused ends that it replaces.
+    /// Removes a notification that was delivered or rejected.
     pub(super) fn settle(&mut self, id: &str) -> Option<InFlight> {
         let at = self.in_flight.iter().position(|outgoing| &*outgoing.notification.id == id)?;
-        let settled = self.in_flight.remove(at);
-        let alerts = &settled.notification.alerts;
-        self.refused_ends.retain(|end| !alerts.iter().any(|listed| listed.replaces(end)));
-        Some(settled)
+        Some(self.in_flight.remove(at))
+    }
+
+    /// Keeps an end that the receiver has refused, unless a later message replaces it.
+    pub(super) fn keep_refused_end(&mut self, end: &ListedAlert) {
+        if self.listed().chain(&self.refused_ends).any(|other| other.replaces(end)) {
+            return;
+        }
+        let ends = &mut self.refused_ends;
+        ends.retain(|earlier| !end.replaces(earlier));
+        ends.drain(..ends.len().saturating_sub(MAX_REFUSED_ENDS - 1));
+        ends.push(end.clone());
     }
 
     /// Drops the waiting ends and reminders of the alerts whose beginning was in the group

@@ -72,12 +72,13 @@ impl ListedAlert {
         delivery
     }
 
-    /// Whether `end` is about one outage of this alert, and this message is a later end.
+    /// Whether this message makes `end`, which is about one outage of the same alert, outdated. It
+    /// does if it ends the whole alert, or is about a later outage, which gets an end of its own.
     pub(crate) fn replaces(&self, end: &Self) -> bool {
-        let revision = |listed: &Self| listed.alert.progress().revision;
+        let is_final = self.alert.state == AlertState::Cleared && !self.stays_open;
         end.stays_open
-            && (&self.alert.id, self.alert.state) == (&end.alert.id, AlertState::Cleared)
-            && (!self.stays_open || revision(self) > revision(end))
+            && self.alert.id == end.alert.id
+            && (is_final || self.alert.episode_ms() > end.alert.episode_ms())
     }
 
     /// Whether the message says that something is wrong now. An alert about a restart does not, as

@@ -38,9 +38,6 @@ const NO_RETRY_PAUSE_MS: u64 = 60 * 60_000;
 /// An end that could not be delivered for this long is given up.
 const MAX_END_AGE_MS: u64 = 7 * 24 * 60 * 60 * 1_000;
 
-/// The most refused ends that a receiver keeps. Beyond that the oldest is dropped.
-const MAX_REFUSED_ENDS: usize = 256;
-
 #[derive(Debug)]
 pub(super) struct ReceiverState {
     pub(super) config: ReceiverConfig,
@@ -175,16 +172,13 @@ impl ReceiverState {
         }
     }
 
-    /// Adds the ends that this receiver has refused, once it may accept them. An end waits while its
-    /// problem is present again, as it would read as an all-clear. It also waits for other messages
-    /// of its alert, which may replace it.
+    /// Adds the ends that this receiver has refused, once it may accept them.
     fn add_refused_ends(&mut self, episodes: &mut Episodes, now_ms: u64) {
         if self.resend.holds_ends {
             return;
         }
         for listed in std::mem::take(&mut self.outbox.refused_ends) {
-            let is_busy = self.outbox.listed().any(|other| other.alert.id == listed.alert.id);
-            if is_busy || episodes.has_returned(&listed.alert) {
+            if must_wait(&listed, episodes) {
                 self.outbox.refused_ends.push(listed);
             } else {
                 self.add(Entry { listed, window_ms: 0, began_in: None }, episodes, now_ms);
@@ -192,10 +186,10 @@ impl ReceiverState {
         }
     }
 
-    /// Moves the refused ends of `host` to its new name, under which their problem may be present.
+    /// Gives the undelivered ends of `host` its new name, under which their problem may return.
     pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
         let needs_first_host = self.config.channel().sender.resend_every().is_some();
-        for end in self.outbox.refused_ends.iter_mut().filter(|end| end.alert.host == *host) {
+        for end in self.outbox.ends_mut().filter(|end| end.alert.host == *host) {
             if needs_first_host {
                 end.first_host.get_or_insert_with(|| host.clone());
             }
@@ -330,7 +324,8 @@ impl ReceiverState {
         let resend = &mut self.resend;
         let is_listed = |id: &str| self.outbox.listed().any(|listed| *listed.alert.id == *id);
         resend.suspects.retain(|id| episodes.current(id).is_some() || is_listed(id));
-        resend.suspects.extend(self.outbox.refused_ends.iter().map(|end| end.alert.id.clone()));
+        let retried = self.outbox.refused_ends.iter().filter(|end| !must_wait(end, episodes));
+        resend.suspects.extend(retried.map(|end| end.alert.id.clone()));
         resend.holds_ends = false;
         if resend.refused.is_some() {
             episodes.retry_refused(self.config.key(), |id| resend.suspects.insert(id.into()));
@@ -386,9 +381,7 @@ impl ReceiverState {
                 let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
                 self.add(entry, episodes, now_ms);
             } else if !is_probe && !self.resend.suspects.contains(id) {
-                let ends = &mut self.outbox.refused_ends;
-                ends.drain(..ends.len().saturating_sub(MAX_REFUSED_ENDS - 1));
-                ends.push(listed.clone());
+                self.outbox.keep_refused_end(listed);
                 self.resend.holds_ends = true;
                 self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
             }
@@ -423,6 +416,12 @@ pub(super) fn listed_alert(
     let mut listed = ListedAlert::new(alert, trace);
     listed.first_host = episodes.first_host(&listed.alert.id);
     listed
+}
+
+/// Whether the refused `end` would now read as a false all-clear: its problem is present again, or a
+/// silence holds back a later end, which may be no recovery.
+fn must_wait(end: &ListedAlert, episodes: &Episodes) -> bool {
+    episodes.has_returned(&end.alert) || episodes.is_held_back(&end.alert.id)
 }
 
 /// Maps the id of each raised alert in `notification` to whether its beginning is lost. It is not

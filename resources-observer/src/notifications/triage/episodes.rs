@@ -208,6 +208,11 @@ impl Episodes {
         }
     }
 
+    /// Whether the alert `id` has ended, and a silence holds that end back.
+    pub(crate) fn is_held_back(&self, id: &str) -> bool {
+        self.held_back.contains_key(id)
+    }
+
     /// Whether the problem that `end` has ended is present again.
     pub(crate) fn has_returned(&self, end: &AlertMessage) -> bool {
         self.active.of_host(&end.host).any(|episode| {

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use super::related::episode;
 use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
+use super::stream::silence;
 use super::*;
 use crate::notifications::delivery::ResendPolicy;
 
@@ -22,6 +23,19 @@ impl Stage {
         let mut end = episode("failed", number, true);
         end["note"] = number.to_string().into();
         self.receive("a", end);
+    }
+
+    /// Begins the outage `number` of `a`, which lasts long enough to notify.
+    fn announce_outage(&mut self, number: u64) {
+        let mut reminder = episode("failed", number, false);
+        (reminder["is_update"], reminder["repeat"]) = (false.into(), number.into());
+        self.receive("a", reminder);
+    }
+
+    fn refuse(&mut self, notification: &Notification) {
+        let resend_policy = ResendPolicy::AfterPause;
+        let refusal = Undelivered { listed: [0].into(), resend_policy, ..Default::default() };
+        self.notifier.record_settled(0, &notification.id, Some(&refusal), self.now_ms);
     }
 
     fn rename(&mut self, host: &str, successor: &str) {
@@ -49,14 +63,28 @@ fn it_outlasts_an_outage_that_notifies_nobody() {
 }
 
 #[test]
+fn a_success_while_it_waits_does_not_make_its_next_attempt_the_last() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.end_outage(3);
+    stage.calls();
+    stage.refused.clear();
+    stage.receive("a", episode("failed", 4, false));
+    stage.raise("b");
+    assert_eq!(stage.calls(), ["one b"]);
+    stage.refused = vec!["one"];
+    stage.end_outage(4);
+    assert_eq!(stage.calls(), ["one a Recovered (3) refused"]);
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered (3)"]);
+}
+
+#[test]
 fn the_end_of_a_later_outage_replaces_it() {
     for is_refused in [false, true] {
         let mut stage = Stage::refusing(&hook("one"));
         stage.end_outage(3);
         stage.calls();
-        let mut reminder = episode("failed", 4, false);
-        (reminder["is_update"], reminder["repeat"]) = (false.into(), 1.into());
-        stage.receive("a", reminder);
+        stage.announce_outage(4);
         assert_eq!(stage.calls_after(MINUTE_MS), ["one a refused"]);
         stage.end_outage(4);
         if is_refused {
@@ -69,32 +97,70 @@ fn the_end_of_a_later_outage_replaces_it() {
 }
 
 #[test]
+fn a_later_outage_that_notifies_leaves_no_trace_of_it() {
+    for is_in_flight in [false, true] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.end_outage(3);
+        let end = stage.take_one();
+        if !is_in_flight {
+            stage.refuse(&end);
+        }
+        stage.announce_outage(4);
+        stage.refuse(&end);
+        stage.refused.clear();
+        assert_eq!(stage.calls(), ["one a"]);
+        stage.refused = vec!["one"];
+        stage.end_outage(4);
+        assert_eq!(stage.calls(), ["one a Recovered (4) refused"]);
+        stage.refused.clear();
+        assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered (4)"], "{is_in_flight}");
+    }
+}
+
+#[test]
+fn it_waits_for_an_end_that_a_silence_holds_back() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.end_outage(3);
+    stage.calls();
+    stage.refused.clear();
+    stage.receive("a", episode("failed", 4, false));
+    stage.notifier.receive(&silence(30 * MINUTE_MS), stage.now_ms);
+    stage.receive("a", json!({"kind": "failed", "state": "cleared", "reason": "rule_removed"}));
+    assert_eq!(stage.calls_after(MINUTE_MS), NONE);
+    assert_eq!(stage.calls_after(60 * MINUTE_MS), ["one a RuleRemoved"]);
+}
+
+#[test]
 fn it_follows_a_beginning_that_is_delivered_late() {
     let mut stage = Stage::new(&hook("one").replace("url =", "parallel = 2\nurl ="));
     stage.raise("a");
     let beginning = stage.take_one();
     stage.receive("a", json!({"state": "cleared"}));
     let end = stage.take_one();
-    let resend_policy = ResendPolicy::AfterPause;
-    let refusal = Undelivered { listed: [0].into(), resend_policy, ..Default::default() };
-    stage.notifier.record_settled(0, &end.id, Some(&refusal), stage.now_ms);
+    stage.refuse(&end);
     stage.notifier.record_settled(0, &beginning.id, None, stage.now_ms);
     assert_eq!(stage.calls(), ["one a Recovered"]);
 }
 
 #[test]
 fn it_keeps_waiting_when_the_host_is_renamed() {
-    let mut stage = Stage::refusing(&hook("one"));
-    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
-    stage.calls();
-    stage.refused.clear();
-    stage.receive("again", json!({"kind": "failed", "resource": "a"}));
-    assert_eq!(stage.calls(), ["one again"]);
-    stage.rename("db", "pg");
-    assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
-    let end = json!({"host": "pg", "kind": "failed", "resource": "a", "state": "cleared"});
-    stage.receive("again", end);
-    assert_eq!(stage.calls(), ["one a Recovered", "one again Recovered"]);
+    for is_in_flight in [false, true] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+        let end = stage.take_one();
+        if !is_in_flight {
+            stage.refuse(&end);
+        }
+        stage.rename("db", "pg");
+        stage.refuse(&end);
+        stage.refused.clear();
+        let mut again = json!({"host": "pg", "kind": "failed", "resource": "a"});
+        stage.receive("again", again.clone());
+        assert_eq!(stage.calls_after(60 * MINUTE_MS), ["one again"], "{is_in_flight}");
+        again["state"] = "cleared".into();
+        stage.receive("again", again);
+        assert_eq!(stage.calls(), ["one a Recovered", "one again Recovered"]);
+    }
 }
 
 #[test]

@@ -18,7 +18,7 @@ fn report() -> serde_json::Value {
     json!({"hosts": [], "rules": [], "notifications": [], "known_since_ms": 0, "timestamp_ms": 1})
 }
 
-fn silence(until_ms: u64) -> Delivery {
+pub(super) fn silence(until_ms: u64) -> Delivery {
     let body = json!({"id": "s", "host": "db", "by": "operator", "timestamp_ms": 1, "from_ms": 1, "until_ms": until_ms});
     delivery("db.silence", &body)
 }
