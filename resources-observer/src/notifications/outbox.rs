@@ -83,6 +83,9 @@ pub(super) struct InFlight {
     /// The number of the group that it was created from.
     #[serde(default)]
     pub(super) number: u64,
+    /// The ids of its listed ends whose beginning it has too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) begun_here: Vec<Box<str>>,
 }
 
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -99,6 +102,9 @@ struct Group {
     /// The ends in this group whose beginning is in another group that is not settled yet.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ends: Vec<Ends>,
+    /// See [`InFlight::begun_here`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    begun_here: Vec<Box<str>>,
 }
 
 /// The ends in one group of the alerts that began in the group `began_in`.
@@ -172,7 +178,6 @@ impl Outbox {
     /// Adds an alert, and returns the number of its group.
     pub(super) fn add(&mut self, entry: Entry, now_ms: u64, limits: &Limits) -> u64 {
         let Entry { listed, window_ms, began_in } = entry;
-        self.refused_ends.retain(|end| !listed.replaces(end));
         let began_in = began_in.filter(|number| self.is_unsettled(*number));
         // If the open group is full and due, and the channel may send another notification in
         // parallel, close the group. The alert is then listed in a new group, instead of only being
@@ -193,8 +198,8 @@ impl Outbox {
         }
         let group = self.group.get_or_insert_with(|| {
             self.groups += 1;
-            let (counts, alerts, ends) = Default::default();
-            Group { number: self.groups, due_ms, window_ms, counts, alerts, ends }
+            let (counts, alerts, ends, begun_here) = Default::default();
+            Group { number: self.groups, due_ms, window_ms, counts, alerts, ends, begun_here }
         });
         if due_ms < group.due_ms {
             (group.due_ms, group.window_ms) = (due_ms, window_ms);
@@ -204,11 +209,11 @@ impl Outbox {
             group.record_end(began_in, has_capacity.then_some(&listed.alert.id));
         }
         group.counts.add(listed.alert.state);
-        if has_capacity {
-            group.list(listed);
-        } else if listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some() {
-            // The list is full, but this alert replaces the last one, as the title must name the
-            // worst alert.
+        // In a full list the worst alert takes the place of the last one, as the title must name it.
+        if has_capacity || (listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some())
+        {
+            self.refused_ends.retain(|end| !listed.replaces(end));
+            group.begun_here.extend((began_in == Some(number)).then(|| listed.alert.id.clone()));
             group.list(listed);
         }
         if limits.per_alert {
@@ -232,12 +237,11 @@ impl Outbox {
         outgoing.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
     }
 
-    /// The listed ends that are not settled, and the refused ones.
-    pub(super) fn ends_mut(&mut self) -> impl Iterator<Item = &mut ListedAlert> {
+    /// The listed messages that are not settled, and the refused ends.
+    pub(super) fn undelivered_mut(&mut self) -> impl Iterator<Item = &mut ListedAlert> {
         let outgoing = self.in_flight.iter_mut().map(|outgoing| &mut outgoing.notification.alerts);
         let waiting = self.queue.iter_mut().chain(&mut self.group).map(|group| &mut group.alerts);
-        let all = outgoing.chain(waiting).chain([&mut self.refused_ends]).flatten();
-        all.filter(|listed| listed.alert.state == AlertState::Cleared)
+        outgoing.chain(waiting).chain([&mut self.refused_ends]).flatten()
     }
 
     /// Drops the oldest message of the alert `id`.
@@ -317,7 +321,7 @@ impl Outbox {
         if self.due_ms(limits)? > now_ms {
             return None;
         }
-        let Group { number, counts, alerts, .. } = match self.next_group()?.0 {
+        let Group { number, counts, alerts, begun_here, .. } = match self.next_group()?.0 {
             Some(at) => self.queue.remove(at)?,
             None => self.group.take()?,
         };
@@ -328,7 +332,7 @@ impl Outbox {
                 self.flushed_ms.pop_front();
             }
         }
-        self.in_flight.push(InFlight { notification, number });
+        self.in_flight.push(InFlight { notification, number, begun_here });
         self.in_flight.last()
     }
 
@@ -341,7 +345,8 @@ impl Outbox {
             return None;
         }
         self.groups += 1;
-        Some(self.in_flight.push_mut(InFlight { notification, number: self.groups }))
+        let summary = InFlight { notification, number: self.groups, begun_here: Vec::new() };
+        Some(self.in_flight.push_mut(summary))
     }
 
     /// Shortens waits that have become longer because the clock was set back.

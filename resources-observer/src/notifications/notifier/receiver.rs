@@ -186,14 +186,15 @@ impl ReceiverState {
         }
     }
 
-    /// Gives the undelivered ends of `host` its new name, under which their problem may return.
+    /// Gives the undelivered messages of `host` its new name. An end can then still be matched with
+    /// a later alert about the same problem.
     pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
         let needs_first_host = self.config.channel().sender.resend_every().is_some();
-        for end in self.outbox.ends_mut().filter(|end| end.alert.host == *host) {
+        for listed in self.outbox.undelivered_mut().filter(|it| it.alert.host == *host) {
             if needs_first_host {
-                end.first_host.get_or_insert_with(|| host.clone());
+                listed.first_host.get_or_insert_with(|| host.clone());
             }
-            end.alert.host = successor.clone();
+            listed.alert.host = successor.clone();
             self.has_changes = true;
         }
     }
@@ -341,7 +342,7 @@ impl ReceiverState {
     /// refuses it while it accepts other messages.
     fn schedule_resend(
         &mut self,
-        InFlight { notification, number }: &InFlight,
+        InFlight { notification, number, begun_here }: &InFlight,
         undelivered: &Undelivered,
         episodes: &mut Episodes,
         now_ms: u64,
@@ -371,7 +372,7 @@ impl ReceiverState {
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
-            let is_unknown = has_first_message(notification, id) && is_lost(Some(id));
+            let is_unknown = begun_here.contains(id) && lost.get(&**id) == Some(&true);
             if *state != AlertState::Cleared || !is_recent || is_unknown {
                 continue;
             }
@@ -437,11 +438,4 @@ fn lost_beginnings<'a>(
         }
     }
     lost
-}
-
-/// Whether `notification` lists the message that raised the alert `id`, as opposed to a reminder.
-fn has_first_message(notification: &Notification, id: &str) -> bool {
-    notification.alerts.iter().any(|ListedAlert { alert, .. }| {
-        *alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
-    })
 }

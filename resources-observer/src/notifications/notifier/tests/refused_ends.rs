@@ -32,10 +32,14 @@ impl Stage {
         self.receive("a", reminder);
     }
 
+    fn reject(&mut self, notification: &Notification, resend_policy: ResendPolicy) {
+        let listed = (0..notification.alerts.len()).collect();
+        let all = Undelivered { listed, not_listed: true, resend_policy, ..Default::default() };
+        self.notifier.record_settled(0, &notification.id, Some(&all), self.now_ms);
+    }
+
     fn refuse(&mut self, notification: &Notification) {
-        let resend_policy = ResendPolicy::AfterPause;
-        let refusal = Undelivered { listed: [0].into(), resend_policy, ..Default::default() };
-        self.notifier.record_settled(0, &notification.id, Some(&refusal), self.now_ms);
+        self.reject(notification, ResendPolicy::AfterPause);
     }
 
     fn rename(&mut self, host: &str, successor: &str) {
@@ -118,6 +122,31 @@ fn a_later_outage_that_notifies_leaves_no_trace_of_it() {
 }
 
 #[test]
+fn an_end_that_is_only_counted_does_not_replace_it() {
+    let mut stage = Stage::refusing(&hook("one").replace("url =", "list = 1\nurl ="));
+    stage.end_outage(3);
+    stage.calls();
+    stage.raise("b");
+    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    let counting = stage.take_one();
+    stage.refuse(&counting);
+    stage.receive("b", json!({"state": "cleared"}));
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered (3)"]);
+}
+
+#[test]
+fn it_is_kept_if_it_is_refused_with_an_escalation_that_was_no_beginning() {
+    let escalation = "[[route]]\nto = ['one']\nafter = '2m'\ngroup = '1m'\n";
+    let mut stage = Stage::refusing(&(hook("one") + escalation));
+    assert_eq!(stage.calls_after(2 * MINUTE_MS), NONE);
+    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    assert_eq!(stage.calls(), ["one a refused", "one a Recovered refused"]);
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered"]);
+}
+
+#[test]
 fn it_waits_for_an_end_that_a_silence_holds_back() {
     let mut stage = Stage::refusing(&hook("one"));
     stage.end_outage(3);
@@ -161,6 +190,19 @@ fn it_keeps_waiting_when_the_host_is_renamed() {
         stage.receive("again", again);
         assert_eq!(stage.calls(), ["one a Recovered", "one again Recovered"]);
     }
+}
+
+#[test]
+fn an_end_that_is_sent_again_after_a_rename_still_precedes_the_next_problem() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    let end = stage.take_one();
+    stage.now_ms += 1_000;
+    stage.receive("again", json!({"kind": "failed", "resource": "a"}));
+    stage.rename("db", "pg");
+    stage.reject(&end, ResendPolicy::Soon);
+    stage.refused.clear();
+    assert_eq!(stage.calls(), ["one a Recovered", "one again"]);
 }
 
 #[test]
