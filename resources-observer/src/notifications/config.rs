@@ -64,6 +64,11 @@ impl Config {
         if self.channels.iter().any(asks) { timed } else { timed.without_log_lines() }
     }
 
+    /// Whether a channel, such as Alertmanager, identifies an alert by its host's first name.
+    pub(super) fn needs_first_host(&self) -> bool {
+        self.channels.iter().any(|channel| channel.sender.resend_every().is_some())
+    }
+
     fn zone_of_texts(&self) -> Option<Zone> {
         self.zone.as_ref().or(self.process_zone.as_ref()).cloned()
     }

@@ -333,7 +333,7 @@ impl Notifier {
     /// Applies the removal or the rename of a host.
     fn apply_removal(&mut self, removal: &Removal) {
         if let Some(successor) = &removal.successor {
-            if self.config.channels.iter().any(|channel| channel.sender.resend_every().is_some()) {
+            if self.config.needs_first_host() {
                 self.triage.episodes.keep_first_host(&removal.host);
             }
             self.triage.rename_host(&removal.host, successor);

@@ -13,7 +13,7 @@ use crate::notifications::Channels;
 use crate::notifications::notification::{Counts, ListedAlert};
 
 /// Whether a worker for the channel in `rules` settles the notification `outgoing`.
-async fn is_settled(rules: &str, bus: &Bus, notification: Notification) -> bool {
+async fn is_settled(rules: &str, bus: &Bus, outgoing: InFlight) -> bool {
     let config = Channels::parse("r.toml", rules).unwrap().0;
     let (delivery_events, mut events) = mpsc::channel(16);
     let (sender, notifications) = mpsc::channel(1);
@@ -29,7 +29,7 @@ async fn is_settled(rules: &str, bus: &Bus, notification: Notification) -> bool 
         metrics: ChannelMetrics::of("hook"),
         stop: CancellationToken::new(),
     };
-    sender.send(InFlight { notification, number: 1, begun_here: Vec::new() }).await.unwrap();
+    sender.send(outgoing).await.unwrap();
     drop(sender);
     in_time("the worker ends", worker.run(notifications)).await;
     std::iter::from_fn(|| events.try_recv().ok())
@@ -46,8 +46,12 @@ async fn a_notification_that_cannot_be_rejected_is_not_settled() {
             bus.close().await;
         }
         let notification = Notification::example("hook", 0, None, false);
-        assert_eq!(is_settled(rules, &bus, notification).await, !closed);
+        assert_eq!(is_settled(rules, &bus, first(notification)).await, !closed);
     }
+}
+
+const fn first(notification: Notification) -> InFlight {
+    InFlight { notification, number: 1, begun_here: Vec::new() }
 }
 
 #[tokio::test]
@@ -99,7 +103,7 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
     let notification = Notification::new("hook", counts, hosts.iter().map(of).collect(), None);
     let rules = format!("[reaction.hook]\ntype = 'discord'\nurl = 'http://{address}/'");
     let bus = Bus::open(BusConfig::in_memory("test"));
-    assert!(is_settled(&rules, &bus, notification).await);
+    assert!(is_settled(&rules, &bus, first(notification)).await);
     let accepted = bodies.lock().unwrap()[1..].concat();
     assert!(accepted.contains("late"), "{accepted}");
     assert!(hosts.iter().all(|host| accepted.matches(host).count() == 1), "{accepted}");
@@ -123,5 +127,5 @@ async fn a_broker_that_is_down_does_not_hold_up_a_receiver() {
     let url = format!("nats://127.0.0.1:{}", resources_core::test_support::free_port());
     let bus = resources_core::test_support::open_bus(&url, "test");
     let notification = Notification::example("hook", 0, None, false);
-    assert!(is_settled(rules, &bus, notification).await);
+    assert!(is_settled(rules, &bus, first(notification)).await);
 }

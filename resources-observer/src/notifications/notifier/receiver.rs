@@ -189,7 +189,7 @@ impl ReceiverState {
     /// Gives the undelivered messages of `host` its new name. An end can then still be matched with
     /// a later alert about the same problem.
     pub(super) fn rename_host(&mut self, host: &HostName, successor: &HostName) {
-        let needs_first_host = self.config.channel().sender.resend_every().is_some();
+        let needs_first_host = self.config.whole.needs_first_host();
         for listed in self.outbox.undelivered_mut().filter(|it| it.alert.host == *host) {
             if needs_first_host {
                 listed.first_host.get_or_insert_with(|| host.clone());
@@ -372,7 +372,10 @@ impl ReceiverState {
         for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
-            let is_unknown = begun_here.contains(id) && lost.get(&**id) == Some(&true);
+            // Neither sign is enough: an escalation looks like a first message, and a beginning
+            // leaves its group if another process has delivered it.
+            let is_unknown =
+                begun_here.contains(id) && has_first_message(notification, id) && is_lost(Some(id));
             if *state != AlertState::Cleared || !is_recent || is_unknown {
                 continue;
             }
@@ -438,4 +441,11 @@ fn lost_beginnings<'a>(
         }
     }
     lost
+}
+
+/// Whether `notification` lists the message that raised the alert `id`, as opposed to a reminder.
+fn has_first_message(notification: &Notification, id: &str) -> bool {
+    notification.alerts.iter().any(|ListedAlert { alert, .. }| {
+        *alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
+    })
 }

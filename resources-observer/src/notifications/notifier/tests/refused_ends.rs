@@ -47,10 +47,11 @@ impl Stage {
         self.notifier.apply_removal(&serde_json::from_value(removal).unwrap());
     }
 
+    /// The next notification of the channel `one`.
     fn take_one(&mut self) -> Notification {
         self.notifier.tick(self.now_ms);
-        let [(_, one)] = self.notifier.take_notifications().try_into().unwrap();
-        one.notification
+        let mut outgoing = self.notifier.take_notifications().into_iter();
+        outgoing.find(|(receiver, _)| *receiver == 0).unwrap().1.notification
     }
 }
 
@@ -147,6 +148,19 @@ fn it_is_kept_if_it_is_refused_with_an_escalation_that_was_no_beginning() {
 }
 
 #[test]
+fn it_is_kept_if_it_is_refused_with_a_reminder_in_a_group_whose_number_is_reused() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.restart(&hook("two"));
+    stage.calls();
+    stage.restart(&hook("one"));
+    stage.receive("a", json!({"kind": "failed", "repeat": 1}));
+    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    assert!(stage.calls().contains(&"one a Recovered refused".to_owned()));
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered"]);
+}
+
+#[test]
 fn it_waits_for_an_end_that_a_silence_holds_back() {
     let mut stage = Stage::refusing(&hook("one"));
     stage.end_outage(3);
@@ -206,9 +220,9 @@ fn an_end_that_is_sent_again_after_a_rename_still_precedes_the_next_problem() {
 }
 
 #[test]
-fn only_alertmanager_also_gets_the_first_name_of_its_host() {
+fn it_keeps_the_first_name_of_its_host_if_any_channel_is_alertmanager() {
     for (kind, first_host) in [("webhook", None), ("alertmanager", Some("db"))] {
-        let rules = channel("one", kind, "");
+        let rules = hook("one") + &channel("other", kind, "host=web");
         let mut stage = Stage::refusing(&rules);
         stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
         stage.calls();
