@@ -137,7 +137,12 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
             EventKind::HubDiskIsFull | EventKind::HubDiskIsReadOnly => {
                 let loses_both =
                     is_down(Component::Observer, &span) && is_down(Component::Broker, &span);
-                !any(MINUTE, &sets_state_back) && !loses_both
+                // The file stays outdated until the observer starts, even after the disk works again.
+                let mut downtimes = others.iter().filter_map(|it| it.downtime(Component::Observer));
+                let starts_alone = downtimes.any(|down| {
+                    overlaps(&down, &span, 0) && is_down(Component::Broker, &(down.end..down.end))
+                });
+                !any(MINUTE, &sets_state_back) && !loses_both && !starts_alone
             }
             EventKind::Restore => {
                 let mut outages = others
