@@ -12,6 +12,7 @@ use resources_rules::{Findings, HostRules, Membership, Rules};
 
 use super::fleet::Fleet;
 use super::host::{Arrival, Host, NewHour, Suppressed};
+use super::old_samples::only_seems_old;
 use super::sample::ReceivedSample;
 use super::step::Step;
 use crate::defaults::{MAX_HOSTS, RENAMED_RULES_MS};
@@ -156,8 +157,9 @@ impl Hosts {
                 host.record_other_lists(analysis, lists, arrival, step.now_ms);
                 // An old sample does not show that the broker and the analyzer are up to date, as
                 // newer samples may still be waiting behind it. So an old sample returns `None`.
-                return (arrival == Arrival::OtherRun { is_newest: true })
-                    .then_some(Source::OtherRun);
+                let is_new = arrival == Arrival::OtherRun { is_newest: true }
+                    || only_seems_old(analysis, host, step.now_ms);
+                return is_new.then_some(Source::OtherRun);
             }
             let has_new_labels = host.record_labels(analysis);
             if has_new_labels {

@@ -67,6 +67,12 @@ impl Engine {
     }
 }
 
+/// Whether `sample` is live, although the newest one of its `host` has a later time. That happens
+/// when the host boots with a clock that was set back.
+pub(super) const fn only_seems_old(sample: &Analysis, host: &Host, now_ms: u64) -> bool {
+    is_live(sample, now_ms) && host.sampled_ms() > now_ms + LIVE_WITHIN_MS
+}
+
 const fn is_live(sample: &Analysis, now_ms: u64) -> bool {
     sample.timestamp_ms.abs_diff(now_ms) <= LIVE_WITHIN_MS
 }

@@ -449,6 +449,17 @@ fn a_host_has_been_offline_since_the_power_cut() {
 }
 
 #[test]
+fn the_samples_of_a_hub_that_boots_with_an_earlier_clock_show_that_the_broker_works() {
+    assert_holds(
+        "day 1 14:23:44 for 1017 s: the hub's clock is off by +5400 s
+         day 1 14:25:49 for 3724 s: the hub loses power
+         day 1 14:25:49 for 4768 s: gw crashes
+         day 1 14:25:49 for 5698 s: pi crashes
+         day 1 14:25:49 for 6081 s: nas crashes",
+    );
+}
+
+#[test]
 fn a_hub_that_boots_with_a_wrong_clock_blames_itself_and_keeps_a_silence() {
     assert_holds(
         "day 1 11:55:00 for 3600 s: nas is silenced
