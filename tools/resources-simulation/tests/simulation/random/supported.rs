@@ -140,7 +140,7 @@ pub(crate) fn is_supported(events: &[Event], zone: Zone) -> bool {
                 // The file stays outdated until the observer starts, even after the disk works again.
                 let mut downtimes = others.iter().filter_map(|it| it.downtime(Component::Observer));
                 let starts_alone = downtimes.any(|down| {
-                    overlaps(&down, &span, 0) && is_down(Component::Broker, &(down.end..down.end))
+                    span.contains(&down.start) && is_down(Component::Broker, &(down.end..down.end))
                 });
                 !any(MINUTE, &sets_state_back) && !loses_both && !starts_alone
             }
