@@ -68,9 +68,12 @@ impl Engine {
 }
 
 /// Whether `sample` is live, although the newest one of its `host` has a later time. That happens
-/// when the host boots with a clock that was set back.
+/// when the host boots with a clock that was set back. Such samples cannot show that other hosts are
+/// offline, so they count only for a short time.
 pub(super) const fn only_seems_old(sample: &Analysis, host: &Host, now_ms: u64) -> bool {
-    is_live(sample, now_ms) && host.sampled_ms() > now_ms + LIVE_WITHIN_MS
+    is_live(sample, now_ms)
+        && host.sampled_ms() > now_ms + LIVE_WITHIN_MS
+        && now_ms.saturating_sub(host.received_ms) <= MAX_REREAD_MS
 }
 
 const fn is_live(sample: &Analysis, now_ms: u64) -> bool {

@@ -213,6 +213,22 @@ fn samples_resent_after_a_short_outage_are_no_sign_that_the_stream_was_kept() {
 }
 
 #[test]
+fn samples_that_seem_old_do_not_cover_up_dead_hosts_for_long() {
+    let mut stage = Stage::new("[host.web]\nsilent.at_least = '1h'");
+    for second in 0..10 {
+        stage.observe(&after_boot("a", 900 + second, 2 * HOUR_S + second), second * SECOND_MS);
+        stage.observe(&sample("db", second, second * SECOND_MS, 1.0), second * SECOND_MS);
+    }
+    for (seconds, expected) in [(10..100, Vec::new()), (100..200, vec![pipeline(true)])] {
+        for second in seconds {
+            stage.observe(&after_boot("b", second, second), second * SECOND_MS);
+            stage.tick(second * SECOND_MS);
+        }
+        assert_eq!(stage.take(), expected);
+    }
+}
+
+#[test]
 fn a_stream_that_is_read_again_is_skipped_by_the_clock_of_each_host() {
     // The host's clock is ten minutes ahead, right, or ten minutes behind.
     for now_s in [400, 1_000, 1_600] {
