@@ -158,7 +158,8 @@ impl Hosts {
                 // An old sample does not show that the broker and the analyzer are up to date, as
                 // newer samples may still be waiting behind it. So an old sample returns `None`.
                 let is_new = arrival == Arrival::OtherRun { is_newest: true }
-                    || only_seems_old(analysis, host, step.now_ms);
+                    || (!step.fleet.pipeline.is_raised()
+                        && only_seems_old(analysis, host, step.now_ms));
                 return is_new.then_some(Source::OtherRun);
             }
             let has_new_labels = host.record_labels(analysis);

@@ -69,7 +69,7 @@ impl Engine {
 
 /// Whether `sample` is live, although the newest one of its `host` has a later time. That happens
 /// when the host boots with a clock that was set back. Such samples cannot show that other hosts are
-/// offline, so they count only for a short time.
+/// offline, so they only postpone the pipeline alert for a short time, and do not end it.
 pub(super) const fn only_seems_old(sample: &Analysis, host: &Host, now_ms: u64) -> bool {
     is_live(sample, now_ms)
         && host.sampled_ms() > now_ms + LIVE_WITHIN_MS

@@ -213,18 +213,26 @@ fn samples_resent_after_a_short_outage_are_no_sign_that_the_stream_was_kept() {
 }
 
 #[test]
-fn samples_that_seem_old_do_not_cover_up_dead_hosts_for_long() {
-    let mut stage = Stage::new("[host.web]\nsilent.at_least = '1h'");
-    for second in 0..10 {
-        stage.observe(&after_boot("a", 900 + second, 2 * HOUR_S + second), second * SECOND_MS);
-        stage.observe(&sample("db", second, second * SECOND_MS, 1.0), second * SECOND_MS);
-    }
-    for (seconds, expected) in [(10..100, Vec::new()), (100..200, vec![pipeline(true)])] {
-        for second in seconds {
-            stage.observe(&after_boot("b", second, second), second * SECOND_MS);
-            stage.tick(second * SECOND_MS);
+fn samples_that_seem_old_postpone_the_pipeline_alert_briefly_and_never_end_it() {
+    for (booted_s, is_early) in [(10, false), (50, true)] {
+        let mut stage = Stage::new("[host.web]\nsilent.at_least = '1h'");
+        for second in 0..10 {
+            stage.observe(&after_boot("a", 900 + second, 2 * HOUR_S + second), second * SECOND_MS);
+            stage.observe(&sample("db", second, second * SECOND_MS, 1.0), second * SECOND_MS);
         }
-        assert_eq!(stage.take(), expected);
+        for (seconds, is_raised) in [(10..100, is_early), (100..200, !is_early)] {
+            for second in seconds {
+                if second >= booted_s {
+                    stage.observe(&after_boot("b", second, second), second * SECOND_MS);
+                }
+                stage.tick(second * SECOND_MS);
+            }
+            assert_eq!(
+                stage.take(),
+                Vec::from_iter(is_raised.then(|| pipeline(true))),
+                "{booted_s}"
+            );
+        }
     }
 }
 
