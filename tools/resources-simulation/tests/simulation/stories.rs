@@ -935,3 +935,16 @@ fn a_restore_sends_no_all_clear_for_an_outage_that_a_channel_has_refused() {
     let late = transcript.of(Channel::Phone).filter(|it| it.body.contains("down for 4 min"));
     assert_eq!(late.count(), 0, "{transcript}");
 }
+
+#[test]
+fn a_container_that_flaps_after_a_long_outage_is_stable_after_ten_minutes() {
+    let transcript = assert_holds(
+        "day 1 15:06:43 for 1597 s: container 0 fails
+         day 2 04:26:07 for 3332 s: container 0 fails
+         day 2 19:02:15 for 60 s: nas reboots
+         day 2 19:07:09 for 60 s: nas reboots
+         day 2 19:09:24 for 1410 s: container 0 fails
+         day 2 19:13:19 for 3773 s: the broker is down and loses its data",
+    );
+    assert!(transcript.to_string().contains("app0 on nas is stable again"), "{transcript}");
+}

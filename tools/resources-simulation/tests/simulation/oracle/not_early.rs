@@ -177,7 +177,15 @@ fn check_end(
     let (world, truth) = (oracle.world, &oracle.truths[&subject]);
     let recurrence =
         alert.progress().recurrence.filter(|it| it.episodes >= 3 && it.ended_ms.is_some());
-    let clear_hold = if recurrence.is_some() { 2 * HOUR } else { subject.clear_hold() };
+    // The alert that follows a long outage is an ordinary one, which stays open only while it flaps.
+    let previous = truth.episodes(made_at, 26 * HOUR).into_iter().nth(1);
+    let follows_outage =
+        subject.is_outage() && previous.is_some_and(|it| it.end - it.start > 10 * MINUTE);
+    let clear_hold = match recurrence {
+        Some(_) if follows_outage => 10 * MINUTE,
+        Some(_) => 2 * HOUR,
+        None => subject.clear_hold(),
+    };
     if clear_hold == 0 || truth.present.is_empty() {
         return;
     }
