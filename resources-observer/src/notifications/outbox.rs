@@ -32,6 +32,9 @@ const MAX_QUEUED: usize = 256;
 /// The most refused ends that an outbox keeps. Beyond that the oldest is dropped.
 const MAX_REFUSED_ENDS: usize = 256;
 
+/// The most ends that a group keeps although it only counts them. Further ones are not sent again.
+const MAX_COUNTED_ENDS: usize = 256;
+
 /// At most `count` notifications in each period.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Rate {
@@ -83,12 +86,15 @@ pub(super) struct InFlight {
     /// The number of the group that it was created from.
     #[serde(default)]
     pub(super) number: u64,
-    /// The ids of its listed ends whose beginning it has too.
+    /// The ends that it only counts. They are kept to be sent again if it is rejected.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) counted_ends: Vec<ListedAlert>,
+    /// The ids of its listed and kept ends whose beginning it has too.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) begun_here: Vec<Box<str>>,
 }
 
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 struct Group {
     /// Groups are numbered from 1.
     #[serde(default)]
@@ -99,6 +105,9 @@ struct Group {
     counts: Counts,
     /// The first alerts; the others are only counted.
     alerts: Vec<ListedAlert>,
+    /// See [`InFlight::counted_ends`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    counted_ends: Vec<ListedAlert>,
     /// The ends in this group whose beginning is in another group that is not settled yet.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ends: Vec<Ends>,
@@ -111,7 +120,7 @@ struct Group {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 struct Ends {
     began_in: u64,
-    /// The ids of the ends that are listed. The others are only counted.
+    /// The ids of the ends that are listed or kept. The others are only counted.
     listed: Vec<Box<str>>,
     not_listed: u64,
 }
@@ -163,12 +172,12 @@ impl Group {
         }
     }
 
-    /// Drops the listed messages of the alerts `ids`. Returns whether anything is left.
+    /// Drops the listed and kept messages of the alerts `ids`. Returns whether anything is left.
     fn drop_alerts(&mut self, ids: &HashSet<Box<str>>) -> bool {
-        for ListedAlert { alert, .. } in
-            self.alerts.extract_if(.., |one| ids.contains(&one.alert.id))
-        {
-            self.counts.remove(alert.state, 1);
+        for messages in [&mut self.alerts, &mut self.counted_ends] {
+            for dropped in messages.extract_if(.., |one| ids.contains(&one.alert.id)) {
+                self.counts.remove(dropped.alert.state, 1);
+            }
         }
         self.counts.count > 0
     }
@@ -198,23 +207,27 @@ impl Outbox {
         }
         let group = self.group.get_or_insert_with(|| {
             self.groups += 1;
-            let (counts, alerts, ends, begun_here) = Default::default();
-            Group { number: self.groups, due_ms, window_ms, counts, alerts, ends, begun_here }
+            Group { number: self.groups, due_ms, window_ms, ..Group::default() }
         });
         if due_ms < group.due_ms {
             (group.due_ms, group.window_ms) = (due_ms, window_ms);
         }
-        let (number, has_capacity) = (group.number, group.alerts.len() < limits.listed);
+        let is_end = |listed: &ListedAlert| listed.alert.state == AlertState::Cleared;
+        let (number, mut is_listed) = (group.number, group.alerts.len() < limits.listed);
+        // In a full list the worst alert takes the place of the last one, as the title must name it.
+        if !is_listed && listed.is_worse_than_all(&group.alerts) {
+            group.counted_ends.extend(group.alerts.pop().filter(is_end));
+            is_listed = true;
+        }
+        let is_kept = is_listed || (is_end(&listed) && group.counted_ends.len() < MAX_COUNTED_ENDS);
         if let Some(began_in) = began_in.filter(|began_in| *began_in != number) {
-            group.record_end(began_in, has_capacity.then_some(&listed.alert.id));
+            group.record_end(began_in, is_kept.then_some(&listed.alert.id));
         }
         group.counts.add(listed.alert.state);
-        // In a full list the worst alert takes the place of the last one, as the title must name it.
-        if has_capacity || (listed.is_worse_than_all(&group.alerts) && group.alerts.pop().is_some())
-        {
+        if is_kept {
             self.refused_ends.retain(|end| !listed.replaces(end));
             group.begun_here.extend((began_in == Some(number)).then(|| listed.alert.id.clone()));
-            group.list(listed);
+            if is_listed { group.list(listed) } else { group.counted_ends.push(listed) }
         }
         if limits.per_alert {
             self.queue.extend(self.group.take());
@@ -237,11 +250,36 @@ impl Outbox {
         outgoing.chain(self.queue.iter().chain(&self.group).map(|group| &group.alerts)).flatten()
     }
 
-    /// The listed messages that are not settled, and the refused ends.
+    /// The listed and kept messages that are not settled, and the refused ends.
     pub(super) fn undelivered_mut(&mut self) -> impl Iterator<Item = &mut ListedAlert> {
-        let outgoing = self.in_flight.iter_mut().map(|outgoing| &mut outgoing.notification.alerts);
-        let waiting = self.queue.iter_mut().chain(&mut self.group).map(|group| &mut group.alerts);
+        let outgoing = self
+            .in_flight
+            .iter_mut()
+            .flat_map(|it| [&mut it.notification.alerts, &mut it.counted_ends]);
+        let waiting = self.queue.iter_mut().chain(&mut self.group);
+        let waiting = waiting.flat_map(|group| [&mut group.alerts, &mut group.counted_ends]);
         outgoing.chain(waiting).chain([&mut self.refused_ends]).flatten()
+    }
+
+    /// Records that another process has delivered a message of the alert `id`. The receiver then
+    /// needs its ends, whatever becomes of the group that had its beginning. The refused and kept
+    /// ends that are `is_done` are not sent again.
+    pub(super) fn adopt_delivery(&mut self, id: &str, is_done: impl Fn(&ListedAlert) -> bool) {
+        self.refused_ends.retain(|end| !is_done(end));
+        for outgoing in &mut self.in_flight {
+            outgoing.counted_ends.retain(|end| !is_done(end));
+            outgoing.begun_here.retain(|it| **it != *id);
+        }
+        for group in self.queue.iter_mut().chain(&mut self.group) {
+            group.counted_ends.retain(|end| !is_done(end));
+            group.begun_here.retain(|it| **it != *id);
+            group.ends.iter_mut().for_each(|ends| ends.listed.retain(|it| **it != *id));
+        }
+    }
+
+    /// Makes new groups get numbers above `number`.
+    pub(super) fn skip_groups(&mut self, number: u64) {
+        self.groups = self.groups.max(number);
     }
 
     /// Drops the oldest message of the alert `id`.
@@ -321,10 +359,11 @@ impl Outbox {
         if self.due_ms(limits)? > now_ms {
             return None;
         }
-        let Group { number, counts, alerts, begun_here, .. } = match self.next_group()?.0 {
-            Some(at) => self.queue.remove(at)?,
-            None => self.group.take()?,
-        };
+        let Group { number, counts, alerts, counted_ends, begun_here, .. } =
+            match self.next_group()?.0 {
+                Some(at) => self.queue.remove(at)?,
+                None => self.group.take()?,
+            };
         let notification = Notification::new(channel, counts, alerts, dashboard_url);
         if let Some(rate) = limits.rate {
             self.flushed_ms.push_back(now_ms);
@@ -332,7 +371,7 @@ impl Outbox {
                 self.flushed_ms.pop_front();
             }
         }
-        self.in_flight.push(InFlight { notification, number, begun_here });
+        self.in_flight.push(InFlight { notification, number, counted_ends, begun_here });
         self.in_flight.last()
     }
 
@@ -345,7 +384,8 @@ impl Outbox {
             return None;
         }
         self.groups += 1;
-        let summary = InFlight { notification, number: self.groups, begun_here: Vec::new() };
+        let (counted_ends, begun_here) = Default::default();
+        let summary = InFlight { notification, number: self.groups, counted_ends, begun_here };
         Some(self.in_flight.push_mut(summary))
     }
 
@@ -365,7 +405,7 @@ impl Outbox {
 
     /// Keeps an end that the receiver has refused, unless a later message replaces it.
     pub(super) fn keep_refused_end(&mut self, end: &ListedAlert) {
-        if self.listed().chain(&self.refused_ends).any(|other| other.replaces(end)) {
+        if self.undelivered_mut().any(|other| other.replaces(end)) {
             return;
         }
         let ends = &mut self.refused_ends;

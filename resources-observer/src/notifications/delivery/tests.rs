@@ -51,7 +51,7 @@ async fn a_notification_that_cannot_be_rejected_is_not_settled() {
 }
 
 const fn first(notification: Notification) -> InFlight {
-    InFlight { notification, number: 1, begun_here: Vec::new() }
+    InFlight { notification, number: 1, counted_ends: Vec::new(), begun_here: Vec::new() }
 }
 
 #[tokio::test]

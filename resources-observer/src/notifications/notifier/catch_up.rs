@@ -125,8 +125,9 @@ fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &Pub
         // The alert's earlier messages were sent before this one, even if their record is lost.
         let count = messages().position(is_delivered).map_or(outdated, |at| at + 1);
         router.receivers.drop_messages(receiver, id, count);
-        let refused_ends = &mut router.receivers[receiver].outbox.refused_ends;
-        refused_ends.retain(|it| !is_delivered(it) && !is_outdated(it));
+        let state = &mut router.receivers[receiver];
+        state.outbox.adopt_delivery(id, |end| is_delivered(end) || is_outdated(end));
+        router.triage.episodes.record_delivered(id, state.config.key());
         if delivery.cleared {
             continue;
         }

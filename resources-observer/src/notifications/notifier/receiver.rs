@@ -342,7 +342,7 @@ impl ReceiverState {
     /// refuses it while it accepts other messages.
     fn schedule_resend(
         &mut self,
-        InFlight { notification, number, begun_here }: &InFlight,
+        InFlight { notification, number, counted_ends, begun_here }: &InFlight,
         undelivered: &Undelivered,
         episodes: &mut Episodes,
         now_ms: u64,
@@ -369,19 +369,22 @@ impl ReceiverState {
         }
 
         let window_ms = was_down.then(|| self.pause_after_outage(now_ms));
-        for listed in undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at)) {
+        let named = undelivered.listed.iter().filter_map(|at| notification.alerts.get(*at));
+        let counted = counted_ends.iter().filter(|_| undelivered.not_listed);
+        for (listed, was_counted) in named.map(|it| (it, false)).chain(counted.map(|it| (it, true)))
+        {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
-            // Neither sign is enough: an escalation looks like a first message, and a beginning
-            // leaves its group if another process has delivered it.
-            let is_unknown =
-                begun_here.contains(id) && has_first_message(notification, id) && is_lost(Some(id));
+            let is_unknown = begun_here.contains(id) && is_lost(Some(id));
             if *state != AlertState::Cleared || !is_recent || is_unknown {
                 continue;
             }
             let is_probe = AlertSubject::of(&listed.alert)
                 == AlertSubject::Channel(&self.config.channel().name);
-            if let Some(window_ms) = window_ms {
+            if was_down && was_counted && must_wait(listed, episodes) {
+                // The return of its problem may have been listed and delivered.
+                self.outbox.keep_refused_end(listed);
+            } else if let Some(window_ms) = window_ms {
                 let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
                 self.add(entry, episodes, now_ms);
             } else if !is_probe && !self.resend.suspects.contains(id) {
@@ -441,11 +444,4 @@ fn lost_beginnings<'a>(
         }
     }
     lost
-}
-
-/// Whether `notification` lists the message that raised the alert `id`, as opposed to a reminder.
-fn has_first_message(notification: &Notification, id: &str) -> bool {
-    notification.alerts.iter().any(|ListedAlert { alert, .. }| {
-        *alert.id == *id && alert.state == AlertState::Raised && alert.repeat.is_none()
-    })
 }

@@ -138,6 +138,10 @@ impl Receivers {
                 self.removed_keys.push(key);
             }
         }
+        // A receiver that is added again has a new outbox, but alerts still name its former groups.
+        for state in &mut self.states {
+            state.outbox.skip_groups(episodes.last_group(state.config.key()));
+        }
         upgraded
     }
 

@@ -70,7 +70,8 @@ fn of_forty_thousand_alerts_the_first_are_listed_and_all_are_counted() {
     let notification = &outgoing.notification;
     assert_eq!((notification.group.count, notification.alerts.len()), (40_000, 100));
     assert_eq!(notification.truncated, Some(39_900));
-    assert!(serde_json::to_vec(&outbox).unwrap().len() < 40_000);
+    assert_eq!(outgoing.counted_ends.len(), MAX_COUNTED_ENDS);
+    assert!(serde_json::to_vec(&outbox).unwrap().len() < 400 * (100 + MAX_COUNTED_ENDS));
 }
 
 #[test]

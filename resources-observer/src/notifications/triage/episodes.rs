@@ -126,6 +126,26 @@ impl Episodes {
         }
     }
 
+    /// Records that the beginning of the alert `id` is no longer on its way to `receiver`, as
+    /// another process has delivered it.
+    pub(crate) fn record_delivered(&mut self, id: &str, receiver: &str) {
+        if let Some(Episode { beginnings, .. }) = self.get_mut(id)
+            && beginnings.has_begun(receiver)
+        {
+            beginnings.set(receiver, Beginning::InGroup(0));
+            self.changed.insert(id.into());
+        }
+    }
+
+    /// The highest number of a group in which an alert began for `receiver`, or 0.
+    pub(crate) fn last_group(&self, receiver: &str) -> u64 {
+        let number = |episode: &Episode| match episode.beginnings.of(receiver) {
+            Some(Beginning::InGroup(number)) => number,
+            _ => 0,
+        };
+        self.all().map(number).max().unwrap_or(0)
+    }
+
     /// Records that `receiver` is sent the alert `id`, if that alert says that something is down
     /// now. The receiver is then also notified when this outage ends, even if the alert stays open.
     pub(crate) fn record_announcement(&mut self, id: &str, receiver: &str) {

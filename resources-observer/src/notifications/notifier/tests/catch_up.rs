@@ -271,3 +271,27 @@ fn a_new_state_sends_the_end_of_an_open_alert_that_its_predecessor_has_delivered
     ["open", "unsent"].into_iter().for_each(|id| stage.receive(id, cleared()));
     assert_eq!(stage.calls(), ["one open Recovered"]);
 }
+
+#[test]
+fn an_end_follows_an_adopted_beginning_although_its_former_group_is_refused() {
+    // The end comes before the report, after it, or after the refusal.
+    for end_at in 0..3 {
+        let mut stage = restored(&hook("one"));
+        for (id, fields) in [("a", json!({})), ("a", json!({"repeat": 1})), ("b", json!({}))] {
+            replay(&mut stage, id, fields);
+        }
+        for step in 0..3 {
+            if step == end_at {
+                stage.receive("a", cleared());
+            }
+            if step == 0 {
+                report(&mut stage, [delivered("one", "a", json!({}))]);
+            } else if step == 1 {
+                stage.refused = vec!["one"];
+                assert!(stage.calls().contains(&"one a refused".to_owned()));
+                stage.refused.clear();
+            }
+        }
+        assert!(stage.calls_after(MINUTE_MS).contains(&"one a Recovered".to_owned()), "{end_at}");
+    }
+}

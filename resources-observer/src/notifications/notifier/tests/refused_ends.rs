@@ -8,6 +8,11 @@ use super::stream::silence;
 use super::*;
 use crate::notifications::delivery::ResendPolicy;
 
+/// The channel `one`, whose notifications list a single alert.
+fn listing_one() -> String {
+    hook("one").replace("url =", "list = 1\nurl =")
+}
+
 impl Stage {
     /// A stage whose channel `one` knows the alert `a` about an outage, and now refuses everything.
     fn refusing(rules: &str) -> Self {
@@ -123,17 +128,96 @@ fn a_later_outage_that_notifies_leaves_no_trace_of_it() {
 }
 
 #[test]
-fn an_end_that_is_only_counted_does_not_replace_it() {
-    let mut stage = Stage::refusing(&hook("one").replace("url =", "list = 1\nurl ="));
-    stage.end_outage(3);
-    stage.calls();
+fn an_end_that_is_only_counted_replaces_it_and_is_sent_again() {
+    for is_displaced in [false, true] {
+        let mut stage = Stage::refusing(&listing_one());
+        stage.end_outage(3);
+        stage.calls();
+        if !is_displaced {
+            stage.raise("b");
+        }
+        stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+        stage.raise("b");
+        let counting = stage.take_one();
+        assert_eq!((&*counting.alerts[0].alert.id, counting.truncated), ("b", Some(1)));
+        stage.refuse(&counting);
+        stage.receive("b", json!({"state": "cleared"}));
+        stage.refused.clear();
+        assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered"], "{is_displaced}");
+    }
+}
+
+#[test]
+fn counted_ends_outlast_an_outage_and_a_restart() {
+    let mut stage = Stage::new(&listing_one());
+    for id in ["a", "b"] {
+        stage.raise(id);
+        stage.calls();
+    }
+    ["a", "b"].into_iter().for_each(|id| stage.receive(id, json!({"state": "cleared"})));
+    let counting = stage.take_one();
+    stage.restart(&listing_one());
+    assert_eq!(stage.take_one().id, counting.id);
+    stage.reject(&counting, ResendPolicy::Soon);
+    stage.now_ms += MINUTE_MS;
+    assert_eq!(stage.take_one().group, counting.group);
+}
+
+#[test]
+fn a_counted_end_is_left_out_with_its_beginning() {
+    for is_beginning_in_flight in [false, true] {
+        let mut stage = Stage::new(&listing_one());
+        stage.raise("a");
+        let beginning = is_beginning_in_flight.then(|| stage.take_one());
+        stage.raise("b");
+        stage.receive("a", json!({"state": "cleared"}));
+        let lost = beginning.unwrap_or_else(|| stage.take_one());
+        stage.reject(&lost, ResendPolicy::Soon);
+        stage.now_ms += MINUTE_MS;
+        let next = stage.take_one();
+        assert_eq!((next.group.raised, next.group.cleared), (1, 0), "{is_beginning_in_flight}");
+    }
+}
+
+#[test]
+fn a_counted_end_does_not_follow_the_next_alert_about_its_problem() {
+    let mut stage = Stage::refusing(&listing_one());
     stage.raise("b");
     stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    stage.receive("again", json!({"kind": "failed", "resource": "a"}));
     let counting = stage.take_one();
-    stage.refuse(&counting);
-    stage.receive("b", json!({"state": "cleared"}));
+    assert_eq!(&*counting.alerts[0].alert.id, "again");
+    let resend_policy = ResendPolicy::Soon;
+    let count = Undelivered { not_listed: true, resend_policy, ..Default::default() };
+    stage.notifier.record_settled(0, &counting.id, Some(&count), stage.now_ms);
+    stage.now_ms += MINUTE_MS;
+    assert_eq!(stage.take_one().group.cleared, 0);
+}
+
+#[test]
+fn it_is_left_out_with_a_reminder_that_was_its_beginning() {
+    let mut stage = Stage::new(&hook("one"));
+    stage.refused = vec!["one"];
+    stage.raise("a");
+    stage.calls();
+    stage.receive("a", json!({"repeat": 1}));
+    stage.receive("a", json!({"state": "cleared"}));
+    assert_eq!(stage.calls(), ["one a refused", "one a Recovered refused"]);
     stage.refused.clear();
-    assert_eq!(stage.calls_after(MINUTE_MS), ["one a Recovered (3)"]);
+    assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
+}
+
+#[test]
+fn it_follows_a_refused_reminder_of_a_channel_that_was_added_again() {
+    let mut stage = Stage::refusing(&hook("one"));
+    stage.restart(&hook("two"));
+    stage.calls();
+    stage.restart(&hook("one"));
+    stage.receive("a", json!({"kind": "failed", "repeat": 1}));
+    assert!(stage.calls().contains(&"one a refused".to_owned()));
+    stage.refused.clear();
+    stage.receive("a", json!({"kind": "failed", "state": "cleared"}));
+    assert!(stage.calls().contains(&"one a Recovered".to_owned()));
 }
 
 #[test]
