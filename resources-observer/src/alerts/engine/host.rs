@@ -112,6 +112,9 @@ pub(in crate::alerts) struct Host {
     is_run_established: bool,
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     other_runs: ThinVec<OtherRun>,
+    /// Until when the next sample is awaited from a new run whose clock may have been set back.
+    #[serde(skip)]
+    awaited_until_ms: u64,
     /// Detects *twins*: other hosts that send under the same name. It is only set while several
     /// runs are sending.
     #[serde(skip_serializing_if = "Option::is_none")]

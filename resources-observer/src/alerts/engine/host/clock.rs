@@ -218,6 +218,7 @@ impl Host {
     pub(in super::super) fn handle_clock_set_back(&mut self, by_ms: u64, now_ms: u64) {
         self.shift_script_lists(-by_ms.cast_signed());
         self.received_ms = self.received_ms.min(now_ms);
+        self.awaited_until_ms = self.awaited_until_ms.saturating_sub(by_ms);
         self.delay_since_ms = self.delay_since_ms.min(now_ms);
         self.due_ms = 0;
         if self.is_removed() {

@@ -463,9 +463,18 @@ impl Host {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.late_after_ms()
     }
 
+    /// Records a sample that seems old, of a run that sends once in `period_ms`. If the host has
+    /// booted with an earlier clock, that run is accepted with its first sample after the host
+    /// [is gone](Self::is_gone). The offline alert must wait for that sample.
+    pub(super) fn await_next_sample(&mut self, period_ms: u64, now_ms: u64) {
+        let wait_ms = period_ms.saturating_mul(2).max(LATE_AT_LEAST_MS);
+        self.awaited_until_ms = now_ms.saturating_add(wait_ms.min(self.offline_after_ms(0)));
+    }
+
     /// Whether the host has sent nothing for as long as its rule allows.
     pub(in super::super) fn is_overdue(&self, fleet: &Fleet, now_ms: u64) -> bool {
         now_ms.saturating_sub(self.quiet_since_ms(fleet)) >= self.offline_after_ms(0)
+            && now_ms >= self.awaited_until_ms
     }
 
     /// Whether the host is offline, and neither the broker nor the analyzer can be the cause. They

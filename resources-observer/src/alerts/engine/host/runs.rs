@@ -128,6 +128,9 @@ impl Host {
             || sampled_ms > self.timestamp_ms
             || (!other.was_current && self.is_gone(now_ms));
         if !is_newest {
+            if let Some(interval_ms) = analysis.interval_ms.filter(|_| !other.was_current) {
+                self.await_next_sample(interval_ms.saturating_add(sample.wait_ms.into()), now_ms);
+            }
             if known.is_none() {
                 return Arrival::Late;
             }

@@ -237,6 +237,23 @@ fn samples_that_seem_old_postpone_the_pipeline_alert_briefly_and_never_end_it() 
 }
 
 #[test]
+fn a_host_that_boots_with_an_earlier_clock_is_offline_only_if_it_stops_sending() {
+    for (last_s, expected) in [(700, AlertKind::Restarted), (570, AlertKind::Silent)] {
+        let mut stage = Stage::new("");
+        let slow = |analysis| Analysis { interval_ms: Some(MINUTE_MS), ..analysis };
+        stage.observe(&slow(after_boot("a", 900, 2 * HOUR_S)), 0);
+        for second in 0..700 {
+            stage.observe(&sample("db", second, second * SECOND_MS, 1.0), second * SECOND_MS);
+            if second % 60 == 30 && second <= last_s {
+                stage.observe(&slow(after_boot("b", second, second)), second * SECOND_MS);
+            }
+            stage.tick(second * SECOND_MS);
+        }
+        assert_eq!(stage.take(), one(expected, true));
+    }
+}
+
+#[test]
 fn a_stream_that_is_read_again_is_skipped_by_the_clock_of_each_host() {
     // The host's clock is ten minutes ahead, right, or ten minutes behind.
     for now_s in [400, 1_000, 1_600] {
