@@ -185,9 +185,6 @@ impl Engine {
         alerts: &mut Vec<AlertMessage>,
     ) {
         let (earlier, newest_ms) = (message.earlier.len(), message.newest.analysis.timestamp_ms);
-        if self.skips_as_reread(&message.newest.analysis, now_ms) {
-            return;
-        }
         for (index, mut sample) in message.into_samples().enumerate() {
             let mut sample = ReceivedSample::from_message(&mut sample, index < earlier, newest_ms);
             sample.was_evaluated = self.fleet.was_evaluated(sample.analysis)
@@ -348,13 +345,6 @@ impl Engine {
     /// Records whether the broker refuses messages, as under a disk or memory alarm.
     pub(super) fn set_broker_failing(&mut self, is_failing: bool, now_ms: u64) {
         pipeline::set_broker_failing(is_failing, &self.hosts, &mut self.fleet, now_ms);
-    }
-
-    /// Records that the broker has lost its stream of samples, and so those that were not read yet.
-    /// After a power cut it has lost only the end, and delivers the rest again.
-    pub(super) const fn record_lost_samples(&mut self, now_ms: u64) {
-        self.fleet.rereading_since_ms = Some(now_ms);
-        self.fleet.samples_lost_ms = now_ms;
     }
 
     /// Records a reading of the system clock. Once this is called, a jump of that clock no longer

@@ -170,8 +170,10 @@ impl PersistentEngine {
         let mut alerts = Vec::new();
         let (topic, body) = (&*delivery.topic, &*delivery.body);
         let before = self.last.as_ref().map(|(offset, _)| Position::of(*offset, &[]));
-        if is_new_stream(before.or(self.checkpoint.position), delivery.offset) {
-            self.engine.record_lost_samples(now_ms);
+        if let Some(before) = before.or(self.checkpoint.position)
+            && is_new_stream(Some(before), delivery.offset)
+        {
+            self.engine.record_lost_samples(before.offset, now_ms);
         }
         let decoded = match Kind::of_key(topic) {
             Some(Kind::Removal) => Removal::decode(topic, body).map(|removal| {
@@ -186,7 +188,9 @@ impl PersistentEngine {
                 if let Some(skipped) = message.skipped.take() {
                     self.count_skipped(skipped, topic);
                 }
-                self.engine.evaluate_message(message, now_ms, &mut alerts);
+                if !self.engine.skips_as_reread(&message.newest.analysis, delivery.offset, now_ms) {
+                    self.engine.evaluate_message(message, now_ms, &mut alerts);
+                }
             }),
         };
         // An invalid message is only counted here. `resources-web` rejects it, or shows it if it is

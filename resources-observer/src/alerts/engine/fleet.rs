@@ -80,6 +80,8 @@ pub(in crate::alerts) struct Fleet {
     /// Since when the stream is read again from its beginning, until that yields a new sample.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) rereading_since_ms: Option<u64>,
+    /// A known sample at this offset or later shows that the stream was only shortened, not lost.
+    pub(super) kept_from_offset: u64,
     /// If the observer's clock is wrong according to most hosts: the delay of their samples.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) agreed_delay_ms: Option<i64>,

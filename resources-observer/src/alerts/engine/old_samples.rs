@@ -12,17 +12,29 @@ const MAX_REREAD_MS: u64 = 120_000;
 /// What each skipped sample adds to that limit, as a day of samples may take longer to read.
 const REREAD_MS_PER_SAMPLE: u64 = 10;
 
-/// A stream that still has a sample this much older than its host's newest one was not emptied. A
-/// new stream may begin with samples that a tracker has sent again after a restart of the broker.
-const KEPT_STREAM_MS: u64 = 300_000;
-
 /// A sample whose time is this close to the observer's is probably live.
 const LIVE_WITHIN_MS: u64 = 5_000;
 
 impl Engine {
-    /// Whether `sample` is from a shortened stream that is delivered again. The samples of a
-    /// tracker's former runs would look like restarts.
-    pub(super) fn skips_as_reread(&mut self, sample: &Analysis, now_ms: u64) -> bool {
+    /// Records that the stream of samples, which was read up to `last_offset`, starts over. The
+    /// broker may have lost it, and so the samples that were not read yet. After a power cut it has
+    /// lost only the end, and delivers the rest again.
+    pub(in crate::alerts) const fn record_lost_samples(&mut self, last_offset: u64, now_ms: u64) {
+        self.fleet.rereading_since_ms = Some(now_ms);
+        self.fleet.samples_lost_ms = now_ms;
+        // A new stream may begin with known samples too, of any age, as trackers resend them. But
+        // a newer one follows with a tracker's next interval, long before this offset.
+        self.fleet.kept_from_offset = last_offset / 2;
+    }
+
+    /// Whether `sample`, at `offset`, is from a shortened stream that is delivered again. The
+    /// samples of a tracker's former runs would look like restarts.
+    pub(in crate::alerts) fn skips_as_reread(
+        &mut self,
+        sample: &Analysis,
+        offset: Option<u64>,
+        now_ms: u64,
+    ) -> bool {
         let Some(since_ms) = self.fleet.rereading_since_ms else { return false };
         // A removed host has only the time of its removal, by the observer's clock.
         let host = self.hosts.get(&sample.host).filter(|host| !host.is_removed());
@@ -35,9 +47,11 @@ impl Engine {
         if is_live(sample, now_ms) {
             return false;
         }
-        if known_ms.saturating_sub(sample.timestamp_ms) > KEPT_STREAM_MS {
-            self.fleet.samples_lost_ms = 0;
+        if sample.timestamp_ms <= known_ms {
             self.fleet.rereading_since_ms = Some(now_ms.min(since_ms + REREAD_MS_PER_SAMPLE));
+            if offset >= Some(self.fleet.kept_from_offset) {
+                self.fleet.samples_lost_ms = 0;
+            }
         }
         true
     }

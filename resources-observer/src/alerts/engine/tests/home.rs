@@ -192,23 +192,27 @@ fn after_lost_samples_only_a_later_boot_is_a_restart() {
         (0..3).for_each(|second| {
             stage.observe(&after_boot("a", 900 + second, second), second * SECOND_MS);
         });
-        stage.engine.record_lost_samples(START_MS + HOUR_S * SECOND_MS);
+        stage.engine.record_lost_samples(100, START_MS + HOUR_S * SECOND_MS);
         stage.observe(&after_boot("b", uptime_s, HOUR_S + 10), (HOUR_S + 10) * SECOND_MS);
         assert_eq!(stage.take(), expected, "{uptime_s}");
     }
 }
 
 #[test]
-fn samples_resent_after_a_short_outage_are_no_sign_that_the_stream_was_kept() {
-    for (age_s, expected) in [(140, Vec::new()), (900, one(AlertKind::Restarted, true))] {
+fn a_stream_was_kept_if_it_still_has_half_of_what_was_read() {
+    // Resent samples of any age may begin a new stream, and a kept one may be young.
+    for (age_s, offset, is_kept) in
+        [(140, 3, false), (900, 3, false), (40, 49, false), (40, 50, true), (900, 90, true)]
+    {
         let mut stage = Stage::new("");
         stage.observe(&after_boot("a", 5_000, 1_000), 1_000 * SECOND_MS);
         let now_ms = START_MS + 1_040 * SECOND_MS;
-        stage.engine.record_lost_samples(now_ms);
+        stage.engine.record_lost_samples(100, now_ms);
         let old = after_boot("a", 5_000 - age_s, 1_000 - age_s);
-        assert!(stage.engine.skips_as_reread(&old, now_ms));
-        stage.observe(&after_boot("b", 5_040, 1_040), 1_040 * SECOND_MS);
-        assert_eq!(stage.take(), expected, "{age_s}");
+        assert!(stage.engine.skips_as_reread(&old, Some(offset), now_ms));
+        stage.observe(&after_boot("b", 20, 1_040), 1_040 * SECOND_MS);
+        let expected = if is_kept { one(AlertKind::Restarted, true) } else { Vec::new() };
+        assert_eq!(stage.take(), expected, "{age_s} {offset}");
     }
 }
 
@@ -260,14 +264,18 @@ fn a_stream_that_is_read_again_is_skipped_by_the_clock_of_each_host() {
         let mut stage = Stage::new("");
         stage.observe(&after_boot("b", 900, 1_000), now_s * SECOND_MS);
         let now_ms = START_MS + (now_s + 30) * SECOND_MS;
-        stage.engine.record_lost_samples(now_ms);
+        stage.engine.record_lost_samples(100, now_ms);
         let skipped = [("a", 900), ("b", 1_000), ("b", 1_030), ("b", 990)].map(|(run, second)| {
-            stage.engine.skips_as_reread(&after_boot(run, 900, second), now_ms)
+            stage.engine.skips_as_reread(&after_boot(run, 900, second), None, now_ms)
         });
         assert_eq!(skipped, [true, true, false, false], "{now_s}");
 
-        stage.engine.record_lost_samples(now_ms);
-        assert!(!stage.engine.skips_as_reread(&after_boot("c", 5, 5), now_ms + 121 * SECOND_MS));
+        stage.engine.record_lost_samples(100, now_ms);
+        assert!(!stage.engine.skips_as_reread(
+            &after_boot("c", 5, 5),
+            None,
+            now_ms + 121 * SECOND_MS
+        ));
     }
 }
 
