@@ -221,7 +221,7 @@ impl Host {
             since_ms.saturating_add(hold_ms)
         };
         (rule.enabled && !self.rules.expected_offline && !self.stopped.is_raised())
-            .then_some(due_ms)
+            .then_some(due_ms.max(self.awaited_until_ms))
     }
 
     fn evaluate_stopped(
@@ -465,7 +465,7 @@ impl Host {
 
     /// Records a sample that seems old, of a run that sends once in `period_ms`. If the host has
     /// booted with an earlier clock, that run is accepted with its first sample after the host
-    /// [is gone](Self::is_gone). The offline alert must wait for that sample.
+    /// [is gone](Self::is_gone). An alert about its absence must wait for that sample.
     pub(super) fn await_next_sample(&mut self, period_ms: u64, now_ms: u64) {
         let wait_ms = period_ms.saturating_mul(2).max(LATE_AT_LEAST_MS);
         self.awaited_until_ms = now_ms.saturating_add(wait_ms.min(self.offline_after_ms(0)));

@@ -241,11 +241,14 @@ fn samples_that_seem_old_postpone_the_pipeline_alert_briefly_and_never_end_it() 
 }
 
 #[test]
-fn a_host_that_boots_with_an_earlier_clock_is_offline_only_if_it_stops_sending() {
-    for (last_s, expected) in [(700, AlertKind::Restarted), (570, AlertKind::Silent)] {
+fn a_host_that_boots_with_an_earlier_clock_is_absent_only_if_it_stops_sending() {
+    use AlertKind::{Restarted, Silent, Stopped};
+    for (stopping, last_s, expected) in
+        [(false, 700, Restarted), (false, 570, Silent), (true, 700, Restarted), (true, 90, Stopped)]
+    {
         let mut stage = Stage::new("");
         let slow = |analysis| Analysis { interval_ms: Some(MINUTE_MS), ..analysis };
-        stage.observe(&slow(after_boot("a", 900, 2 * HOUR_S)), 0);
+        stage.observe(&Analysis { stopping, ..slow(after_boot("a", 900, 2 * HOUR_S)) }, 0);
         for second in 0..700 {
             stage.observe(&sample("db", second, second * SECOND_MS, 1.0), second * SECOND_MS);
             if second % 60 == 30 && second <= last_s {
