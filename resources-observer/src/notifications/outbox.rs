@@ -403,13 +403,18 @@ impl Outbox {
         Some(self.in_flight.remove(at))
     }
 
-    /// Keeps an end that the receiver has refused, unless a later message replaces it.
-    pub(super) fn keep_refused_end(&mut self, end: &ListedAlert) {
-        if self.undelivered_mut().any(|other| other.replaces(end)) {
-            return;
-        }
+    /// Whether an undelivered message [replaces](ListedAlert::replaces) `end`.
+    pub(super) fn is_replaced(&mut self, end: &ListedAlert) -> bool {
+        self.undelivered_mut().any(|other| other.replaces(end))
+    }
+
+    /// Keeps an end that the receiver has refused. One that `was_counted` pushes out no other.
+    pub(super) fn keep_refused_end(&mut self, end: &ListedAlert, was_counted: bool) {
         let ends = &mut self.refused_ends;
         ends.retain(|earlier| !end.replaces(earlier));
+        if was_counted && ends.len() >= MAX_REFUSED_ENDS {
+            return;
+        }
         ends.drain(..ends.len().saturating_sub(MAX_REFUSED_ENDS - 1));
         ends.push(end.clone());
     }

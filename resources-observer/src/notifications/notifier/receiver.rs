@@ -132,8 +132,7 @@ impl ReceiverState {
             Beginning::InGroup(self.outbox.add(entry, now_ms, limits))
         };
         if let Some(id) = raised_id {
-            episodes.record_beginning(&id, self.config.key(), beginning);
-            episodes.record_announcement(&id, self.config.key());
+            episodes.record_raised(&id, self.config.key(), beginning);
         }
         self.has_changes = true;
     }
@@ -360,10 +359,10 @@ impl ReceiverState {
             |id| is_lost(Some(id)),
             instead,
         );
-        if !was_down && !still_open.is_empty() {
+        if !was_down && still_open.is_some() {
             self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
         }
-        self.outbox.drop_later_messages(*number, still_open, is_lost);
+        self.outbox.drop_later_messages(*number, still_open.unwrap_or_default(), is_lost);
         if undelivered.resend_policy == ResendPolicy::Seldom {
             return;
         }
@@ -376,19 +375,24 @@ impl ReceiverState {
             let Alert { id, state, timestamp_ms, .. } = &*listed.alert;
             let is_recent = now_ms.saturating_sub(*timestamp_ms) < MAX_END_AGE_MS;
             let is_unknown = begun_here.contains(id) && is_lost(Some(id));
-            if *state != AlertState::Cleared || !is_recent || is_unknown {
+            if *state != AlertState::Cleared
+                || !is_recent
+                || is_unknown
+                || self.outbox.is_replaced(listed)
+            {
                 continue;
             }
             let is_probe = AlertSubject::of(&listed.alert)
                 == AlertSubject::Channel(&self.config.channel().name);
-            if was_down && was_counted && must_wait(listed, episodes) {
-                // The return of its problem may have been listed and delivered.
-                self.outbox.keep_refused_end(listed);
+            // Other ends are listed before the next alert about their problem.
+            let may_be_overtaken = was_counted || listed.stays_open;
+            if was_down && may_be_overtaken && must_wait(listed, episodes) {
+                self.outbox.keep_refused_end(listed, was_counted);
             } else if let Some(window_ms) = window_ms {
                 let entry = Entry { listed: listed.clone(), window_ms, began_in: None };
                 self.add(entry, episodes, now_ms);
             } else if !is_probe && !self.resend.suspects.contains(id) {
-                self.outbox.keep_refused_end(listed);
+                self.outbox.keep_refused_end(listed, was_counted);
                 self.resend.holds_ends = true;
                 self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
             }

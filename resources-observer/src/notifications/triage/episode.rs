@@ -71,6 +71,11 @@ pub(crate) struct Episode {
     /// The keys of the receivers that were sent the current outage, and not yet its end.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) announced: BTreeSet<Box<str>>,
+    /// Like `beginnings`, for the latest *follow-up*: a raised message to a receiver that knows the
+    /// alert, as about a new outage. If it is lost, it is sent again while the problem is present
+    /// and unacknowledged, and the receiver still gets the ends.
+    #[serde(default, skip_serializing_if = "Beginnings::is_empty")]
+    pub(super) follow_ups: Beginnings,
     /// The host's name when the alert was raised, if it was renamed since. Alertmanager identifies
     /// the alert by that name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -106,6 +111,7 @@ impl Episode {
             escalated_ms: 0,
             levels: BTreeMap::new(),
             announced: BTreeSet::new(),
+            follow_ups: Beginnings::default(),
             first_host: None,
             raised,
         }
@@ -125,6 +131,20 @@ impl Episode {
     /// Whether the alert is open between two outages of a recurring problem.
     pub(super) fn is_dormant(&self) -> bool {
         self.current().progress().is_dormant()
+    }
+
+    /// Whether the beginning or the follow-up of the alert is in this `state` for `receiver`.
+    pub(super) fn is_at(&self, receiver: &str, state: Beginning) -> bool {
+        [&self.beginnings, &self.follow_ups].iter().any(|it| it.of(receiver) == Some(state))
+    }
+
+    /// Moves the beginning and the follow-up on to the state `to`, if they are in the state `from`.
+    pub(super) fn advance(&mut self, receiver: &str, from: Beginning, to: Beginning) {
+        for states in [&mut self.beginnings, &mut self.follow_ups] {
+            if states.of(receiver) == Some(from) {
+                states.set(receiver, to);
+            }
+        }
     }
 
     /// Whether people should have been notified of the alert, and no receiver was sent it.

@@ -10,7 +10,7 @@ use resources_model::alert_subject::is_outage;
 use resources_model::alerts::{ActiveAlerts, MAX_ACTIVE};
 use resources_model::contract::{AlertMessage, HostName, TraceParent};
 
-use super::episode::{Beginning, EndChannels, Episode, Notified};
+use super::episode::{Beginning, Beginnings, EndChannels, Episode, Notified};
 use super::silences::Silences;
 
 /// All episodes, by the id of their alert. A `receiver` argument is the key of a receiver.
@@ -126,24 +126,41 @@ impl Episodes {
         }
     }
 
-    /// Records that the beginning of the alert `id` is no longer on its way to `receiver`, as
-    /// another process has delivered it.
-    pub(crate) fn record_delivered(&mut self, id: &str, receiver: &str) {
-        if let Some(Episode { beginnings, .. }) = self.get_mut(id)
-            && beginnings.has_begun(receiver)
+    /// Records that another process has delivered the beginning of the alert `id` to `receiver`,
+    /// and also its follow-up unless that `still_waits`.
+    pub(crate) fn record_delivered(&mut self, id: &str, receiver: &str, still_waits: bool) {
+        if let Some(episode) = self.get_mut(id)
+            && episode.beginnings.has_begun(receiver)
         {
-            beginnings.set(receiver, Beginning::InGroup(0));
+            episode.beginnings.set(receiver, Beginning::InGroup(0));
+            if !still_waits {
+                episode.follow_ups.remove(receiver);
+            }
             self.changed.insert(id.into());
         }
     }
 
-    /// The highest number of a group in which an alert began for `receiver`, or 0.
+    /// The highest number of a group with a beginning or follow-up for `receiver`, or 0.
     pub(crate) fn last_group(&self, receiver: &str) -> u64 {
-        let number = |episode: &Episode| match episode.beginnings.of(receiver) {
+        let states = self.all().flat_map(|episode| [&episode.beginnings, &episode.follow_ups]);
+        let number = |states: &Beginnings| match states.of(receiver) {
             Some(Beginning::InGroup(number)) => number,
             _ => 0,
         };
-        self.all().map(number).max().unwrap_or(0)
+        states.map(number).max().unwrap_or(0)
+    }
+
+    /// Records that a raised message of the alert `id` is in this `state` for `receiver`.
+    pub(crate) fn record_raised(&mut self, id: &str, receiver: &str, state: Beginning) {
+        if let Some(episode) = self.active.get_mut(id).filter(|episode| !episode.is_dormant()) {
+            episode.follow_ups.remove(receiver);
+            if episode.beginnings.has_begun(receiver) {
+                episode.follow_ups.set(receiver, state);
+                self.changed.insert(id.into());
+            }
+        }
+        self.record_beginning(id, receiver, state);
+        self.record_announcement(id, receiver);
     }
 
     /// Records that `receiver` is sent the alert `id`, if that alert says that something is down
@@ -184,26 +201,26 @@ impl Episodes {
     }
 
     /// Records that the notification made from the outbox's `group` was not fully delivered to
-    /// `receiver`. For each alert that began in that group and for whose id `is_lost` is true, the
-    /// state of its beginning is set to `instead`. Returns the ids of those alerts.
+    /// `receiver`. Each beginning or follow-up in that group for whose id `is_lost` is true gets the
+    /// state `instead`. Returns `None` if there is none, and else the ids of the lost beginnings.
     pub(crate) fn record_undelivered(
         &mut self,
         receiver: &str,
         group: u64,
         is_lost: impl Fn(&str) -> bool,
         instead: Beginning,
-    ) -> Vec<Box<str>> {
-        let ids = ids_of(self.all().filter(|episode| {
-            episode.beginnings.of(receiver) == Some(Beginning::InGroup(group))
-                && is_lost(&episode.raised.id)
-        }));
+    ) -> Option<Vec<Box<str>>> {
+        let sent = Beginning::InGroup(group);
+        let ids =
+            ids_of(self.all().filter(|it| it.is_at(receiver, sent) && is_lost(&it.raised.id)));
+        let mut unknown = Vec::new();
         for id in &ids {
-            if let Some(episode) = self.get_mut(id) {
-                episode.beginnings.set(receiver, instead);
-            }
+            let Some(episode) = self.get_mut(id) else { continue };
+            unknown.extend((episode.beginnings.of(receiver) == Some(sent)).then(|| id.clone()));
+            episode.advance(receiver, sent, instead);
             self.changed.insert(id.clone());
         }
-        ids
+        (!ids.is_empty()).then_some(unknown)
     }
 
     /// Forgets that the alert `id` was meant for `receiver`, which belongs to `channel`.
@@ -211,6 +228,7 @@ impl Episodes {
         let Some(episode) = self.active.get_mut(id) else { return };
         episode.beginnings.remove(receiver);
         episode.announced.remove(receiver);
+        episode.follow_ups.remove(receiver);
         episode.end_channels.remove(channel);
         self.changed.insert(id.into());
     }
@@ -248,11 +266,12 @@ impl Episodes {
         receiver: &str,
         mut is_retried: impl FnMut(&str) -> bool,
     ) {
-        let ids = ids_of(self.active.values().filter(|episode| {
-            episode.beginnings.of(receiver) == Some(Beginning::Refused)
-                && is_retried(&episode.raised.id)
-        }));
-        ids.iter().for_each(|id| self.record_beginning(id, receiver, Beginning::Due));
+        let refused = self.active.values().filter(|it| it.is_at(receiver, Beginning::Refused));
+        for id in ids_of(refused.filter(|episode| is_retried(&episode.raised.id))) {
+            let Some(episode) = self.active.get_mut(&id) else { continue };
+            episode.advance(receiver, Beginning::Refused, Beginning::Due);
+            self.changed.insert(id);
+        }
     }
 
     /// The ids of the active alerts that `receiver` has, or is being sent.
@@ -269,13 +288,19 @@ impl Episodes {
         now_ms: u64,
     ) -> Vec<(AlertMessage, Option<TraceParent>)> {
         let is_due = |episode: &&Episode| {
-            episode.beginnings.of(receiver) == Some(Beginning::Due)
-                && !silences.cover(episode.current(), now_ms)
+            episode.is_at(receiver, Beginning::Due) && !silences.cover(episode.current(), now_ms)
         };
         let mut due: Vec<&Episode> = self.active.values().filter(is_due).collect();
         due.sort_unstable_by_key(|episode| (episode.raised.timestamp_ms, &episode.raised.id));
         due.truncate(max);
-        due.into_iter().map(|episode| (episode.current().clone(), episode.trace())).collect()
+        let message = |episode: &Episode| {
+            let mut alert = episode.current().clone();
+            if episode.beginnings.has_begun(receiver) && episode.repeat > 0 {
+                alert.repeat = Some(episode.repeat);
+            }
+            (alert, episode.trace())
+        };
+        due.into_iter().map(message).collect()
     }
 
     /// Shifts the start of each wait for an acknowledgement after our clock was moved by `by_ms` to

@@ -195,6 +195,98 @@ fn a_counted_end_does_not_follow_the_next_alert_about_its_problem() {
 }
 
 #[test]
+fn counted_ends_do_not_push_out_listed_ones() {
+    let mut stage = Stage::new(&hook("one"));
+    let ids = Vec::from_iter((0..400).map(|number| format!("a{number}")));
+    ids.iter().for_each(|id| stage.raise(id));
+    let beginnings = stage.take_one();
+    stage.notifier.record_settled(0, &beginnings.id, None, stage.now_ms);
+    ids.iter().for_each(|id| stage.receive(id, json!({"state": "cleared"})));
+    let ends = stage.take_one();
+    stage.refuse(&ends);
+    stage.now_ms += MINUTE_MS;
+    let again = stage.take_one();
+    assert_eq!((&*again.alerts[0].alert.id, again.group.cleared), ("a0", 256));
+}
+
+#[test]
+fn after_an_outage_of_the_channel_it_does_not_follow_what_replaces_it() {
+    for (is_removed, expected) in [(false, "one a"), (true, "one a HostRemoved")] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.refused.clear();
+        stage.end_outage(3);
+        let end = stage.take_one();
+        if is_removed {
+            let removed = json!({"kind": "failed", "state": "cleared", "reason": "host_removed"});
+            stage.receive("a", removed);
+        } else {
+            stage.announce_outage(4);
+        }
+        stage.reject(&end, ResendPolicy::Soon);
+        assert_eq!(stage.calls_after(MINUTE_MS), [expected]);
+    }
+}
+
+#[test]
+fn a_later_outage_is_sent_again_while_it_lasts() {
+    for policy in [ResendPolicy::Soon, ResendPolicy::AfterPause] {
+        for (is_over, expected) in [(false, "one a"), (true, "one a Recovered (4)")] {
+            let mut stage = Stage::refusing(&hook("one"));
+            stage.refused.clear();
+            stage.end_outage(3);
+            stage.calls();
+            stage.announce_outage(4);
+            let outage = stage.take_one();
+            stage.reject(&outage, policy);
+            if is_over {
+                stage.end_outage(4);
+            } else {
+                stage.restart(&hook("one"));
+            }
+            assert_eq!(stage.calls_after(MINUTE_MS), [expected], "{policy:?}");
+            stage.receive("a", episode("failed", 5, false));
+            assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
+        }
+    }
+}
+
+#[test]
+fn a_refused_reminder_is_sent_again_unless_its_alert_is_acknowledged() {
+    for is_acknowledged in [false, true] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.receive("a", json!({"kind": "failed", "repeat": 1}));
+        assert_eq!(stage.calls(), ["one a refused"]);
+        stage.refused.clear();
+        if is_acknowledged {
+            let seen = json!({"id": "a", "host": "db", "by": "someone", "timestamp_ms": 1});
+            stage.notifier.triage.acknowledge(&serde_json::from_value(seen).unwrap());
+        } else {
+            stage.now_ms += MINUTE_MS;
+            assert_eq!(stage.take_one().alerts[0].alert.repeat, Some(1));
+        }
+        assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
+    }
+}
+
+#[test]
+fn a_later_outage_that_is_only_counted_is_sent_again_until_it_is_taken() {
+    let mut stage = Stage::refusing(&listing_one());
+    stage.refused.clear();
+    stage.end_outage(3);
+    stage.calls();
+    stage.receive("b", json!({"kind": "silent"}));
+    stage.announce_outage(4);
+    let counting = stage.take_one();
+    assert_eq!(&*counting.alerts[0].alert.id, "b");
+    stage.refuse(&counting);
+    stage.receive("b", json!({"kind": "silent", "state": "cleared"}));
+    stage.refused = vec!["one"];
+    assert_eq!(stage.calls_after(MINUTE_MS), ["one a refused"]);
+    stage.refused.clear();
+    assert_eq!(stage.calls_after(2 * MINUTE_MS), ["one a"]);
+}
+
+#[test]
 fn it_is_left_out_with_a_reminder_that_was_its_beginning() {
     let mut stage = Stage::new(&hook("one"));
     stage.refused = vec!["one"];
