@@ -231,6 +231,7 @@ impl Notifier {
                     true => self.triage.unacknowledge(&it.acknowledgement, now_ms),
                     false => self.triage.acknowledge(&it.acknowledgement),
                 }
+                self.receivers.expect_due_alerts();
                 Vec::new()
             }),
             Ok(Kind::Silence) => SilenceMessage::decode::<Zone>(topic, body).map(|silence| {

@@ -22,8 +22,8 @@ use resources_model::contract::{
     Acknowledgement, AlertKind, AlertMessage, AlertState, EndReason, HostName, Report, TraceParent,
 };
 
+use self::episode::Notified;
 pub(super) use self::episode::{Beginning, EndChannels, Episode, NotifiedAlert, Occasion};
-use self::episode::{Beginnings, Notified};
 pub(super) use self::episodes::Episodes;
 use self::escalation::Escalation;
 use self::incidents::Incidents;
@@ -203,7 +203,7 @@ impl Triage {
         }
         if progress.is_dormant() {
             self.finished.push(alert.clone());
-            episode.follow_ups = Beginnings::default();
+            episode.follow_ups.clear();
         } else if episode.current().episode_ms() != alert.episode_ms() || before.is_dormant() {
             episode.waiting_since_ms = Some(now_ms);
         }
@@ -283,7 +283,7 @@ impl Triage {
             && episode.raised.host == acknowledgement.host
             && episode.acknowledged_ms != Some(acknowledgement.timestamp_ms)
         {
-            (episode.acknowledged, episode.follow_ups) = (true, Beginnings::default());
+            episode.acknowledged = true;
             episode.acknowledged_ms = Some(acknowledgement.timestamp_ms);
             self.episodes.changed.insert(acknowledgement.id.clone());
         }

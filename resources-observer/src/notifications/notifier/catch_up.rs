@@ -127,8 +127,10 @@ fn adopt_delivery(delivery: &AlertDelivery, router: &mut Router<'_>, queue: &Pub
         router.receivers.drop_messages(receiver, id, count);
         let state = &mut router.receivers[receiver];
         state.outbox.adopt_delivery(id, |end| is_delivered(end) || is_outdated(end));
-        let still_waits = state.outbox.listed().any(|it| it.alert.id == *id);
-        router.triage.episodes.record_delivered(id, state.config.key(), still_waits);
+        router.triage.episodes.record_delivered(id, state.config.key());
+        if !state.outbox.listed().any(|it| it.alert.id == *id) {
+            router.triage.episodes.forget_follow_up(id, state.config.key());
+        }
         if delivery.cleared {
             continue;
         }

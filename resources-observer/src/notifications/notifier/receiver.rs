@@ -123,16 +123,19 @@ impl ReceiverState {
     /// Adds an alert to the outbox. If that is full, a raised alert stays due and is added later.
     pub(super) fn add(&mut self, entry: Entry, episodes: &mut Episodes, now_ms: u64) {
         let limits = &self.config.channel().limits;
-        let Alert { id, state, .. } = &*entry.listed.alert;
-        let raised_id = (*state == AlertState::Raised).then(|| id.clone());
-        let beginning = if raised_id.is_some() && self.outbox.capacity(limits) == 0 {
+        let raised = (entry.listed.alert.state == AlertState::Raised).then(|| entry.listed.clone());
+        if raised.is_none() && entry.began_in.is_some() {
+            // The refusal of a follow-up says nothing about this new end.
+            self.resend.suspects.remove(&entry.listed.alert.id);
+        }
+        let beginning = if raised.is_some() && self.outbox.capacity(limits) == 0 {
             self.resend.is_up_to_date = false;
             Beginning::Due
         } else {
             Beginning::InGroup(self.outbox.add(entry, now_ms, limits))
         };
-        if let Some(id) = raised_id {
-            episodes.record_raised(&id, self.config.key(), beginning);
+        if let Some(raised) = raised {
+            episodes.record_raised(&raised, self.config.key(), beginning);
         }
         self.has_changes = true;
     }
@@ -165,8 +168,7 @@ impl ReceiverState {
         let first = (resend.rounds * 2).checked_rem(due.len()).unwrap_or(0);
         due.rotate_left(first);
         let window_ms = resend.paused_until_ms.saturating_sub(now_ms).min(MAX_PAUSE_MS);
-        for (alert, trace) in due {
-            let listed = listed_alert(alert, trace, episodes);
+        for listed in due {
             self.add(Entry { listed, window_ms, began_in: None }, episodes, now_ms);
         }
     }
@@ -359,10 +361,16 @@ impl ReceiverState {
             |id| is_lost(Some(id)),
             instead,
         );
-        if !was_down && still_open.is_some() {
+        let lacks_follow_up = episodes.record_undelivered_follow_ups(
+            self.config.key(),
+            (*number, &notification.alerts),
+            |at| at.map_or(undelivered.not_listed, |at| undelivered.listed.contains(&at)),
+            instead,
+        );
+        if !was_down && (lacks_follow_up || !still_open.is_empty()) {
             self.pause_after_permanent_error(undelivered.resend_policy, now_ms);
         }
-        self.outbox.drop_later_messages(*number, still_open.unwrap_or_default(), is_lost);
+        self.outbox.drop_later_messages(*number, still_open, is_lost);
         if undelivered.resend_policy == ResendPolicy::Seldom {
             return;
         }

@@ -134,6 +134,12 @@ impl Receivers {
                 // that the receiver gets them if it is added again.
                 for group in outbox.unsettled() {
                     episodes.record_undelivered(&key, group, |_| true, Beginning::Due);
+                    episodes.record_undelivered_follow_ups(
+                        &key,
+                        (group, &[]),
+                        |_| true,
+                        Beginning::Due,
+                    );
                 }
                 self.removed_keys.push(key);
             }

@@ -119,14 +119,19 @@ impl<'a> Router<'a> {
                         beginning => beginning.is_some(),
                     }
                 };
-                if has_channel(&targets, index) || !receivers.iter().all(waits) {
+                if has_channel(&targets, index) {
                     continue;
                 }
+                let is_unknown = receivers.iter().all(waits);
                 for receiver in receivers {
-                    let state = &mut self.receivers[receiver];
-                    state.outbox.drop_waiting(&[alert.id.clone()].into());
-                    state.has_changes = true;
-                    self.triage.episodes.withdraw(&alert.id, state.config.key(), &channel.name);
+                    let (state, episodes) =
+                        (&mut self.receivers[receiver], &mut self.triage.episodes);
+                    episodes.forget_follow_up(&alert.id, state.config.key());
+                    if is_unknown {
+                        state.outbox.drop_waiting(&[alert.id.clone()].into());
+                        state.has_changes = true;
+                        episodes.withdraw(&alert.id, state.config.key(), &channel.name);
+                    }
                 }
             }
         }

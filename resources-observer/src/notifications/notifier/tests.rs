@@ -1,5 +1,6 @@
 mod catch_up;
 mod edits;
+mod follow_ups;
 mod heartbeat;
 mod observers;
 mod refused_ends;

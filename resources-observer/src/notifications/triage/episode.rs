@@ -15,6 +15,8 @@ use resources_model::contract::{
 use resources_rules::condition::is_default;
 use serde::{Deserialize, Serialize};
 
+use crate::notifications::notification::ListedAlert;
+
 /// The channels that were notified of an alert and will be sent its end. Each name maps to the
 /// grouping delay of that end, in milliseconds.
 pub(crate) type EndChannels = BTreeMap<Box<str>, u64>;
@@ -71,11 +73,9 @@ pub(crate) struct Episode {
     /// The keys of the receivers that were sent the current outage, and not yet its end.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) announced: BTreeSet<Box<str>>,
-    /// Like `beginnings`, for the latest *follow-up*: a raised message to a receiver that knows the
-    /// alert, as about a new outage. If it is lost, it is sent again while the problem is present
-    /// and unacknowledged, and the receiver still gets the ends.
-    #[serde(default, skip_serializing_if = "Beginnings::is_empty")]
-    pub(super) follow_ups: Beginnings,
+    /// The latest follow-up for each receiver, while the problem is present.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) follow_ups: BTreeMap<Box<str>, FollowUp>,
     /// The host's name when the alert was raised, if it was renamed since. Alertmanager identifies
     /// the alert by that name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -111,7 +111,7 @@ impl Episode {
             escalated_ms: 0,
             levels: BTreeMap::new(),
             announced: BTreeSet::new(),
-            follow_ups: Beginnings::default(),
+            follow_ups: BTreeMap::new(),
             first_host: None,
             raised,
         }
@@ -133,18 +133,23 @@ impl Episode {
         self.current().progress().is_dormant()
     }
 
-    /// Whether the beginning or the follow-up of the alert is in this `state` for `receiver`.
-    pub(super) fn is_at(&self, receiver: &str, state: Beginning) -> bool {
-        [&self.beginnings, &self.follow_ups].iter().any(|it| it.of(receiver) == Some(state))
+    /// Whether `receiver` must be sent the beginning, or a follow-up that nobody has acknowledged.
+    pub(super) fn is_due(&self, receiver: &str) -> bool {
+        let follow_up = self.follow_ups.get(receiver).filter(|_| !self.acknowledged);
+        [self.beginnings.of(receiver), follow_up.map(|it| it.state)].contains(&Some(Beginning::Due))
     }
 
-    /// Moves the beginning and the follow-up on to the state `to`, if they are in the state `from`.
-    pub(super) fn advance(&mut self, receiver: &str, from: Beginning, to: Beginning) {
-        for states in [&mut self.beginnings, &mut self.follow_ups] {
-            if states.of(receiver) == Some(from) {
-                states.set(receiver, to);
-            }
+    /// The message that `receiver` lacks, with the alert's latest text and values.
+    pub(super) fn due_message(&self, receiver: &str) -> ListedAlert {
+        let mut listed = ListedAlert::new(self.current().clone(), self.trace());
+        listed.first_host.clone_from(&self.first_host);
+        if self.beginnings.has_begun(receiver)
+            && let Some(it) = self.follow_ups.get(receiver)
+        {
+            (listed.alert.timestamp_ms, listed.alert.repeat) = (it.timestamp_ms, it.repeat);
+            listed.unacknowledged_ms = it.unacknowledged_ms;
         }
+        listed
     }
 
     /// Whether people should have been notified of the alert, and no receiver was sent it.
@@ -240,6 +245,23 @@ pub(crate) enum Beginning {
     /// The receiver refused it. It becomes due when the receiver may work again.
     #[serde(rename = "lost")]
     Refused,
+}
+
+/// A raised message to a receiver that knows its alert: a reminder, an escalation or a new outage.
+/// If it is lost, it is sent again like a beginning, but the receiver still gets the alert's ends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct FollowUp {
+    pub(super) state: Beginning,
+    timestamp_ms: u64,
+    repeat: Option<u64>,
+    unacknowledged_ms: Option<u64>,
+}
+
+impl FollowUp {
+    pub(super) fn new(listed: &ListedAlert, state: Beginning) -> Self {
+        let Alert { timestamp_ms, repeat, .. } = *listed.alert;
+        Self { state, timestamp_ms, repeat, unacknowledged_ms: listed.unacknowledged_ms }
+    }
 }
 
 /// The [`Beginning`] of one alert for each receiver, by the receiver's key.

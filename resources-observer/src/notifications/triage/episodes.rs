@@ -8,10 +8,11 @@ use std::collections::{BTreeSet, HashMap};
 
 use resources_model::alert_subject::is_outage;
 use resources_model::alerts::{ActiveAlerts, MAX_ACTIVE};
-use resources_model::contract::{AlertMessage, HostName, TraceParent};
+use resources_model::contract::{AlertMessage, HostName};
 
-use super::episode::{Beginning, Beginnings, EndChannels, Episode, Notified};
+use super::episode::{Beginning, EndChannels, Episode, FollowUp, Notified};
 use super::silences::Silences;
+use crate::notifications::notification::ListedAlert;
 
 /// All episodes, by the id of their alert. A `receiver` argument is the key of a receiver.
 #[derive(Debug, Default)]
@@ -126,38 +127,36 @@ impl Episodes {
         }
     }
 
-    /// Records that another process has delivered the beginning of the alert `id` to `receiver`,
-    /// and also its follow-up unless that `still_waits`.
-    pub(crate) fn record_delivered(&mut self, id: &str, receiver: &str, still_waits: bool) {
-        if let Some(episode) = self.get_mut(id)
-            && episode.beginnings.has_begun(receiver)
+    /// Records that the beginning of the alert `id` is no longer on its way to `receiver`, as
+    /// another process has delivered it.
+    pub(crate) fn record_delivered(&mut self, id: &str, receiver: &str) {
+        if let Some(Episode { beginnings, .. }) = self.get_mut(id)
+            && beginnings.has_begun(receiver)
         {
-            episode.beginnings.set(receiver, Beginning::InGroup(0));
-            if !still_waits {
-                episode.follow_ups.remove(receiver);
-            }
+            beginnings.set(receiver, Beginning::InGroup(0));
             self.changed.insert(id.into());
         }
     }
 
     /// The highest number of a group with a beginning or follow-up for `receiver`, or 0.
     pub(crate) fn last_group(&self, receiver: &str) -> u64 {
-        let states = self.all().flat_map(|episode| [&episode.beginnings, &episode.follow_ups]);
-        let number = |states: &Beginnings| match states.of(receiver) {
-            Some(Beginning::InGroup(number)) => number,
-            _ => 0,
-        };
+        let states = self.all().flat_map(|episode| {
+            [episode.beginnings.of(receiver), episode.follow_ups.get(receiver).map(|it| it.state)]
+        });
+        let number = |state| if let Some(Beginning::InGroup(number)) = state { number } else { 0 };
         states.map(number).max().unwrap_or(0)
     }
 
-    /// Records that a raised message of the alert `id` is in this `state` for `receiver`.
-    pub(crate) fn record_raised(&mut self, id: &str, receiver: &str, state: Beginning) {
-        if let Some(episode) = self.active.get_mut(id).filter(|episode| !episode.is_dormant()) {
-            episode.follow_ups.remove(receiver);
-            if episode.beginnings.has_begun(receiver) {
-                episode.follow_ups.set(receiver, state);
-                self.changed.insert(id.into());
-            }
+    /// Records that the `raised` message is in this `state` for `receiver`.
+    pub(crate) fn record_raised(&mut self, raised: &ListedAlert, receiver: &str, state: Beginning) {
+        let id = &raised.alert.id;
+        self.forget_follow_up(id, receiver);
+        if let Some(episode) = self.active.get_mut(id)
+            && episode.beginnings.has_begun(receiver)
+            && !episode.is_dormant()
+        {
+            episode.follow_ups.insert(receiver.into(), FollowUp::new(raised, state));
+            self.changed.insert(id.clone());
         }
         self.record_beginning(id, receiver, state);
         self.record_announcement(id, receiver);
@@ -201,26 +200,63 @@ impl Episodes {
     }
 
     /// Records that the notification made from the outbox's `group` was not fully delivered to
-    /// `receiver`. Each beginning or follow-up in that group for whose id `is_lost` is true gets the
-    /// state `instead`. Returns `None` if there is none, and else the ids of the lost beginnings.
+    /// `receiver`. For each alert that began in that group and for whose id `is_lost` is true, the
+    /// state of its beginning is set to `instead`. Returns the ids of those alerts.
     pub(crate) fn record_undelivered(
         &mut self,
         receiver: &str,
         group: u64,
         is_lost: impl Fn(&str) -> bool,
         instead: Beginning,
-    ) -> Option<Vec<Box<str>>> {
-        let sent = Beginning::InGroup(group);
-        let ids =
-            ids_of(self.all().filter(|it| it.is_at(receiver, sent) && is_lost(&it.raised.id)));
-        let mut unknown = Vec::new();
+    ) -> Vec<Box<str>> {
+        let ids = ids_of(self.all().filter(|episode| {
+            episode.beginnings.of(receiver) == Some(Beginning::InGroup(group))
+                && is_lost(&episode.raised.id)
+        }));
         for id in &ids {
-            let Some(episode) = self.get_mut(id) else { continue };
-            unknown.extend((episode.beginnings.of(receiver) == Some(sent)).then(|| id.clone()));
-            episode.advance(receiver, sent, instead);
+            if let Some(episode) = self.get_mut(id) {
+                episode.beginnings.set(receiver, instead);
+            }
             self.changed.insert(id.clone());
         }
-        (!ids.is_empty()).then_some(unknown)
+        ids
+    }
+
+    /// Like [`record_undelivered`](Self::record_undelivered), for the follow-ups in `group`.
+    /// `is_lost` gets the index of one in `listed`, or `None` if it was only counted. Returns whether
+    /// any is lost.
+    pub(crate) fn record_undelivered_follow_ups(
+        &mut self,
+        receiver: &str,
+        (group, listed): (u64, &[ListedAlert]),
+        is_lost: impl Fn(Option<usize>) -> bool,
+        instead: Beginning,
+    ) -> bool {
+        let sent = Beginning::InGroup(group);
+        let ids = ids_of(self.active.values().filter(|episode| {
+            episode.follow_ups.get(receiver).is_some_and(|follow_up| {
+                let is_it = |it: &ListedAlert| {
+                    it.alert.id == episode.raised.id && FollowUp::new(it, sent) == *follow_up
+                };
+                follow_up.state == sent && is_lost(listed.iter().rposition(is_it))
+            })
+        }));
+        for id in &ids {
+            if let Some(lost) =
+                self.active.get_mut(id).and_then(|it| it.follow_ups.get_mut(receiver))
+            {
+                lost.state = instead;
+            }
+            self.changed.insert(id.clone());
+        }
+        !ids.is_empty()
+    }
+
+    /// Forgets the follow-up of the alert `id` for `receiver`, so that it is not sent again.
+    pub(crate) fn forget_follow_up(&mut self, id: &str, receiver: &str) {
+        if self.active.get_mut(id).is_some_and(|it| it.follow_ups.remove(receiver).is_some()) {
+            self.changed.insert(id.into());
+        }
     }
 
     /// Forgets that the alert `id` was meant for `receiver`, which belongs to `channel`.
@@ -228,7 +264,6 @@ impl Episodes {
         let Some(episode) = self.active.get_mut(id) else { return };
         episode.beginnings.remove(receiver);
         episode.announced.remove(receiver);
-        episode.follow_ups.remove(receiver);
         episode.end_channels.remove(channel);
         self.changed.insert(id.into());
     }
@@ -266,10 +301,17 @@ impl Episodes {
         receiver: &str,
         mut is_retried: impl FnMut(&str) -> bool,
     ) {
-        let refused = self.active.values().filter(|it| it.is_at(receiver, Beginning::Refused));
+        let is_refused = |follow_up: &FollowUp| follow_up.state == Beginning::Refused;
+        let refused = self.active.values().filter(|episode| {
+            episode.beginnings.of(receiver) == Some(Beginning::Refused)
+                || episode.follow_ups.get(receiver).is_some_and(is_refused)
+        });
         for id in ids_of(refused.filter(|episode| is_retried(&episode.raised.id))) {
             let Some(episode) = self.active.get_mut(&id) else { continue };
-            episode.advance(receiver, Beginning::Refused, Beginning::Due);
+            if let Some(follow_up) = episode.follow_ups.get_mut(receiver) {
+                follow_up.state = Beginning::Due;
+            }
+            self.record_beginning(&id, receiver, Beginning::Due);
             self.changed.insert(id);
         }
     }
@@ -286,21 +328,14 @@ impl Episodes {
         max: usize,
         silences: &Silences,
         now_ms: u64,
-    ) -> Vec<(AlertMessage, Option<TraceParent>)> {
+    ) -> Vec<ListedAlert> {
         let is_due = |episode: &&Episode| {
-            episode.is_at(receiver, Beginning::Due) && !silences.cover(episode.current(), now_ms)
+            episode.is_due(receiver) && !silences.cover(episode.current(), now_ms)
         };
         let mut due: Vec<&Episode> = self.active.values().filter(is_due).collect();
         due.sort_unstable_by_key(|episode| (episode.raised.timestamp_ms, &episode.raised.id));
         due.truncate(max);
-        let message = |episode: &Episode| {
-            let mut alert = episode.current().clone();
-            if episode.beginnings.has_begun(receiver) && episode.repeat > 0 {
-                alert.repeat = Some(episode.repeat);
-            }
-            (alert, episode.trace())
-        };
-        due.into_iter().map(message).collect()
+        due.into_iter().map(|episode| episode.due_message(receiver)).collect()
     }
 
     /// Shifts the start of each wait for an acknowledgement after our clock was moved by `by_ms` to

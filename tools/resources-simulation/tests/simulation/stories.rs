@@ -900,6 +900,17 @@ fn a_refused_end_outlasts_an_episode_that_notifies_nobody() {
 }
 
 #[test]
+fn a_refused_episode_of_a_recurring_outage_is_sent_once_the_channel_works() {
+    assert_holds(
+        "day 1 10:00:00 for 285 s: check 0 fails
+         day 1 10:10:00 for 285 s: check 0 fails
+         day 1 10:20:00 for 285 s: check 0 fails
+         day 1 10:28:00 for 900 s: the channel phone refuses
+         day 1 10:30:00 for 3400 s: check 0 fails",
+    );
+}
+
+#[test]
 fn a_failure_during_a_pause_is_not_reported_from_an_outdated_file() {
     let transcript = assert_holds(
         "day 1 13:03:13 for 1454 s: the observer's disk is read-only

@@ -9,13 +9,13 @@ use super::*;
 use crate::notifications::delivery::ResendPolicy;
 
 /// The channel `one`, whose notifications list a single alert.
-fn listing_one() -> String {
+pub(super) fn listing_one() -> String {
     hook("one").replace("url =", "list = 1\nurl =")
 }
 
 impl Stage {
     /// A stage whose channel `one` knows the alert `a` about an outage, and now refuses everything.
-    fn refusing(rules: &str) -> Self {
+    pub(super) fn refusing(rules: &str) -> Self {
         let mut stage = Self::new(rules);
         stage.receive("a", json!({"kind": "failed"}));
         stage.calls();
@@ -24,26 +24,26 @@ impl Stage {
     }
 
     /// Ends the outage `number` of `a`, with that number as its note.
-    fn end_outage(&mut self, number: u64) {
+    pub(super) fn end_outage(&mut self, number: u64) {
         let mut end = episode("failed", number, true);
         end["note"] = number.to_string().into();
         self.receive("a", end);
     }
 
     /// Begins the outage `number` of `a`, which lasts long enough to notify.
-    fn announce_outage(&mut self, number: u64) {
+    pub(super) fn announce_outage(&mut self, number: u64) {
         let mut reminder = episode("failed", number, false);
         (reminder["is_update"], reminder["repeat"]) = (false.into(), number.into());
         self.receive("a", reminder);
     }
 
-    fn reject(&mut self, notification: &Notification, resend_policy: ResendPolicy) {
+    pub(super) fn reject(&mut self, notification: &Notification, resend_policy: ResendPolicy) {
         let listed = (0..notification.alerts.len()).collect();
         let all = Undelivered { listed, not_listed: true, resend_policy, ..Default::default() };
         self.notifier.record_settled(0, &notification.id, Some(&all), self.now_ms);
     }
 
-    fn refuse(&mut self, notification: &Notification) {
+    pub(super) fn refuse(&mut self, notification: &Notification) {
         self.reject(notification, ResendPolicy::AfterPause);
     }
 
@@ -53,7 +53,7 @@ impl Stage {
     }
 
     /// The next notification of the channel `one`.
-    fn take_one(&mut self) -> Notification {
+    pub(super) fn take_one(&mut self) -> Notification {
         self.notifier.tick(self.now_ms);
         let mut outgoing = self.notifier.take_notifications().into_iter();
         outgoing.find(|(receiver, _)| *receiver == 0).unwrap().1.notification
@@ -225,65 +225,6 @@ fn after_an_outage_of_the_channel_it_does_not_follow_what_replaces_it() {
         stage.reject(&end, ResendPolicy::Soon);
         assert_eq!(stage.calls_after(MINUTE_MS), [expected]);
     }
-}
-
-#[test]
-fn a_later_outage_is_sent_again_while_it_lasts() {
-    for policy in [ResendPolicy::Soon, ResendPolicy::AfterPause] {
-        for (is_over, expected) in [(false, "one a"), (true, "one a Recovered (4)")] {
-            let mut stage = Stage::refusing(&hook("one"));
-            stage.refused.clear();
-            stage.end_outage(3);
-            stage.calls();
-            stage.announce_outage(4);
-            let outage = stage.take_one();
-            stage.reject(&outage, policy);
-            if is_over {
-                stage.end_outage(4);
-            } else {
-                stage.restart(&hook("one"));
-            }
-            assert_eq!(stage.calls_after(MINUTE_MS), [expected], "{policy:?}");
-            stage.receive("a", episode("failed", 5, false));
-            assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
-        }
-    }
-}
-
-#[test]
-fn a_refused_reminder_is_sent_again_unless_its_alert_is_acknowledged() {
-    for is_acknowledged in [false, true] {
-        let mut stage = Stage::refusing(&hook("one"));
-        stage.receive("a", json!({"kind": "failed", "repeat": 1}));
-        assert_eq!(stage.calls(), ["one a refused"]);
-        stage.refused.clear();
-        if is_acknowledged {
-            let seen = json!({"id": "a", "host": "db", "by": "someone", "timestamp_ms": 1});
-            stage.notifier.triage.acknowledge(&serde_json::from_value(seen).unwrap());
-        } else {
-            stage.now_ms += MINUTE_MS;
-            assert_eq!(stage.take_one().alerts[0].alert.repeat, Some(1));
-        }
-        assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
-    }
-}
-
-#[test]
-fn a_later_outage_that_is_only_counted_is_sent_again_until_it_is_taken() {
-    let mut stage = Stage::refusing(&listing_one());
-    stage.refused.clear();
-    stage.end_outage(3);
-    stage.calls();
-    stage.receive("b", json!({"kind": "silent"}));
-    stage.announce_outage(4);
-    let counting = stage.take_one();
-    assert_eq!(&*counting.alerts[0].alert.id, "b");
-    stage.refuse(&counting);
-    stage.receive("b", json!({"kind": "silent", "state": "cleared"}));
-    stage.refused = vec!["one"];
-    assert_eq!(stage.calls_after(MINUTE_MS), ["one a refused"]);
-    stage.refused.clear();
-    assert_eq!(stage.calls_after(2 * MINUTE_MS), ["one a"]);
 }
 
 #[test]

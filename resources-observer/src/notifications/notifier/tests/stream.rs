@@ -289,7 +289,12 @@ fn an_alert_whose_reminder_is_refused_beside_it_counts_as_delivered() {
     let undelivered = Undelivered { listed: [1].into(), resend_policy, ..Undelivered::default() };
     stage.notifier.record_settled(receiver, &notification.id, Some(&undelivered), 1);
     assert!(stage.notifier.receivers.any_works(0), "it has accepted the other message");
-    assert_eq!(stage.calls_after(DAY_MS), NONE);
+    stage.now_ms += DAY_MS;
+    let again = stage.take_one();
+    assert_eq!(again.alerts[0].alert.repeat, Some(1), "only the reminder is sent again");
+    stage.refuse(&again);
+    stage.receive("a", json!({"state": "cleared"}));
+    assert_eq!(stage.calls_after(DAY_MS), ["one a Recovered"]);
 }
 
 #[test]
