@@ -148,6 +148,9 @@ impl Episode {
         {
             (listed.alert.timestamp_ms, listed.alert.repeat) = (it.timestamp_ms, it.repeat);
             listed.unacknowledged_ms = it.unacknowledged_ms;
+            if let Some(progress) = listed.alert.progress.as_mut().filter(|_| it.is_worse) {
+                progress.worse_revision = Some(progress.revision);
+            }
         }
         listed
     }
@@ -247,20 +250,23 @@ pub(crate) enum Beginning {
     Refused,
 }
 
-/// A raised message to a receiver that knows its alert: a reminder, an escalation or a new outage.
-/// If it is lost, it is sent again like a beginning, but the receiver still gets the alert's ends.
+/// A raised message to a receiver that knows its alert: a reminder, an escalation, or the news of a
+/// worse problem or a new outage. If it is lost, it is sent again like a beginning, but the receiver
+/// still gets the alert's ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct FollowUp {
     pub(super) state: Beginning,
     timestamp_ms: u64,
     repeat: Option<u64>,
     unacknowledged_ms: Option<u64>,
+    is_worse: bool,
 }
 
 impl FollowUp {
     pub(super) fn new(listed: &ListedAlert, state: Beginning) -> Self {
         let Alert { timestamp_ms, repeat, .. } = *listed.alert;
-        Self { state, timestamp_ms, repeat, unacknowledged_ms: listed.unacknowledged_ms }
+        let is_worse = listed.alert.progress().is_worse();
+        Self { state, timestamp_ms, repeat, unacknowledged_ms: listed.unacknowledged_ms, is_worse }
     }
 }
 

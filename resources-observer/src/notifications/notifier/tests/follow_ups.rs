@@ -78,6 +78,18 @@ fn it_is_sent_again_as_the_same_message() {
 }
 
 #[test]
+fn it_still_says_that_the_problem_got_worse_after_an_update() {
+    let mut stage = Stage::refusing(&hook("one"));
+    let progress = |revision| json!({"revision": revision, "worse_revision": 2});
+    stage.receive("a", json!({"kind": "failed", "repeat": 1, "progress": progress(2)}));
+    stage.calls();
+    stage.receive("a", json!({"kind": "failed", "is_update": true, "progress": progress(3)}));
+    stage.now_ms += MINUTE_MS;
+    let progress = stage.take_one().alerts[0].alert.progress();
+    assert_eq!((progress.revision, progress.is_worse()), (3, true));
+}
+
+#[test]
 fn it_waits_while_its_alert_is_acknowledged() {
     let mut stage = after_refused_reminder();
     for (withdrawn, expected) in [(false, &NONE[..]), (true, &["one a"])] {
