@@ -9,8 +9,8 @@ use bytes::Bytes;
 use resources_core::bus::{Delivery, Position, Start};
 use resources_core::telemetry::{Span, metrics};
 use resources_model::contract::{
-    AlertMessage, AlertState, AnalysisMessage, Kind, Recurrence, Removal, ReportMessage, Skipped,
-    TraceParent, parse_object,
+    AlertMessage, AlertState, AnalysisMessage, Kind, Labels, Recurrence, Removal, ReportMessage,
+    Skipped, TraceParent, parse_object,
 };
 use resources_model::jobs::{PingMessage, is_ping_key};
 use resources_model::uptime::UptimeDigest;
@@ -55,6 +55,9 @@ pub(super) struct PersistentEngine {
     has_urgent_alert: bool,
     /// The last published episode of each open alert that recurs, by its id.
     episodes: HashMap<Box<str>, Recurrence>,
+    /// The last published labels of each open alert that has any. Routes may select by them, so a
+    /// change is urgent.
+    labels: HashMap<Box<str>, Box<Labels>>,
     /// Whether the stored alerts may include any that are not routine updates.
     has_stored_urgent: bool,
     /// The numbers of stored alerts that the broker has confirmed, and that can be deleted.
@@ -118,6 +121,7 @@ impl PersistentEngine {
             alerts: Vec::new(),
             has_urgent_alert: false,
             episodes: HashMap::new(),
+            labels: HashMap::new(),
             has_stored_urgent: checkpoint.unconfirmed > 0,
             checkpoint,
             confirmed: Vec::new(),
@@ -214,7 +218,13 @@ impl PersistentEngine {
                 Some(episode) => self.episodes.insert(alert.id.clone(), episode),
                 None => self.episodes.remove(&alert.id),
             };
-            self.has_urgent_alert |= !alert.is_routine_update(episode_before);
+            let labels_before =
+                match alert.labels.clone().filter(|_| alert.state == AlertState::Raised) {
+                    Some(labels) => self.labels.insert(alert.id.clone(), labels),
+                    None => self.labels.remove(&alert.id),
+                };
+            self.has_urgent_alert |=
+                !alert.is_routine_update(episode_before) || labels_before != alert.labels;
             self.alerts.push((alert, trace));
         }
     }

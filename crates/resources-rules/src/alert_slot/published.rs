@@ -23,6 +23,8 @@ use crate::defaults::{EASED_MS, MINUTE_MS, PROMPT_WORSENINGS, RECURRING_MEMORY_M
 /// burst of this many, one is allowed in each [`UPDATE_PERIOD_MS`].
 const UPDATE_BURST: u64 = 10;
 const UPDATE_PERIOD_MS: u64 = MINUTE_MS;
+/// The fingerprint of texts that must be published again, whatever they are.
+const FORGOTTEN: u64 = 0;
 /// One step of severity. This file stores severities as integers, in hundredths of a step.
 const STEP: i64 = 100;
 /// An alert is updated when its severity has changed by this many hundredths of a step.
@@ -103,7 +105,7 @@ impl Published {
 
     /// Makes the next comparison see a change, so that an update is published.
     pub(super) const fn forget_texts(&mut self) {
-        self.text_fingerprint = Some(0);
+        self.text_fingerprint = Some(FORGOTTEN);
     }
 
     /// Records the first message of a further episode. That episode has already passed its hold
@@ -176,11 +178,14 @@ impl Published {
         if is_relapse { rule.hold_ms.max(rule.outage_ms()) } else { rule.hold_ms }
     }
 
-    /// Whether the rate limit allows an update now. If so, counts it.
+    /// Whether the rate limit allows an update now. If so, counts it. One more is reserved for an
+    /// edit, as routes may depend on it, and a changing text must not delay them.
     fn take_update(&mut self, now_ms: u64) -> bool {
         let latest_ms = now_ms + UPDATE_BURST * UPDATE_PERIOD_MS;
-        self.rested_ms = self.rested_ms.clamp(now_ms, latest_ms);
-        let is_allowed = self.rested_ms + UPDATE_PERIOD_MS <= latest_ms;
+        self.rested_ms = self.rested_ms.clamp(now_ms, latest_ms + UPDATE_PERIOD_MS);
+        let reserve_ms =
+            if self.text_fingerprint == Some(FORGOTTEN) { UPDATE_PERIOD_MS } else { 0 };
+        let is_allowed = self.rested_ms + UPDATE_PERIOD_MS <= latest_ms + reserve_ms;
         self.rested_ms += if is_allowed { UPDATE_PERIOD_MS } else { 0 };
         is_allowed
     }

@@ -911,6 +911,30 @@ fn a_refused_episode_of_a_recurring_outage_is_sent_once_the_channel_works() {
 }
 
 #[test]
+fn a_changing_note_does_not_delay_the_route_of_a_new_group() {
+    // The steps of the CPU keep samples frequent, so that the note uses up the alert's updates.
+    let steps = (0..16)
+        .map(|it| format!("day 1 10:{:02}:00 for 10 s: the CPU of pi is full\n", 2 * it + 1));
+    let story = steps.collect::<String>() + "day 1 10:00:00 for 2400 s: check 0 fails\n";
+    for length in [1_800, 1_820, 1_840] {
+        assert_holds(&format!(
+            "{story}day 1 09:59:00 for {length} s: check 0 is in a group without the pager"
+        ));
+    }
+}
+
+#[test]
+fn the_route_of_a_new_group_does_not_wait_for_a_routine_write() {
+    assert_holds(
+        "day 6 16:08:23 for 1655 s: pi drops off the network
+         day 7 01:47:54 for 2400 s: check 0 fails
+         day 7 01:47:57 for 445 s: the analyzer is killed
+         day 7 01:48:07 for 1455 s: check 1 fails
+         day 7 01:48:24 for 794 s: check 0 is in a group without the pager",
+    );
+}
+
+#[test]
 fn a_failure_during_a_pause_is_not_reported_from_an_outdated_file() {
     let transcript = assert_holds(
         "day 1 13:03:13 for 1454 s: the observer's disk is read-only
