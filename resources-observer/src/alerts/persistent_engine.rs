@@ -51,7 +51,8 @@ pub(super) struct PersistentEngine {
     removals: Vec<(usize, ReportMessage)>,
     /// Alerts that are not yet stored.
     alerts: Vec<(AlertMessage, Option<TraceParent>)>,
-    /// Whether any of `alerts` is more than a [routine update](AlertMessage::is_routine_update).
+    /// Whether any of `alerts` is more than a [routine update](AlertMessage::is_routine_update),
+    /// or has new labels.
     has_urgent_alert: bool,
     /// The last published episode of each open alert that recurs, by its id.
     episodes: HashMap<Box<str>, Recurrence>,

@@ -182,7 +182,8 @@ impl AlertMessage {
 
     /// Whether this is a *routine update*, which changes only the text or the value of an open alert
     /// and so need not be stored at once. An update that begins or ends an episode is not routine, as
-    /// it may notify. `before` is the recurrence in the alert's previous message.
+    /// it may notify. `before` is the recurrence in the alert's previous message. Labels are not
+    /// compared.
     #[must_use]
     pub fn is_routine_update(&self, before: Option<Recurrence>) -> bool {
         self.is_update && self.progress().recurrence == before

@@ -85,11 +85,11 @@ impl Published {
 
     /// The state for an alert whose published content is unknown, such as an alert that was taken
     /// over from an earlier process. If the `subject` has a note, the published note may differ
-    /// from it. The fingerprint is then set to 0, so that the next comparison sees a change and
+    /// from it. The texts then count as forgotten, so that the next comparison sees a change and
     /// sends one update.
     pub(super) fn adopted(subject: Subject<'_>) -> Self {
         let current = Self::new(subject);
-        let text_fingerprint = subject.note.map_or(current.text_fingerprint, |_| Some(0));
+        let text_fingerprint = subject.note.map_or(current.text_fingerprint, |_| Some(FORGOTTEN));
         Self { text_fingerprint, ..current }
     }
 
