@@ -39,7 +39,9 @@ impl Engine {
         // A removed host has only the time of its removal, by the observer's clock.
         let host = self.hosts.get(&sample.host).filter(|host| !host.is_removed());
         let known_ms = host.map_or(0, Host::sampled_ms);
-        let is_newer = sample.run.is_some() && (1..sample.timestamp_ms).contains(&known_ms);
+        let is_known =
+            sample.timestamp_ms <= known_ms || host.is_some_and(|host| host.has_passed(sample));
+        let is_newer = sample.run.is_some() && known_ms > 0 && !is_known;
         if is_newer || now_ms.abs_diff(since_ms) > MAX_REREAD_MS {
             self.fleet.rereading_since_ms = None;
             return false;
@@ -47,7 +49,7 @@ impl Engine {
         if is_live(sample, now_ms) {
             return false;
         }
-        if sample.timestamp_ms <= known_ms {
+        if is_known {
             self.fleet.rereading_since_ms = Some(now_ms.min(since_ms + REREAD_MS_PER_SAMPLE));
             if offset >= Some(self.fleet.kept_from_offset) {
                 self.fleet.samples_lost_ms = 0;

@@ -935,6 +935,16 @@ fn the_route_of_a_new_group_does_not_wait_for_a_routine_write() {
 }
 
 #[test]
+fn samples_from_a_clock_that_was_ahead_do_not_make_a_shortened_stream_look_lost() {
+    assert_holds(
+        "day 6 20:42:03 for 418 s: the broker is down and loses its data
+         day 6 20:48:52 for 439 s: the hub's clock is off by +5400 s
+         day 6 20:53:26 for 778 s: the domain needs renewal
+         day 6 21:07:59 for 3684 s: the hub loses power",
+    );
+}
+
+#[test]
 fn a_failure_during_a_pause_is_not_reported_from_an_outdated_file() {
     let transcript = assert_holds(
         "day 1 13:03:13 for 1454 s: the observer's disk is read-only

@@ -102,6 +102,11 @@ impl Host {
         others.chain([(self.run, self.sequence)]).all(|known| known.0 != run || known.1 < sequence)
     }
 
+    /// Whether the sequence number of `sample` shows that it is not new, whatever its time says.
+    pub(in super::super) fn has_passed(&self, sample: &Analysis) -> bool {
+        sample.run.is_some() && sample.sequence.is_some_and(|it| !self.is_new(run_of(sample), it))
+    }
+
     /// Like [`receive`](Self::receive), for a sample of another run than the current one.
     fn receive_other(
         &mut self,
