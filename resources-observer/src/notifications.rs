@@ -26,6 +26,7 @@ mod explain;
 mod heartbeat_url;
 mod hub_certificates;
 mod job_tokens;
+mod listed;
 mod message;
 mod metrics;
 mod notification;

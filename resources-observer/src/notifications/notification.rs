@@ -4,7 +4,6 @@
 //! A notification *lists* its first alerts in full, and only *counts* any further ones. An *end* is
 //! a message that clears an alert. The *leading* alert is the worst one, which the title names.
 
-mod listed;
 mod text;
 
 use std::collections::BTreeSet;
@@ -21,10 +20,10 @@ use resources_model::text::without_direction_marks;
 use serde::{Deserialize, Serialize};
 use url::Url;
 
-pub(super) use self::listed::ListedAlert;
-use self::listed::{last_messages, leading};
 pub(super) use self::text::Clock;
 use self::text::{add_explanation, delay_note, line_of};
+pub(super) use super::listed::ListedAlert;
+use super::listed::{last_messages, leading};
 use super::summary::Summary;
 
 /// The version of a [`Notification`]'s JSON format.

@@ -15,7 +15,7 @@ use resources_model::contract::{
 use resources_rules::condition::is_default;
 use serde::{Deserialize, Serialize};
 
-use crate::notifications::notification::ListedAlert;
+use crate::notifications::listed::ListedAlert;
 
 /// The channels that were notified of an alert and will be sent its end. Each name maps to the
 /// grouping delay of that end, in milliseconds.

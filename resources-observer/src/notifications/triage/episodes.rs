@@ -12,7 +12,7 @@ use resources_model::contract::{AlertMessage, HostName};
 
 use super::episode::{Beginning, EndChannels, Episode, FollowUp, Notified};
 use super::silences::Silences;
-use crate::notifications::notification::ListedAlert;
+use crate::notifications::listed::ListedAlert;
 
 /// All episodes, by the id of their alert. A `receiver` argument is the key of a receiver.
 #[derive(Debug, Default)]

@@ -11,7 +11,7 @@ use resources_model::contract::{
 };
 use serde::{Deserialize, Serialize};
 
-use crate::notifications::severity::Severity;
+use super::severity::Severity;
 
 /// An alert message in the list of a notification.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
