@@ -113,7 +113,7 @@ pub(in crate::alerts) struct Host {
     #[serde(skip_serializing_if = "ThinVec::is_empty")]
     other_runs: ThinVec<OtherRun>,
     /// Until when the next sample is awaited from a new run whose clock may have been set back.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "is_default")]
     awaited_until_ms: u64,
     /// Detects *twins*: other hosts that send under the same name. It is only set while several
     /// runs are sending.

@@ -243,8 +243,14 @@ fn samples_that_seem_old_postpone_the_pipeline_alert_briefly_and_never_end_it() 
 #[test]
 fn a_host_that_boots_with_an_earlier_clock_is_absent_only_if_it_stops_sending() {
     use AlertKind::{Restarted, Silent, Stopped};
-    for (stopping, last_s, expected) in
-        [(false, 700, Restarted), (false, 570, Silent), (true, 700, Restarted), (true, 90, Stopped)]
+    let cases = [
+        (false, 700, Restarted),
+        (false, 570, Silent),
+        (true, 700, Restarted),
+        (true, 90, Stopped),
+    ];
+    for ((stopping, last_s, expected), restarts) in
+        cases.into_iter().flat_map(|it| [(it, false), (it, true)])
     {
         let mut stage = Stage::new("");
         let slow = |analysis| Analysis { interval_ms: Some(MINUTE_MS), ..analysis };
@@ -255,8 +261,11 @@ fn a_host_that_boots_with_an_earlier_clock_is_absent_only_if_it_stops_sending() 
                 stage.observe(&slow(after_boot("b", second, second)), second * SECOND_MS);
             }
             stage.tick(second * SECOND_MS);
+            if restarts {
+                stage.engine = properties::restored(&stage.engine, "");
+            }
         }
-        assert_eq!(stage.take(), one(expected, true));
+        assert_eq!(stage.take(), one(expected, true), "{stopping} {last_s} {restarts}");
     }
 }
 

@@ -225,6 +225,8 @@ proptest! {
         for input in after.iter().filter(goes_on).filter(is_link) {
             play.give(input, true, &mut [&mut stage, &mut other]);
         }
-        prop_assert_eq!(stage.alerts, other.alerts);
+        let differ = stage.alerts.iter().zip(&other.alerts).find(|(kept, restored)| kept != restored);
+        prop_assert_eq!(differ, None);
+        prop_assert_eq!(stage.alerts.len(), other.alerts.len());
     }
 }
