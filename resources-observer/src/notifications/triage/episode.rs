@@ -133,6 +133,11 @@ impl Episode {
         self.current().progress().is_dormant()
     }
 
+    /// How far the beginning and the latest follow-up have come on their way to `receiver`.
+    pub(super) fn states(&self, receiver: &str) -> [Option<Beginning>; 2] {
+        [self.beginnings.of(receiver), self.follow_ups.get(receiver).map(|it| it.state)]
+    }
+
     /// Whether `receiver` must be sent the beginning, or a follow-up that nobody has acknowledged.
     pub(super) fn is_due(&self, receiver: &str) -> bool {
         let follow_up = self.follow_ups.get(receiver).filter(|_| !self.acknowledged);

@@ -140,9 +140,7 @@ impl Episodes {
 
     /// The highest number of a group with a beginning or follow-up for `receiver`, or 0.
     pub(crate) fn last_group(&self, receiver: &str) -> u64 {
-        let states = self.all().flat_map(|episode| {
-            [episode.beginnings.of(receiver), episode.follow_ups.get(receiver).map(|it| it.state)]
-        });
+        let states = self.all().flat_map(|episode| episode.states(receiver));
         let number = |state| if let Some(Beginning::InGroup(number)) = state { number } else { 0 };
         states.map(number).max().unwrap_or(0)
     }
@@ -268,16 +266,16 @@ impl Episodes {
         self.changed.insert(id.into());
     }
 
-    /// Makes the alerts that `receiver` has been sent due again, except those that began in one of
-    /// the `unsettled` groups.
+    /// Makes the alerts that `receiver` has been sent due again. If a message of one is in an
+    /// `unsettled` group, that message counts as its beginning instead.
     pub(crate) fn resend_delivered(&mut self, receiver: &str, unsettled: &[u64]) {
         for id in self.begun_at(receiver) {
-            let Some(Episode { beginnings, .. }) = self.active.get_mut(&id) else { continue };
-            if !unsettled.iter().any(|it| beginnings.of(receiver) == Some(Beginning::InGroup(*it)))
-            {
-                beginnings.set(receiver, Beginning::Due);
-                self.changed.insert(id);
-            }
+            let Some(episode) = self.active.get_mut(&id) else { continue };
+            let is_unsettled =
+                |it: &_| matches!(it, Beginning::InGroup(number) if unsettled.contains(number));
+            let waiting = episode.states(receiver).into_iter().flatten().find(is_unsettled);
+            episode.beginnings.set(receiver, waiting.unwrap_or(Beginning::Due));
+            self.changed.insert(id);
         }
     }
 
@@ -301,11 +299,8 @@ impl Episodes {
         receiver: &str,
         mut is_retried: impl FnMut(&str) -> bool,
     ) {
-        let is_refused = |follow_up: &FollowUp| follow_up.state == Beginning::Refused;
-        let refused = self.active.values().filter(|episode| {
-            episode.beginnings.of(receiver) == Some(Beginning::Refused)
-                || episode.follow_ups.get(receiver).is_some_and(is_refused)
-        });
+        let is_refused = |it: &&Episode| it.states(receiver).contains(&Some(Beginning::Refused));
+        let refused = self.active.values().filter(is_refused);
         for id in ids_of(refused.filter(|episode| is_retried(&episode.raised.id))) {
             let Some(episode) = self.active.get_mut(&id) else { continue };
             if let Some(follow_up) = episode.follow_ups.get_mut(receiver) {

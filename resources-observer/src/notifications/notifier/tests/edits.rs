@@ -48,6 +48,35 @@ fn a_channel_with_a_new_destination_gets_the_open_alerts_and_no_other_edit_repea
 }
 
 #[test]
+fn a_waiting_reminder_introduces_its_alert_to_a_new_destination() {
+    let reminded = || {
+        let mut stage = told(&ntfy("first", ""));
+        stage.receive("a", json!({"repeat": 1}));
+        stage
+    };
+    let mut stage = reminded();
+    assert_eq!(stage.edit(&ntfy("second", "")), ["one a", "one b"]);
+    stage.receive("a", json!({"state": "cleared"}));
+    assert_eq!(stage.calls(), ["one a Recovered"]);
+
+    for is_over in [false, true] {
+        let mut stage = reminded();
+        stage.refused = vec!["one"];
+        assert_eq!(stage.edit(&ntfy("second", "")), ["one a refused", "one b refused"]);
+        stage.acknowledge("a");
+        if is_over {
+            stage.receive("a", json!({"state": "cleared"}));
+        }
+        stage.refused.clear();
+        let calls = stage.edit(&ntfy("second", "token = 'tk_right'"));
+        assert_eq!(calls, ["one a", "one b"][usize::from(is_over)..]);
+    }
+
+    let unrouted = ntfy("second", "") + "\nwhere = 'host=other'";
+    assert_eq!(reminded().edit(&unrouted), NONE);
+}
+
+#[test]
 fn a_new_route_or_filter_sends_open_alerts_once_and_a_removed_one_still_gets_their_ends() {
     let narrow = hook("one") + &channel("two", "webhook", "host=other");
     let mut stage = told(&narrow);
