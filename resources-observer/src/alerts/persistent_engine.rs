@@ -56,9 +56,9 @@ pub(super) struct PersistentEngine {
     has_urgent_alert: bool,
     /// The last published episode of each open alert that recurs, by its id.
     episodes: HashMap<Box<str>, Recurrence>,
-    /// The last published labels of each open alert that has any. Routes may select by them, so a
-    /// change is urgent.
-    labels: HashMap<Box<str>, Box<Labels>>,
+    /// The last published labels of each open alert. Routes may select by them, so a change is
+    /// urgent. An alert's first message after a start counts as a change.
+    labels: HashMap<Box<str>, Option<Box<Labels>>>,
     /// Whether the stored alerts may include any that are not routine updates.
     has_stored_urgent: bool,
     /// The numbers of stored alerts that the broker has confirmed, and that can be deleted.
@@ -219,13 +219,13 @@ impl PersistentEngine {
                 Some(episode) => self.episodes.insert(alert.id.clone(), episode),
                 None => self.episodes.remove(&alert.id),
             };
-            let labels_before =
-                match alert.labels.clone().filter(|_| alert.state == AlertState::Raised) {
-                    Some(labels) => self.labels.insert(alert.id.clone(), labels),
-                    None => self.labels.remove(&alert.id),
-                };
-            self.has_urgent_alert |=
-                !alert.is_routine_update(episode_before) || labels_before != alert.labels;
+            let labels_before = if alert.state == AlertState::Raised {
+                self.labels.insert(alert.id.clone(), alert.labels.clone())
+            } else {
+                self.labels.remove(&alert.id)
+            };
+            self.has_urgent_alert |= !alert.is_routine_update(episode_before)
+                || labels_before.as_ref() != Some(&alert.labels);
             self.alerts.push((alert, trace));
         }
     }

@@ -107,6 +107,26 @@ fn send_sample(persistent: &mut PersistentEngine, state: &str, now_ms: u64) {
     send(persistent, "web.analysis", &body, now_ms);
 }
 
+#[test]
+fn the_removal_of_the_last_label_is_urgent_even_after_a_restart() {
+    let directory = tempfile::tempdir().unwrap();
+    let location = Location::File(directory.path().join("state.sqlite"));
+    for (second, labels) in [(0, json!({"role": "db"})), (1, json!({}))] {
+        let rules = Rules::parse("r.toml", "default.states.container.hold = '0s'").unwrap();
+        let mut persistent = PersistentEngine::open(rules, &location).unwrap();
+        let now_ms = HOUR_START_MS + second * 1_000;
+        let body = json!({
+            "host": "web", "timestamp_ms": now_ms, "cpu_percentage": 1, "cpu_result": "LOW",
+            "level": "LOW", "system": {}, "labels": labels,
+            "lists": [{"kind": "container", "every_ms": 1_000, "items": [{"name": "db", "state": "failed"}]}],
+        });
+        send(&mut persistent, "web.analysis", &body, now_ms);
+        assert_eq!(persistent.alerts[0].0.is_update, second == 1);
+        assert!(persistent.has_urgent_alerts(), "{labels}");
+        persistent.store().unwrap();
+    }
+}
+
 /// The host `web` has just ended its first hour, which is not stored yet.
 fn in_new_hour(location: &Location) -> PersistentEngine {
     let rules = "default = { unusual.enabled = true, states.container.hold = '0s' }";
