@@ -17,8 +17,8 @@ mod transport;
 use std::sync::Mutex;
 use std::time::Duration;
 
-use futures_util::StreamExt as _;
 use futures_util::stream::FuturesUnordered;
+use futures_util::{StreamExt as _, TryFutureExt as _};
 use resources_core::bus::{Backoff, PublishError, Publisher};
 use resources_model::contract::Topic;
 use resources_service::lock;
@@ -116,7 +116,7 @@ impl<T: Transport> DeliveryWorker<T> {
                 self.log_dry_run(&notification);
                 return Ok(None);
             }
-            self.send_in_parts(&notification).await
+            self.send_to_destination(&notification).await
         };
         let stopping = async {
             self.stop.cancelled().await;
@@ -128,6 +128,24 @@ impl<T: Transport> DeliveryWorker<T> {
         };
         if let Ok(undelivered) = result {
             self.report(DeliveryEvent::Settled { id: notification.id, undelivered }).await;
+        }
+    }
+
+    /// Sends a notification, and starts again whenever an edit changes the channel's destination.
+    /// The notifier relies on a notification in flight to introduce its alerts there.
+    async fn send_to_destination(
+        &self,
+        whole: &Notification,
+    ) -> Result<Option<Undelivered>, Stopped> {
+        let mut config = self.config.clone();
+        loop {
+            let destination = config.borrow().channel().destination;
+            let moved = config.wait_for(|it| it.channel().destination != destination).map_ok(drop);
+            tokio::select! {
+                biased;
+                Ok(()) = moved => {}
+                result = self.send_in_parts(whole) => return result,
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use axum::http::StatusCode;
+use axum::http::{StatusCode, Uri};
 use resources_core::bus::{Bus, BusConfig};
 use resources_core::service::now_ms;
 use resources_core::test_support::in_time;
@@ -14,14 +14,25 @@ use crate::notifications::notification::{Counts, ListedAlert};
 
 /// Whether a worker for the channel in `rules` settles the notification `outgoing`.
 async fn is_settled(rules: &str, bus: &Bus, outgoing: InFlight) -> bool {
-    let config = Channels::parse("r.toml", rules).unwrap().0;
+    is_settled_with(watch::Sender::new(receiver_config(rules)), bus, outgoing).await
+}
+
+fn receiver_config(rules: &str) -> ReceiverConfig {
+    ReceiverConfig { whole: Channels::parse("r.toml", rules).unwrap().0, index: 0 }
+}
+
+/// Like [`is_settled`], for settings that may change.
+async fn is_settled_with(
+    config: watch::Sender<ReceiverConfig>,
+    bus: &Bus,
+    outgoing: InFlight,
+) -> bool {
     let (delivery_events, mut events) = mpsc::channel(16);
     let (sender, notifications) = mpsc::channel(1);
-    let (_updates, config) = watch::channel(ReceiverConfig { whole: config, index: 0 });
     let worker = DeliveryWorker {
         transport: Network,
         number: 0,
-        config,
+        config: config.subscribe(),
         not_before: Mutex::default(),
         mode: Mode::Act,
         publisher: bus.publisher(),
@@ -107,6 +118,31 @@ async fn a_message_that_grows_while_it_is_retried_loses_no_alert() {
     let accepted = bodies.lock().unwrap()[1..].concat();
     assert!(accepted.contains("late"), "{accepted}");
     assert!(hosts.iter().all(|host| accepted.matches(host).count() == 1), "{accepted}");
+}
+
+#[tokio::test]
+async fn a_notification_in_flight_starts_again_only_if_an_edit_changes_its_destination() {
+    for (edit, expected) in [("new'", &["/old", "/new"][..]), ("old'\nrate = '9/min'", &["/old"])] {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let hook = |rest: &str| {
+            receiver_config(&format!(
+                "[reaction.hook]\ntype = 'webhook'\nurl = 'http://{address}/{rest}"
+            ))
+        };
+        let (config, edited) = (watch::Sender::new(hook("old'")), hook(edit));
+        let paths = Arc::new(Mutex::new(Vec::new()));
+        let (updates, received) = (config.clone(), Arc::clone(&paths));
+        let response = async move |uri: Uri| {
+            received.lock().unwrap().push(uri.to_string());
+            updates.send_replace(edited);
+        };
+        tokio::spawn(async { axum::serve(listener, axum::Router::new().fallback(response)).await });
+        let bus = Bus::open(BusConfig::in_memory("test"));
+        let notification = Notification::example("hook", 0, None, false);
+        assert!(is_settled_with(config, &bus, first(notification)).await);
+        assert_eq!(*paths.lock().unwrap(), expected);
+    }
 }
 
 #[test]
