@@ -266,7 +266,7 @@ impl Episodes {
         self.changed.insert(id.into());
     }
 
-    /// Makes the alerts that `receiver` has been sent due again. If a message of one is in an
+    /// Makes the alerts that `receiver` has been sent due again. If an alert has a message in an
     /// `unsettled` group, that message counts as its beginning instead.
     pub(crate) fn resend_delivered(&mut self, receiver: &str, unsettled: &[u64]) {
         for id in self.begun_at(receiver) {
