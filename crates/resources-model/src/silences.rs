@@ -175,8 +175,10 @@ impl<T> SilenceSet<T> {
 
     /// Moves silences along with a clock that was set by `by_ms`, so that they keep their length.
     /// `before` are the times that this clock has shown since the process started. Only silences
-    /// that were made and begun in that time, and are still running, were timed by that clock.
-    /// Returns them.
+    /// that were made and begun in that time were timed by that clock. Returns the moved ones.
+    ///
+    /// A silence that has ended stays in place, unless it was not [advanced](KnownSilence::advance)
+    /// since. A clock that is set back would otherwise prolong it.
     pub fn shift(
         &mut self,
         by_ms: i64,
@@ -188,7 +190,7 @@ impl<T> SilenceSet<T> {
             message.repeat.is_none()
                 && before.contains(&message.timestamp_ms)
                 && message.from_ms <= message.timestamp_ms
-                && *before.end() < message.until_ms
+                && known.occurrence.is_some()
         };
         let shift = |known: &mut KnownSilence<T>| {
             let Silence { from_ms, until_ms, timestamp_ms, .. } = &mut known.message.silence;

@@ -81,16 +81,18 @@ fn a_full_set_evicts_an_ended_silence_or_drops_the_new_one() {
 fn only_a_running_silence_that_the_former_clock_has_timed_moves_with_the_clock() {
     const START_MS: u64 = 1_800_000_000_000;
     // When each was made, begins and ends. The clock has shown the times from 100 to 200.
-    let times = [[150, 150, 300], [50, 50, 300], [150, 250, 300], [150, 150, 200]];
+    let times = [[150, 150, 300], [50, 50, 300], [150, 250, 300], [150, 150, 190], [150, 150, 200]];
     let mut set = SilenceSet::default();
     for (id, times) in times.into_iter().enumerate() {
         let [timestamp_ms, from_ms, until_ms] = times.map(|ms: u64| START_MS + ms);
         let message = serde_json::json!({"id": id.to_string(), "host": "web", "by": "Ada",
             "timestamp_ms": timestamp_ms, "from_ms": from_ms, "until_ms": until_ms});
-        set.insert(KnownSilence::new(serde_json::from_value(message).unwrap(), (), timestamp_ms));
+        set.insert(KnownSilence::new(serde_json::from_value(message).unwrap(), (), START_MS + 190));
     }
     let now_ms = START_MS + 1_200;
-    assert_eq!(set.shift(1_000, &(START_MS + 100..=START_MS + 200), now_ms).len(), 1);
+    let moved = set.shift(1_000, &(START_MS + 100..=START_MS + 200), now_ms);
+    let ids = Vec::from_iter(moved.iter().map(|it| &*it.id));
+    assert_eq!(ids, ["0", "4"], "nobody has seen the last one end");
     let running: Vec<_> = set.iter().map(|known| known.running_at(now_ms)).collect();
-    assert_eq!(running, [Some(START_MS + 1_150..START_MS + 1_300), None, None, None]);
+    assert_eq!(running, [Some(START_MS + 1_150..START_MS + 1_300), None, None, None, None]);
 }

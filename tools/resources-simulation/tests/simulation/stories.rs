@@ -993,3 +993,11 @@ fn a_container_that_flaps_after_a_long_outage_is_stable_after_ten_minutes() {
     );
     assert!(transcript.to_string().contains("app0 on nas is stable again"), "{transcript}");
 }
+
+#[test]
+fn a_silence_that_ends_as_the_clock_is_set_back_stays_ended() {
+    assert_holds(
+        "day 2 17:05:01 for 180 s: hub is silenced
+         day 2 17:08:01 for 2094 s: the hub's clock is off by -5400 s",
+    );
+}

@@ -219,6 +219,17 @@ fn a_silence_keeps_its_length_when_the_clock_is_set_forward() {
 }
 
 #[test]
+fn a_silence_ends_although_the_clock_is_set_back_just_then() {
+    let mut stage = Stage::new(&hook("one"));
+    stage.notifier.receive(&silence(DAY_MS), 1);
+    stage.raise("a");
+    let step = ClockStep { by_ms: -1_000, before: 0..=DAY_MS };
+    stage.now_ms = DAY_MS - 1_000;
+    stage.notifier.shift_clock(&step, stage.now_ms);
+    assert_eq!(stage.calls(), ["one a"]);
+}
+
+#[test]
 fn the_alert_about_a_channel_that_loses_its_route_is_no_recovery() {
     let mut stage = Stage::new(&(hook("chat") + &hook("phone")));
     stage.notifier.record_failure(1, &FailedAttempt { cause: "400".into(), is_lasting: true }, 1);
