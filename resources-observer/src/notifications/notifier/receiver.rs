@@ -269,6 +269,16 @@ impl ReceiverState {
         self.has_changes = true;
     }
 
+    /// Handles a `delivered` end of an outage that a failure of this receiver has delayed. It reads
+    /// as a false all-clear if the next outage has begun, so that outage is sent too, however brief.
+    pub(super) fn correct_late_end(&mut self, delivered: &ListedAlert, episodes: &mut Episodes) {
+        let failed_ms = self.status.last_failure.as_ref().map(|(at_ms, _)| *at_ms);
+        if delivered.stays_open && failed_ms >= Some(delivered.alert.timestamp_ms) {
+            episodes.make_outage_due(&delivered.alert.id, self.config.key());
+            self.expect_due_alerts();
+        }
+    }
+
     /// Records that all of `notification` was delivered.
     pub(super) fn record_delivered(
         &mut self,

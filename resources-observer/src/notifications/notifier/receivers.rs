@@ -226,8 +226,11 @@ impl Receivers {
         let state = &mut self.states[receiver];
         let Some(settled) = state.outbox.settle(id) else { return };
         for (index, listed) in settled.notification.alerts.iter().enumerate() {
+            let has_failed = undelivered.is_some_and(|it| it.listed.contains(&index));
+            if !has_failed {
+                state.correct_late_end(listed, episodes);
+            }
             if !listed.is_refresh && self.unreported.len() < MAX_UNREPORTED {
-                let has_failed = undelivered.is_some_and(|it| it.listed.contains(&index));
                 let channel = &state.config.channel().name;
                 self.unreported.push(listed.delivery(channel, now_ms, has_failed));
                 self.has_status_change = true;

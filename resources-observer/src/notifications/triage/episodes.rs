@@ -172,6 +172,18 @@ impl Episodes {
         }
     }
 
+    /// Makes the present outage of the alert `id` due for `receiver`, unless it is being sent there.
+    pub(crate) fn make_outage_due(&mut self, id: &str, receiver: &str) {
+        if let Some(episode) = self.active.get_mut(id)
+            && !episode.is_dormant()
+            && !episode.announced.contains(receiver)
+        {
+            let outage = ListedAlert::new(episode.current().clone(), None);
+            episode.follow_ups.insert(receiver.into(), FollowUp::new(&outage, Beginning::Due));
+            self.changed.insert(id.into());
+        }
+    }
+
     /// Records that `level` waits of the routes to `receiver` have elapsed for the alert `id`.
     /// Returns whether that is new to the receiver, or the present outage is.
     pub(crate) fn record_level(&mut self, id: &str, receiver: &str, level: usize) -> bool {

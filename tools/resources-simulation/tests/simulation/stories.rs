@@ -1001,3 +1001,15 @@ fn a_silence_that_ends_as_the_clock_is_set_back_stays_ended() {
          day 2 17:08:01 for 2094 s: the hub's clock is off by -5400 s",
     );
 }
+
+#[test]
+fn a_late_all_clear_is_corrected_although_the_new_outage_notifies_nobody_else() {
+    assert_holds(
+        "escalation = 60
+         day 1 10:52:12 for 521 s: container 1 fails
+         day 1 11:09:41 for 521 s: container 1 fails
+         day 1 11:26:39 for 521 s: container 1 fails
+         day 1 11:31:35 for 1095 s: the channel on-call fails
+         day 1 11:43:53 for 521 s: container 1 fails",
+    );
+}

@@ -73,6 +73,29 @@ fn it_outlasts_an_outage_that_notifies_nobody() {
 }
 
 #[test]
+fn an_end_that_is_retried_into_the_next_outage_is_followed_by_that_outage() {
+    for (has_failed, has_returned) in [(true, true), (true, false), (false, true)] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.refused.clear();
+        stage.end_outage(3);
+        let end = stage.take_one();
+        if has_failed {
+            let attempt = FailedAttempt { cause: "503".into(), is_lasting: false };
+            stage.notifier.record_failure(0, &attempt, stage.now_ms);
+        }
+        if has_returned {
+            stage.receive("a", episode("failed", 4, false));
+        }
+        stage.notifier.record_settled(0, &end.id, None, stage.now_ms);
+        let mut calls = stage.calls();
+        stage.end_outage(4);
+        calls.extend(stage.calls());
+        let expected = ["one a", "one a Recovered (4)"];
+        assert_eq!(calls, expected[..if has_failed && has_returned { 2 } else { 0 }]);
+    }
+}
+
+#[test]
 fn a_success_while_it_waits_does_not_make_its_next_attempt_the_last() {
     let mut stage = Stage::refusing(&hook("one"));
     stage.end_outage(3);
