@@ -177,8 +177,8 @@ impl<T> SilenceSet<T> {
     /// `before` are the times that this clock has shown since the process started. Only silences
     /// that were made and begun in that time were timed by that clock. Returns the moved ones.
     ///
-    /// A silence that has ended stays in place, unless it was not [advanced](KnownSilence::advance)
-    /// since. A clock that is set back would otherwise prolong it.
+    /// A silence stays in place once it has ended and was [advanced](KnownSilence::advance). Until
+    /// then it moves, as a clock that is set back would otherwise prolong it.
     pub fn shift(
         &mut self,
         by_ms: i64,
@@ -190,7 +190,7 @@ impl<T> SilenceSet<T> {
             message.repeat.is_none()
                 && before.contains(&message.timestamp_ms)
                 && message.from_ms <= message.timestamp_ms
-                && known.occurrence.is_some()
+                && (*before.end() < message.until_ms || known.occurrence.is_some())
         };
         let shift = |known: &mut KnownSilence<T>| {
             let Silence { from_ms, until_ms, timestamp_ms, .. } = &mut known.message.silence;

@@ -90,6 +90,8 @@ fn only_a_running_silence_that_the_former_clock_has_timed_moves_with_the_clock()
         set.insert(KnownSilence::new(serde_json::from_value(message).unwrap(), (), START_MS + 190));
     }
     let now_ms = START_MS + 1_200;
+    // The first one has already been advanced by the new clock.
+    set.iter_mut().next().unwrap().advance(now_ms);
     let moved = set.shift(1_000, &(START_MS + 100..=START_MS + 200), now_ms);
     let ids = Vec::from_iter(moved.iter().map(|it| &*it.id));
     assert_eq!(ids, ["0", "4"], "nobody has seen the last one end");
