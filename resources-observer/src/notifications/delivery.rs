@@ -70,7 +70,7 @@ struct GaveUp {
 ///
 /// A worker keeps running when the rules are reloaded. Restarting it would cut off an attempt that
 /// may have succeeded, and the notification would be sent twice. The next attempt uses the new
-/// settings.
+/// settings. Only a new destination cuts an attempt off.
 struct DeliveryWorker<T> {
     transport: T,
     /// Identifies the worker in its events. The index of its receiver may change with a reload.

@@ -183,7 +183,9 @@ impl Notifier {
         undelivered: Option<&Undelivered>,
         now_ms: u64,
     ) {
-        self.receivers.record_settled(receiver, id, undelivered, &mut self.triage.episodes, now_ms);
+        let episodes = &mut self.triage.episodes;
+        let due = self.receivers.record_settled(receiver, id, undelivered, episodes, now_ms);
+        self.router().withdraw_unrouted(&due);
     }
 
     fn end_silences(&mut self, now_ms: u64) {

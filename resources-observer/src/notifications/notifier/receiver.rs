@@ -270,13 +270,20 @@ impl ReceiverState {
     }
 
     /// Handles a `delivered` end of an outage that a failure of this receiver has delayed. It reads
-    /// as a false all-clear if the next outage has begun, so that outage is sent too, however brief.
-    pub(super) fn correct_late_end(&mut self, delivered: &ListedAlert, episodes: &mut Episodes) {
-        let failed_ms = self.status.last_failure.as_ref().map(|(at_ms, _)| *at_ms);
-        if delivered.stays_open && failed_ms >= Some(delivered.alert.timestamp_ms) {
-            episodes.make_outage_due(&delivered.alert.id, self.config.key());
-            self.expect_due_alerts();
+    /// as a false all-clear if the next outage has begun, so that outage becomes due, however brief.
+    /// Returns its alert.
+    pub(super) fn correct_late_end(
+        &mut self,
+        delivered: &ListedAlert,
+        episodes: &mut Episodes,
+        now_ms: u64,
+    ) -> Option<AlertMessage> {
+        if !delivered.stays_open || !self.status.was_failing(delivered.alert.timestamp_ms..=now_ms)
+        {
+            return None;
         }
+        self.expect_due_alerts();
+        episodes.make_outage_due(&delivered.alert.id, self.config.key())
     }
 
     /// Records that all of `notification` was delivered.

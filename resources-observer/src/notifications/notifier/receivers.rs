@@ -215,6 +215,7 @@ impl Receivers {
     }
 
     /// Takes the notification `id` out of its outbox, and records what was delivered of it.
+    /// Returns the alerts that have become due, to [correct](ReceiverState::correct_late_end) an end.
     pub(super) fn record_settled(
         &mut self,
         receiver: usize,
@@ -222,13 +223,13 @@ impl Receivers {
         undelivered: Option<&Undelivered>,
         episodes: &mut Episodes,
         now_ms: u64,
-    ) {
-        let state = &mut self.states[receiver];
-        let Some(settled) = state.outbox.settle(id) else { return };
+    ) -> Vec<AlertMessage> {
+        let (state, mut returned) = (&mut self.states[receiver], Vec::new());
+        let Some(settled) = state.outbox.settle(id) else { return returned };
         for (index, listed) in settled.notification.alerts.iter().enumerate() {
             let has_failed = undelivered.is_some_and(|it| it.listed.contains(&index));
             if !has_failed {
-                state.correct_late_end(listed, episodes);
+                returned.extend(state.correct_late_end(listed, episodes, now_ms));
             }
             if !listed.is_refresh && self.unreported.len() < MAX_UNREPORTED {
                 let channel = &state.config.channel().name;
@@ -240,6 +241,7 @@ impl Receivers {
             None => state.record_delivered(&settled.notification, episodes, now_ms),
             Some(undelivered) => state.record_undelivered(&settled, undelivered, episodes, now_ms),
         }
+        returned
     }
 
     /// Since when a channel keeps failing. One failing receiver is enough, as somebody is not

@@ -1,6 +1,8 @@
 //! Records whether deliveries to one receiver succeed or fail. A receiver is a notification
 //! channel, or one address of an email channel.
 
+use std::ops::RangeInclusive;
+
 use resources_model::contract::{AlertMessage, ChannelStatus};
 use resources_model::text::plain_line;
 use serde::{Deserialize, Serialize};
@@ -16,6 +18,9 @@ pub(super) struct Status {
     pub(super) last_failure: Option<(u64, Box<str>)>,
     /// The time of the first failure since the last success.
     first_failure_ms: Option<u64>,
+    /// The time of the last success that followed a failure.
+    #[serde(skip)]
+    recovered_ms: Option<u64>,
     /// Whether the failures are lasting, and so deserve an alert.
     pub(super) keeps_failing: bool,
     /// Whether the status has changed since a heartbeat last reported it: the receiver began to
@@ -27,6 +32,7 @@ pub(super) struct Status {
 impl Status {
     pub(super) fn record_success(&mut self, now_ms: u64) {
         self.has_change |= !self.works();
+        self.recovered_ms = self.first_failure_ms.and(Some(now_ms)).or(self.recovered_ms);
         (self.last_success_ms, self.first_failure_ms) = (Some(now_ms), None);
         self.keeps_failing = false;
     }
@@ -67,6 +73,11 @@ impl Status {
     /// Since when the receiver keeps failing.
     pub(super) fn failing_since_ms(&self) -> Option<u64> {
         self.first_failure_ms.filter(|_| self.keeps_failing)
+    }
+
+    /// Whether the receiver is failing, or has recovered within `times`.
+    pub(super) fn was_failing(&self, times: RangeInclusive<u64>) -> bool {
+        self.first_failure_ms.is_some() || self.recovered_ms.is_some_and(|it| times.contains(&it))
     }
 
     /// Whether the last attempt succeeded.

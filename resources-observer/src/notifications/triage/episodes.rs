@@ -172,16 +172,17 @@ impl Episodes {
         }
     }
 
-    /// Makes the present outage of the alert `id` due for `receiver`, unless it is being sent there.
-    pub(crate) fn make_outage_due(&mut self, id: &str, receiver: &str) {
-        if let Some(episode) = self.active.get_mut(id)
-            && !episode.is_dormant()
-            && !episode.announced.contains(receiver)
-        {
-            let outage = ListedAlert::new(episode.current().clone(), None);
-            episode.follow_ups.insert(receiver.into(), FollowUp::new(&outage, Beginning::Due));
-            self.changed.insert(id.into());
-        }
+    /// Makes the present outage of the alert `id` due for `receiver` and returns that alert, unless
+    /// the outage has been announced there.
+    pub(crate) fn make_outage_due(&mut self, id: &str, receiver: &str) -> Option<AlertMessage> {
+        let episode = self
+            .active
+            .get_mut(id)
+            .filter(|it| !it.is_dormant() && !it.announced.contains(receiver))?;
+        let outage = ListedAlert::new(episode.current().clone(), None);
+        episode.follow_ups.insert(receiver.into(), FollowUp::new(&outage, Beginning::Due));
+        self.changed.insert(id.into());
+        Some(outage.alert)
     }
 
     /// Records that `level` waits of the routes to `receiver` have elapsed for the alert `id`.

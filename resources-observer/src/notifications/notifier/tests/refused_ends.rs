@@ -73,25 +73,33 @@ fn it_outlasts_an_outage_that_notifies_nobody() {
 }
 
 #[test]
-fn an_end_that_is_retried_into_the_next_outage_is_followed_by_that_outage() {
-    for (has_failed, has_returned) in [(true, true), (true, false), (false, true)] {
+fn an_end_that_a_failure_delays_into_the_next_outage_is_followed_by_that_outage() {
+    for missing in ["nothing", "the failure", "the outage", "the route"] {
         let mut stage = Stage::refusing(&hook("one"));
         stage.refused.clear();
-        stage.end_outage(3);
-        let end = stage.take_one();
-        if has_failed {
-            let attempt = FailedAttempt { cause: "503".into(), is_lasting: false };
+        stage.raise("b");
+        let earlier = stage.take_one();
+        if missing != "the failure" {
+            let attempt = FailedAttempt { cause: "429".into(), is_lasting: false };
             stage.notifier.record_failure(0, &attempt, stage.now_ms);
         }
-        if has_returned {
+        stage.now_ms += 1;
+        stage.end_outage(3);
+        stage.now_ms += 1;
+        if missing != "the outage" {
             stage.receive("a", episode("failed", 4, false));
         }
-        stage.notifier.record_settled(0, &end.id, None, stage.now_ms);
+        if missing == "the route" {
+            stage
+                .notifier
+                .reconfigure(config(&channel("one", "webhook", "host=other")), stage.now_ms);
+        }
+        stage.notifier.record_settled(0, &earlier.id, None, stage.now_ms);
         let mut calls = stage.calls();
         stage.end_outage(4);
         calls.extend(stage.calls());
-        let expected = ["one a", "one a Recovered (4)"];
-        assert_eq!(calls, expected[..if has_failed && has_returned { 2 } else { 0 }]);
+        let expected = ["one a Recovered (3)", "one a", "one a Recovered (4)"];
+        assert_eq!(calls, expected[..if missing == "nothing" { 3 } else { 1 }], "{missing}");
     }
 }
 
