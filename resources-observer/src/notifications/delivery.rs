@@ -111,47 +111,42 @@ impl<T: Transport> DeliveryWorker<T> {
 
     /// Sends or rejects one notification, and reports that it is settled.
     async fn deliver(&self, notification: Notification) {
-        let settling = async {
-            if self.mode == Mode::DryRun {
-                self.log_dry_run(&notification);
-                return Ok(None);
-            }
-            self.send_to_destination(&notification).await
-        };
         let stopping = async {
             self.stop.cancelled().await;
             sleep(STOP_TIMEOUT).await;
         };
         let result = tokio::select! {
-            result = settling => result,
+            result = self.send_to_destination(&notification) => result,
             () = stopping => Err(Stopped),
         };
-        if let Ok(undelivered) = result {
-            self.report(DeliveryEvent::Settled { id: notification.id, undelivered }).await;
+        if let Ok(settled) = result {
+            self.report(settled).await;
         }
     }
 
     /// Sends a notification, and starts again whenever an edit changes the channel's destination.
     /// The notifier relies on a notification in flight to introduce its alerts there.
-    async fn send_to_destination(
-        &self,
-        whole: &Notification,
-    ) -> Result<Option<Undelivered>, Stopped> {
+    async fn send_to_destination(&self, whole: &Notification) -> Result<DeliveryEvent, Stopped> {
         let mut config = self.config.clone();
         loop {
             let destination = config.borrow().channel().destination;
             let moved = config.wait_for(|it| it.channel().destination != destination).map_ok(drop);
-            tokio::select! {
+            let undelivered = tokio::select! {
                 biased;
-                Ok(()) = moved => {}
-                result = self.send_in_parts(whole) => return result,
-            }
+                Ok(()) = moved => continue,
+                result = self.send_in_parts(whole) => result?,
+            };
+            return Ok(DeliveryEvent::Settled { id: whole.id.clone(), destination, undelivered });
         }
     }
 
     /// Sends a notification, in several parts if it is too long for the receiver. Rejects the parts
     /// that cannot be sent, and returns their alerts.
     async fn send_in_parts(&self, whole: &Notification) -> Result<Option<Undelivered>, Stopped> {
+        if self.mode == Mode::DryRun {
+            self.log_dry_run(whole);
+            return Ok(None);
+        }
         let total = whole.alerts.len();
         let (mut from, mut max_count, mut undelivered) = (0, total, Undelivered::default());
         loop {

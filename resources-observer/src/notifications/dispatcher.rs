@@ -186,8 +186,10 @@ impl<T: Transport> Dispatcher<T> {
             DeliveryEvent::Failed(attempt) => {
                 self.notifier.record_failure(receiver, &attempt, now.ms);
             }
-            DeliveryEvent::Settled { id, undelivered } => {
-                self.notifier.record_settled(receiver, &id, undelivered.as_ref(), now.ms);
+            DeliveryEvent::Settled { id, destination, undelivered } => {
+                if !self.notifier.resend_if_moved(receiver, &id, destination) {
+                    self.notifier.record_settled(receiver, &id, undelivered.as_ref(), now.ms);
+                }
             }
         }
     }
@@ -333,3 +335,6 @@ impl<T: Transport> Dispatcher<T> {
         self.notifier.log_summary();
     }
 }
+
+#[cfg(test)]
+mod tests;

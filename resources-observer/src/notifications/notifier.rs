@@ -175,6 +175,11 @@ impl Notifier {
         self.receivers[receiver].record_failure(attempt, now_ms);
     }
 
+    /// See [`Receivers::resend_if_moved`].
+    pub(super) fn resend_if_moved(&mut self, receiver: usize, id: &str, sent_to: u64) -> bool {
+        self.receivers.resend_if_moved(receiver, id, sent_to)
+    }
+
     /// Stage 8: records that the notification `id` was delivered, apart from `undelivered`.
     pub(super) fn record_settled(
         &mut self,

@@ -9,6 +9,8 @@ pub(crate) enum DeliveryEvent {
     /// sent twice.
     Settled {
         id: Box<str>,
+        /// The channel's destination at that time. An edit may have changed it since.
+        destination: u64,
         /// `None` if all of it was delivered.
         undelivered: Option<Undelivered>,
     },

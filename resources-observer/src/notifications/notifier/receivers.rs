@@ -159,6 +159,17 @@ impl Receivers {
         }
     }
 
+    /// Queues the notification `id` again if it was `sent_to` a destination that an edit has replaced
+    /// since, and returns whether that is so. It was still in flight at that edit, so the new
+    /// destination gets its alerts in no other way.
+    pub(super) fn resend_if_moved(&mut self, receiver: usize, id: &str, sent_to: u64) -> bool {
+        let ReceiverState { config, outbox, .. } = &self.states[receiver];
+        let has_moved = config.channel().destination != sent_to;
+        let again = outbox.in_flight().iter().find(|it| has_moved && *it.notification.id == *id);
+        self.unsent.extend(again.map(|it| (receiver, it.clone())));
+        has_moved
+    }
+
     /// See [`ReceiverState::expect_due_alerts`].
     pub(super) fn expect_due_alerts(&mut self) {
         self.states.iter_mut().for_each(ReceiverState::expect_due_alerts);
