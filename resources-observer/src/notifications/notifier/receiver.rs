@@ -48,6 +48,9 @@ pub(super) struct ReceiverState {
     /// Whether refreshes have changed the outbox or the status. Storing those can wait, as a new
     /// process begins a new round.
     pub(super) has_routine_changes: bool,
+    /// The ids of the notifications that were in flight at the last edit or start, and so could not
+    /// be withdrawn if their route was removed.
+    pub(super) in_flight_at_edit: HashSet<Box<str>>,
     resend: Resend,
     refresh: Refresh,
 }
@@ -115,6 +118,7 @@ impl ReceiverState {
             status,
             has_changes: false,
             has_routine_changes: false,
+            in_flight_at_edit: HashSet::new(),
             resend,
             refresh,
         }

@@ -111,6 +111,8 @@ impl Receivers {
             let mut has_heir = false;
             for state in self.states.iter_mut().filter(is_heir) {
                 (state.outbox, state.status) = (outbox.clone(), status.clone().unwrap_or_default());
+                let in_flight = outbox.in_flight().iter();
+                state.in_flight_at_edit.extend(in_flight.map(|it| it.notification.id.clone()));
                 let destination = state.config.channel().destination;
                 if state.status.destination.replace(destination).is_some_and(|it| it != destination)
                 {
@@ -226,7 +228,8 @@ impl Receivers {
     }
 
     /// Takes the notification `id` out of its outbox, and records what was delivered of it.
-    /// Returns the alerts that have become due, to [correct](ReceiverState::correct_late_end) an end.
+    /// Returns the alerts that the receiver now lacks although no route may lead there: those that
+    /// [correct](ReceiverState::correct_late_end) an end, and those that were routed before an edit.
     pub(super) fn record_settled(
         &mut self,
         receiver: usize,
@@ -251,6 +254,9 @@ impl Receivers {
         match undelivered {
             None => state.record_delivered(&settled.notification, episodes, now_ms),
             Some(undelivered) => state.record_undelivered(&settled, undelivered, episodes, now_ms),
+        }
+        if state.in_flight_at_edit.remove(id) && undelivered.is_some() {
+            returned.extend(episodes.lacking_at(state.config.key()));
         }
         returned
     }

@@ -107,7 +107,8 @@ impl<'a> Router<'a> {
         // Fallback channels have no route.
         for alert in alerts.iter().filter(|alert| failing_channel(alert).is_none()) {
             let Some(episode) = self.triage.episodes.notified(&alert.id).cloned() else { continue };
-            let targets = [alert, &episode.raised].map(|it| self.routed_targets(it, None)).concat();
+            let messages = [alert, &episode.raised, &episode.last_reminder()];
+            let targets = messages.map(|it| self.routed_targets(it, None)).concat();
             for (index, channel) in self.config.channels.iter().enumerate() {
                 let receivers = self.receivers.indexes_of(&channel.name);
                 let waits = |at: &usize| {

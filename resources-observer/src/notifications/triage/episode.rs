@@ -122,6 +122,14 @@ impl Episode {
         self.revised.as_deref().unwrap_or(&self.raised)
     }
 
+    /// Like [`current`](Self::current), with the `repeat` of the last reminder, which routes may ask
+    /// for.
+    pub(crate) fn last_reminder(&self) -> AlertMessage {
+        let mut reminder = self.current().clone();
+        reminder.repeat = (self.repeat > 0).then_some(self.repeat);
+        reminder
+    }
+
     /// The time of the alert's last message; `None` if an earlier version has not stored it.
     pub(super) fn last_message_ms(&self) -> Option<u64> {
         let is_known = self.repeated_ms.is_some() || self.repeat == self.raised.repeat.unwrap_or(0);

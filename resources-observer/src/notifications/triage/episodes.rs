@@ -329,6 +329,14 @@ impl Episodes {
         ids_of(self.active.values().filter(|episode| episode.beginnings.has_begun(receiver)))
     }
 
+    /// The active alerts of which a message is due for `receiver`, or was refused by it.
+    pub(crate) fn lacking_at(&self, receiver: &str) -> impl Iterator<Item = AlertMessage> {
+        let is_lacking = |state: &_| matches!(state, Some(Beginning::Due | Beginning::Refused));
+        let episodes = self.active.values();
+        let lacking = episodes.filter(move |it| it.states(receiver).iter().any(is_lacking));
+        lacking.map(|episode| episode.current().clone())
+    }
+
     /// Up to `max` active alerts that are due for `receiver` and not silenced, oldest first.
     pub(crate) fn due(
         &self,

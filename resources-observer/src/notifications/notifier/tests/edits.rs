@@ -2,8 +2,10 @@
 
 use serde_json::json;
 
+use super::refused_ends::listing_one;
 use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
 use super::*;
+use crate::notifications::delivery::ResendPolicy;
 
 impl Stage {
     fn edit(&mut self, rules: &str) -> Vec<String> {
@@ -102,6 +104,48 @@ fn an_alert_that_waits_or_was_refused_is_withdrawn_with_its_route_until_the_undo
         stage.receive("b", json!({"state": "cleared"}));
         assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE);
         assert_eq!(stage.edit(&wide)[0], "one a");
+    }
+}
+
+#[test]
+fn a_message_in_flight_at_the_removal_of_its_route_is_not_sent_again() {
+    let (wide, narrow) = (listing_one(), channel("one", "webhook", "host=other"));
+    for policy in [ResendPolicy::Soon, ResendPolicy::AfterPause, ResendPolicy::Seldom] {
+        for is_restart in [false, true] {
+            let mut stage = told(&wide);
+            stage.receive("a", json!({"repeat": 1}));
+            ["c", "d"].into_iter().for_each(|id| stage.raise(id));
+            let in_flight = stage.take_one();
+            assert_eq!((in_flight.alerts.len(), in_flight.group.count), (1, 3));
+            if is_restart {
+                stage.restart(&narrow);
+                stage.take_one();
+            } else {
+                assert_eq!(stage.edit(&narrow), NONE);
+            }
+            stage.reject(&in_flight, policy);
+            assert_eq!(stage.calls_after(120 * MINUTE_MS), NONE, "{policy:?} {is_restart}");
+            ["a", "c"].into_iter().for_each(|id| stage.receive(id, json!({"state": "cleared"})));
+            assert_eq!(stage.calls(), ["one a Recovered"]);
+            assert_eq!(stage.edit(&wide), ["one d"]);
+        }
+    }
+}
+
+#[test]
+fn a_restart_withdraws_nothing_from_a_route_for_reminders() {
+    let rules = channel("one", "webhook", "repeat>=1");
+    for state in ["waiting", "in flight", "refused"] {
+        let mut stage = told(&rules);
+        stage.receive("a", json!({"repeat": 1}));
+        let sent = (state != "waiting").then(|| stage.take_one());
+        sent.iter().filter(|_| state == "refused").for_each(|sent| stage.refuse(sent));
+        stage.restart(&rules);
+        if state == "in flight" {
+            let again = stage.take_one();
+            stage.refuse(&again);
+        }
+        assert_eq!(stage.calls_after(MINUTE_MS), ["one a"], "{state}");
     }
 }
 
