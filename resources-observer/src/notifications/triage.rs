@@ -204,6 +204,7 @@ impl Triage {
         if progress.is_dormant() {
             self.finished.push(alert.clone());
             episode.follow_ups.clear();
+            episode.misled.clear();
         } else if episode.current().episode_ms() != alert.episode_ms() || before.is_dormant() {
             episode.waiting_since_ms = Some(now_ms);
         }

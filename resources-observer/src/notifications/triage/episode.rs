@@ -76,6 +76,9 @@ pub(crate) struct Episode {
     /// The latest follow-up for each receiver, while the problem is present.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) follow_ups: BTreeMap<Box<str>, FollowUp>,
+    /// The keys of the receivers that got the end of an earlier outage during the present one.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) misled: BTreeSet<Box<str>>,
     /// The host's name when the alert was raised, if it was renamed since. Alertmanager identifies
     /// the alert by that name.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -112,6 +115,7 @@ impl Episode {
             levels: BTreeMap::new(),
             announced: BTreeSet::new(),
             follow_ups: BTreeMap::new(),
+            misled: BTreeSet::new(),
             first_host: None,
             raised,
         }
@@ -146,9 +150,11 @@ impl Episode {
         [self.beginnings.of(receiver), self.follow_ups.get(receiver).map(|it| it.state)]
     }
 
-    /// Whether `receiver` must be sent the beginning, or a follow-up that nobody has acknowledged.
+    /// Whether `receiver` must be sent the beginning or a follow-up. An acknowledgement holds back
+    /// a follow-up, unless that corrects a late end.
     pub(super) fn is_due(&self, receiver: &str) -> bool {
-        let follow_up = self.follow_ups.get(receiver).filter(|_| !self.acknowledged);
+        let is_wanted = !self.acknowledged || self.misled.contains(receiver);
+        let follow_up = self.follow_ups.get(receiver).filter(|_| is_wanted);
         [self.beginnings.of(receiver), follow_up.map(|it| it.state)].contains(&Some(Beginning::Due))
     }
 

@@ -172,16 +172,17 @@ impl Episodes {
         }
     }
 
-    /// Makes the present outage of the alert `id` due for `receiver` and returns that alert, unless
-    /// the outage has been announced there.
+    /// Records that `receiver` got an end during the present outage of the alert `id`. Makes that
+    /// outage due and returns the alert, unless the outage has been announced there.
     pub(crate) fn make_outage_due(&mut self, id: &str, receiver: &str) -> Option<AlertMessage> {
-        let episode = self
-            .active
-            .get_mut(id)
-            .filter(|it| !it.is_dormant() && !it.announced.contains(receiver))?;
+        let episode = self.active.get_mut(id).filter(|it| !it.is_dormant())?;
+        episode.misled.insert(receiver.into());
+        self.changed.insert(id.into());
+        if episode.announced.contains(receiver) {
+            return None;
+        }
         let outage = ListedAlert::new(episode.current().clone(), None);
         episode.follow_ups.insert(receiver.into(), FollowUp::new(&outage, Beginning::Due));
-        self.changed.insert(id.into());
         Some(outage.alert)
     }
 

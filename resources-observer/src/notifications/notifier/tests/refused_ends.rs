@@ -104,6 +104,29 @@ fn an_end_that_a_failure_delays_into_the_next_outage_is_followed_by_that_outage(
 }
 
 #[test]
+fn an_acknowledgement_does_not_leave_a_late_end_as_the_last_word() {
+    for is_announced in [false, true] {
+        let mut stage = Stage::refusing(&hook("one"));
+        stage.end_outage(3);
+        let end = stage.take_one();
+        let attempt = FailedAttempt { cause: "429".into(), is_lasting: false };
+        stage.notifier.record_failure(0, &attempt, stage.now_ms);
+        stage.receive("a", episode("failed", 4, false));
+        if is_announced {
+            stage.announce_outage(4);
+        }
+        stage.acknowledge("a");
+        stage.notifier.record_settled(0, &end.id, None, stage.now_ms);
+        assert_eq!(stage.calls(), ["one a refused"], "{is_announced}");
+        stage.refused.clear();
+        stage.restart(&hook("one"));
+        assert_eq!(stage.calls_after(60 * MINUTE_MS), ["one a"], "{is_announced}");
+        stage.end_outage(4);
+        assert_eq!(stage.calls_after(60 * MINUTE_MS), ["one a Recovered (4)"]);
+    }
+}
+
+#[test]
 fn a_success_while_it_waits_does_not_make_its_next_attempt_the_last() {
     let mut stage = Stage::refusing(&hook("one"));
     stage.end_outage(3);
