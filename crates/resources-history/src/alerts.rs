@@ -119,6 +119,7 @@ impl AlertStore {
         for silence in pending.silences.values() {
             silences::write(&transaction, silence)?;
         }
+        pending.ended_silences.iter().try_for_each(|id| silences::write_end(&transaction, id))?;
         for (report, settings) in &pending.reports {
             rules::write(&transaction, report, settings)?;
         }
@@ -180,6 +181,7 @@ fn restore(connection: &Connection, now_ms: u64) -> rusqlite::Result<RestoredAle
         active,
         ended,
         silences: silences::read_recent(connection, now_ms)?,
+        ended_silences: silences::read_ended(connection)?,
         check_rules: check_rules(connection)?,
         jobs: jobs::read_all(connection)?,
         host_settings: rules::read_settings(connection)?,

@@ -31,6 +31,7 @@ pub(crate) const FORMAT: &Format = &Format {
         include_str!("version_14.sql"),
         include_str!("version_15.sql"),
         include_str!("version_16.sql"),
+        include_str!("version_17.sql"),
     ],
     // Pages are small because that wastes little space, both in a commit, which changes a few pages
     // for each host, and in a compressed block, which fills its last page only in part.

@@ -31,6 +31,10 @@ pub struct KnownSilence<T = ()> {
     /// calendar.
     #[serde(skip)]
     occurrence: Option<Range<u64>>,
+    /// Whether the silence has ended for good. It then has no occurrence, even if the clock is set
+    /// back.
+    #[serde(rename = "over")]
+    pub is_over: bool,
     /// The caller's own state.
     #[serde(flatten)]
     pub state: T,
@@ -40,7 +44,7 @@ impl<T> KnownSilence<T> {
     /// The silence of `message`, as of `now_ms`.
     pub fn new(message: SilenceMessage, state: T, now_ms: u64) -> Self {
         let occurrence = message.occurrences::<Zone>(now_ms).next();
-        Self { message, as_of_ms: now_ms, occurrence, state }
+        Self { message, as_of_ms: now_ms, occurrence, is_over: false, state }
     }
 
     /// All messages about the silence, merged.
@@ -55,7 +59,7 @@ impl<T> KnownSilence<T> {
 
     /// The running or next occurrence at [`as_of_ms`](Self::as_of_ms); `None` if all have ended.
     pub fn occurrence(&self) -> Option<Range<u64>> {
-        self.occurrence.clone()
+        self.occurrence.clone().filter(|_| !self.is_over)
     }
 
     /// Whether the cached [`occurrence`](Self::occurrence) may be wrong at `now_ms`, because it has
@@ -76,7 +80,7 @@ impl<T> KnownSilence<T> {
             true => self.message.occurrences::<Zone>(now_ms).next(),
             false => self.occurrence(),
         };
-        occurrence.filter(|occurrence| occurrence.start <= now_ms)
+        occurrence.filter(|occurrence| !self.is_over && occurrence.start <= now_ms)
     }
 }
 
@@ -140,7 +144,7 @@ impl<T> SilenceSet<T> {
     pub fn insert(&mut self, silence: KnownSilence<T>) -> bool {
         if self.is_full() {
             // Don't count a silence that has already ended, because dropping it has no effect.
-            self.dropped += u64::from(silence.occurrence.is_some());
+            self.dropped += u64::from(silence.occurrence().is_some());
             return false;
         }
         self.put(silence);
@@ -188,6 +192,7 @@ impl<T> SilenceSet<T> {
         let is_moved = |known: &&mut KnownSilence<T>| {
             let message = &known.message;
             message.repeat.is_none()
+                && !known.is_over
                 && before.contains(&message.timestamp_ms)
                 && message.from_ms <= message.timestamp_ms
                 && (*before.end() < message.until_ms || known.occurrence.is_some())

@@ -23,8 +23,8 @@ use resources_model::alert_subject::{AlertSubject, checks_host, silenced_group};
 use resources_model::alerts::{Cleared, Raised};
 use resources_model::checks::Quorums;
 use resources_model::contract::{
-    Acknowledgement, AlertMessage, AlertProgress, AlertState, EndReason, HostName, HostSettings,
-    Removal, Report, SilenceMessage,
+    Acknowledgement, AlertMessage, AlertProgress, AlertState, EndReason, Heartbeat, HostName,
+    HostSettings, Removal, Report, SilenceMessage,
 };
 use resources_model::jobs::MaintenanceEnds;
 use resources_model::silences::KnownSilence;
@@ -88,6 +88,7 @@ impl Board {
             self.newest_ms = self.newest_ms.max(silence.timestamp_ms);
             self.silences.add(silence, now_ms);
         }
+        self.silences.close(|silence| stored.ended_silences.contains(&silence.id));
         self.unsent_silences.extend(self.silences.hosts());
         stored.ended.iter().for_each(|id| self.active.insert_ended(id));
         for entry in stored.active {
@@ -177,6 +178,7 @@ impl Board {
     /// since the last call. `instant` is the same moment by the monotonic clock.
     pub(crate) fn read_clock(&mut self, now_ms: u64, instant: std::time::Instant) {
         if let Some(step) = self.clock.read(now_ms, instant) {
+            self.pass_time(*step.before.end());
             let moved = self.silences.shift(step.by_ms, &step.before, now_ms);
             self.tick(now_ms);
             for silence in moved {
@@ -184,7 +186,16 @@ impl Board {
                 self.pending.silences.insert(silence.id.clone(), silence);
             }
         }
+        self.pass_time(now_ms);
+    }
+
+    /// Like [`tick`](Self::tick), and keeps the silences that have ended from running again, as the
+    /// observer does. The stream must confirm the time, as this clock may be wrongly ahead.
+    fn pass_time(&mut self, now_ms: u64) {
         self.tick(now_ms);
+        let passed_ms = now_ms.min(self.newest_ms.saturating_add(2 * Heartbeat::EVERY_MS));
+        let ended = self.silences.close(|it| it.end_ms().is_some_and(|end_ms| end_ms <= passed_ms));
+        self.pending.ended_silences.extend(ended);
     }
 
     /// See [`Silences::maintenance`].

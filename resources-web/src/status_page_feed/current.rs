@@ -116,7 +116,8 @@ impl LiveView {
         };
         let observe = |source| {
             let (subject, mut observed) = (subject(source), Observed::UNKNOWN);
-            observed.maintenance.extend(planned.covering(&subject).map(|it| window(it, source)));
+            let open = planned.covering(&subject).filter(|it| !it.is_over);
+            observed.maintenance.extend(open.map(|it| window(it, source)));
             if let Subject::Host(host) = &subject {
                 observed.verdict = uptime::host_verdict(&self.state.live, host, now_ms);
             } else if let Some(check) = self.checks.get(subject.name()) {

@@ -1,7 +1,7 @@
 //! Defines the changes to write in one transaction, and the state to restore at startup. Both pass
 //! between the database and the web server's `Board`, which holds the active alerts in memory.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use resources_core::bus::Position;
 use resources_model::contract::{
@@ -25,6 +25,8 @@ pub struct PendingWrites {
     /// Acknowledgements of alerts that had already ended, by the alert's id.
     pub acknowledged: BTreeMap<Box<str>, (HostName, Acknowledged)>,
     pub silences: BTreeMap<Box<str>, SilenceMessage>,
+    /// The ids of the silences that have ended for good.
+    pub ended_silences: Vec<Box<str>>,
     /// Each report of the observer about its rules, with the settings of the hosts that the report
     /// covers.
     pub reports: Vec<(Report, HostSettings)>,
@@ -45,6 +47,7 @@ impl PendingWrites {
             + self.revised.len()
             + self.acknowledged.len()
             + self.silences.len()
+            + self.ended_silences.len()
             + self.episodes.len()
             + self.deliveries.len()
             + self.jobs.len()
@@ -59,6 +62,7 @@ impl PendingWrites {
         !(self.entries.is_empty()
             && self.acknowledged.is_empty()
             && self.silences.is_empty()
+            && self.ended_silences.is_empty()
             && self.jobs.is_empty())
     }
 }
@@ -70,6 +74,8 @@ pub struct RestoredAlerts {
     /// The ids of the last cleared alerts, oldest first.
     pub ended: Vec<Box<str>>,
     pub silences: Vec<SilenceMessage>,
+    /// The ids of the silences that have ended for good.
+    pub ended_silences: BTreeSet<Box<str>>,
     pub check_rules: Option<Vec<CheckRule>>,
     pub jobs: Vec<JobStatus>,
     /// The settings of each host that has any.

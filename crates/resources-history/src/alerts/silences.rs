@@ -1,5 +1,6 @@
 //! Stores silences, and derives the maintenance windows from them.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use resources_model::contract::{HostName, Silence, SilenceMessage};
@@ -43,6 +44,8 @@ pub struct Maintenance {
     pub repeats: bool,
     /// When the silence was planned.
     pub planned_ms: u64,
+    /// Whether its silence has ended for good, even if the clock was set back to before `until_ms`.
+    pub is_over: bool,
 }
 
 /// The past and planned maintenance that overlaps `range`, sorted by start and not clipped to the
@@ -53,7 +56,7 @@ pub fn maintenance(
     is_host_wanted: impl Fn(&str) -> bool,
 ) -> rusqlite::Result<Vec<Maintenance>> {
     let mut select = connection.prepare_cached(&format!(
-        "SELECT {COLUMNS}, maintained_host FROM silence
+        "SELECT {COLUMNS}, maintained_host, is_over FROM silence
          WHERE maintained_host IS NOT NULL AND from_ms < ?2 AND {END_MS} > ?1"
     ))?;
     let mut rows = select.query([range.start.min(LATEST_MS), range.end.min(LATEST_MS)])?;
@@ -63,7 +66,7 @@ pub fn maintenance(
         if !is_host_wanted(host.as_str()) {
             continue;
         }
-        let message = silence(row)?;
+        let (message, is_over) = (silence(row)?, row.get(16)?);
         let occurrences = message.occurrences::<Zone>(range.start).take(MAX_OCCURRENCES);
         found.extend(occurrences.take_while(|one| one.start < range.end).map(|one| Maintenance {
             host: host.clone(),
@@ -74,6 +77,7 @@ pub fn maintenance(
             status_page: message.status_page.clone(),
             repeats: message.repeat.is_some(),
             planned_ms: message.timestamp_ms,
+            is_over,
         }));
     }
     // Merge overlapping occurrences. A rename copies a host's silences to its new name, so the
@@ -82,6 +86,7 @@ pub fn maintenance(
     found.dedup_by(|later, first| {
         let overlaps = later.subject() == first.subject() && later.from_ms < first.until_ms;
         if overlaps {
+            first.is_over &= later.is_over;
             first.until_ms = first.until_ms.max(later.until_ms);
         }
         overlaps
@@ -110,6 +115,16 @@ pub(super) fn read_recent(
         ))?
         .query_map([now_ms.min(LATEST_MS), MAX_AHEAD_MS, REMEMBERED_MS], silence)?
         .collect()
+}
+
+pub(super) fn read_ended(connection: &Connection) -> rusqlite::Result<BTreeSet<Box<str>>> {
+    let mut select = connection.prepare("SELECT id FROM silence WHERE is_over")?;
+    select.query_map([], |row| row.get(0))?.collect()
+}
+
+pub(super) fn write_end(transaction: &Transaction<'_>, id: &str) -> rusqlite::Result<()> {
+    let mut update = transaction.prepare_cached("UPDATE silence SET is_over = 1 WHERE id = ?1")?;
+    update.execute([id]).map(drop)
 }
 
 pub(super) fn write(transaction: &Transaction<'_>, new: &SilenceMessage) -> rusqlite::Result<()> {

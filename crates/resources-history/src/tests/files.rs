@@ -52,7 +52,7 @@ fn a_foreign_or_newer_file_is_rejected_and_not_changed() {
         (b"notes to myself\n".to_vec(), "not a database"),
         (b"SQLite format 3\0 and then nothing".to_vec(), "damaged"),
         (database(7, 1), "another program"),
-        (database(ours, 17), "newer version"),
+        (database(ours, 18), "newer version"),
     ] {
         let dir = TestDirectory::new();
         std::fs::write(dir.file(), &bytes).unwrap();
@@ -149,7 +149,7 @@ fn the_alerts_of_a_database_of_version_4_are_kept_and_get_no_reason() {
     drop(connection);
     drop(dir.recorder());
     let connection = dir.connect();
-    assert_eq!(number(&connection, "PRAGMA user_version"), 16);
+    assert_eq!(number(&connection, "PRAGMA user_version"), 17);
     let cleared = read_entry(&connection, "cleared").unwrap().unwrap();
     assert_eq!((cleared.cleared_ms.is_some(), cleared.reason, cleared.note), (true, None, None));
     assert_eq!(cleared.acknowledged.unwrap().note.as_deref(), Some("It restarts."));

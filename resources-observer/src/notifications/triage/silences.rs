@@ -39,8 +39,6 @@ pub(crate) struct State {
     /// When the silence is forgotten. It is kept at least until the latest end time that any of its
     /// messages has named, as a late message about it may arrive until then.
     forget_ms: u64,
-    /// Whether the silence has ended for good. This stays true when our clock is set back.
-    over: bool,
     /// Whether the silence was running when it arrived, and is no series. If our clock later shows
     /// an earlier time, as after a boot without a clock battery, it is still running.
     #[serde(default)]
@@ -67,16 +65,15 @@ impl Silences {
     }
 
     fn add(&mut self, message: SilenceMessage, now_ms: u64) {
-        self.changed.extend(self.known.evict_if_full(|known| known.state.over));
+        self.changed.extend(self.known.evict_if_full(|known| known.is_over));
         let (id, forget_ms) = (message.id.clone(), remembered_until_ms(&message));
         let state = State {
             forget_ms,
-            over: false,
             has_begun: message.repeat.is_none() && message.from_ms <= now_ms,
             successor: None,
         };
         let mut new = KnownSilence::new(message, state, now_ms);
-        new.state.over = new.occurrence().is_none();
+        new.is_over = new.occurrence().is_none();
         if !is_forgotten(&new, now_ms) && self.known.insert(new) {
             self.changed.insert(id);
         }
@@ -86,8 +83,7 @@ impl Silences {
     pub(super) fn cover(&self, alert: &AlertMessage, now_ms: u64) -> bool {
         self.known.iter().any(|known| {
             let earliest_ms = if known.state.has_begun { known.message().from_ms } else { 0 };
-            !known.state.over
-                && (applies_to(known, alert) || self.awaits_copy(known.message(), alert))
+            (applies_to(known, alert) || self.awaits_copy(known.message(), alert))
                 && known.running_at(now_ms.max(earliest_ms)).is_some()
         })
     }
@@ -146,10 +142,10 @@ impl Silences {
         self.known.retain(|known| {
             // A message that ends a silence early may have left it without an occurrence.
             let ends =
-                !known.state.over && (known.occurrence().is_none() || known.is_outdated(now_ms));
+                !known.is_over && (known.occurrence().is_none() || known.is_outdated(now_ms));
             if ends {
                 known.advance(now_ms);
-                known.state.over = known.occurrence().is_none();
+                known.is_over = known.occurrence().is_none();
                 ended.push(known.clone());
             }
             let is_forgotten = is_forgotten(known, now_ms);
@@ -164,7 +160,7 @@ impl Silences {
     /// When [`end_due`](Self::end_due) must next be called: when an occurrence ends, or a silence
     /// is to be forgotten.
     pub(crate) fn due_ms(&self) -> Option<u64> {
-        let due_ms = |known: &KnownSilence<State>| match known.state.over {
+        let due_ms = |known: &KnownSilence<State>| match known.is_over {
             true => known.state.forget_ms,
             false => known.occurrence().map_or(0, |occurrence| occurrence.end),
         };
@@ -218,5 +214,5 @@ fn remembered_until_ms(silence: &SilenceMessage) -> u64 {
 }
 
 fn is_forgotten(known: &KnownSilence<State>, now_ms: u64) -> bool {
-    known.state.over && known.state.forget_ms <= now_ms
+    known.is_over && known.state.forget_ms <= now_ms
 }

@@ -55,6 +55,17 @@ impl Silences {
         hosts
     }
 
+    /// Ends the silences for good that `has_ended` selects. Returns their ids, except those that were
+    /// over already.
+    pub(super) fn close(&mut self, has_ended: impl Fn(&SilenceMessage) -> bool) -> Vec<Box<str>> {
+        let ended = self.known.iter_mut().filter(|it| !it.is_over && has_ended(it.message()));
+        let close = |known: &mut KnownSilence| {
+            known.is_over = true;
+            known.message().id.clone()
+        };
+        ended.map(close).collect()
+    }
+
     /// See [`SilenceSet::shift`].
     pub(super) fn shift(
         &mut self,

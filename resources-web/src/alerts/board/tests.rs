@@ -625,3 +625,51 @@ fn a_silence_keeps_its_length_when_the_clock_is_corrected() {
     assert_eq!(board.entry("a").unwrap().silenced_until_ms, Some(3_600_100));
     assert_eq!(board.pending().silences["s"].from_ms, 3_600_010);
 }
+
+#[test]
+fn maintenance_that_has_ended_stays_ended_when_the_clock_is_set_back() {
+    const HOUR_MS: u64 = 3_600_000;
+    let dir = tempfile::tempdir().unwrap();
+    let location = resources_store::Location::File(dir.path().join("history.sqlite"));
+    let (_recording, history) =
+        resources_history::Recording::open(&location, resources_history::Limits::default())
+            .unwrap();
+    let (mut store, _) = resources_history::alerts::AlertStore::open(&history).unwrap();
+    let (mut board, start) = (Board::default(), std::time::Instant::now());
+    let after = |ms| start + std::time::Duration::from_millis(ms);
+    board.read_clock(2 * HOUR_MS, start);
+    for (id, from_ms) in [("ended", 2 * HOUR_MS), ("planned", 3 * HOUR_MS)] {
+        let silence = silence(id, checks_host().as_str(), from_ms, from_ms + 1_000);
+        let mut window = SilenceMessage::from(Silence { timestamp_ms: 2 * HOUR_MS, ..silence });
+        window.maintenance = true;
+        board.apply(Event::Silence(window), 2 * HOUR_MS);
+    }
+    board.read_clock(2 * HOUR_MS + 1_000, after(1_000));
+    board.read_clock(HOUR_MS, after(2_000));
+    board.read_clock(HOUR_MS / 2, after(3_000));
+    store.write(board.pending(), None).unwrap();
+    let mut restarted = Board::default();
+    restarted.restore(store.restore(HOUR_MS).unwrap(), HOUR_MS);
+
+    for mut board in [board, restarted] {
+        let open: Vec<_> = board.open_silences().map(|it| &*it.id).collect();
+        assert_eq!(open, ["planned"]);
+        for (now_ms, windows) in [(2 * HOUR_MS, 0), (3 * HOUR_MS, 1)] {
+            board.tick(now_ms);
+            assert_eq!(board.maintenance(now_ms).len(), windows);
+            assert_eq!(board.running_silences().len(), windows);
+        }
+    }
+}
+
+#[test]
+fn a_clock_that_is_far_ahead_of_the_stream_ends_no_silence_for_good() {
+    let (mut board, instant) = (Board::default(), std::time::Instant::now());
+    let planned = Silence { timestamp_ms: 10, ..silence("s", "web", 100_000, 200_000) };
+    board.read_clock(10, instant);
+    board.apply(Event::Silence(planned.into()), 10);
+    board.read_clock(3_600_000, instant);
+    assert_eq!(board.open_silences().count(), 0);
+    board.read_clock(10, instant);
+    assert_eq!(board.planned_silences().len(), 1);
+}

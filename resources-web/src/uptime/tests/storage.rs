@@ -47,6 +47,7 @@ fn an_outage_without_a_first_success_that_version_11_stored_is_kept() {
         .execute_batch(
             "ALTER TABLE silence DROP status_page; ALTER TABLE removed DROP named_ms;
         ALTER TABLE silence DROP batch; ALTER TABLE silence DROP copy_of;
+        ALTER TABLE silence DROP is_over;
         DROP TABLE established_check; DROP TABLE former_quorum; DROP TABLE time_zones;
         PRAGMA user_version = 11",
         )

@@ -94,3 +94,21 @@ fn a_silence_that_was_moved_with_the_clock_replaces_its_row() {
     let stored = connection.query_row(&format!("SELECT {COLUMNS} FROM silence"), [], silence);
     assert_eq!(stored.unwrap(), message);
 }
+
+#[test]
+fn maintenance_is_over_once_all_silences_that_make_it_up_are() {
+    let (_dir, _recorder, mut connection) = open();
+    let mut message = series("2026-01-01T10:00Z", &json!(null));
+    for (id, has_ended, is_over) in [("a", true, true), ("b", false, false), ("b", true, true)] {
+        message.silence.id = id.into();
+        store(&mut connection, &message, 0);
+        if has_ended {
+            let transaction = connection.transaction().unwrap();
+            write_end(&transaction, id).unwrap();
+            write(&transaction, &message).unwrap();
+            transaction.commit().unwrap();
+        }
+        let found = maintenance(&connection, 0..u64::MAX, |_| true).unwrap();
+        assert_eq!(found.iter().map(|one| one.is_over).collect::<Vec<_>>(), [is_over]);
+    }
+}
