@@ -275,13 +275,16 @@ impl ReceiverState {
 
     /// Handles a `delivered` end of an outage that a failure of this receiver has delayed. It reads
     /// as a false all-clear if the next outage has begun, so that outage becomes due, however brief.
-    /// Returns its alert.
+    /// Returns its alert. A `delivered` message that is raised is such a correction.
     pub(super) fn correct_late_end(
         &mut self,
         delivered: &ListedAlert,
         episodes: &mut Episodes,
         now_ms: u64,
     ) -> Option<AlertMessage> {
+        if delivered.alert.state == AlertState::Raised {
+            episodes.record_correction(&delivered.alert.id, self.config.key());
+        }
         if !delivered.stays_open || !self.status.was_failing(delivered.alert.timestamp_ms..=now_ms)
         {
             return None;

@@ -76,7 +76,8 @@ pub(crate) struct Episode {
     /// The latest follow-up for each receiver, while the problem is present.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) follow_ups: BTreeMap<Box<str>, FollowUp>,
-    /// The keys of the receivers that got the end of an earlier outage during the present one.
+    /// The keys of the receivers whose last message was the end of an earlier outage, and came during
+    /// the present one.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) misled: BTreeSet<Box<str>>,
     /// The host's name when the alert was raised, if it was renamed since. Alertmanager identifies

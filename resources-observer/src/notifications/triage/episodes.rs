@@ -186,6 +186,13 @@ impl Episodes {
         Some(outage.alert)
     }
 
+    /// Records that `receiver` has learnt that the problem of the alert `id` is present.
+    pub(crate) fn record_correction(&mut self, id: &str, receiver: &str) {
+        if self.active.get_mut(id).is_some_and(|it| it.misled.remove(receiver)) {
+            self.changed.insert(id.into());
+        }
+    }
+
     /// Records that `level` waits of the routes to `receiver` have elapsed for the alert `id`.
     /// Returns whether that is new to the receiver, or the present outage is.
     pub(crate) fn record_level(&mut self, id: &str, receiver: &str, level: usize) -> bool {

@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::related::episode;
-use super::resend::{MINUTE_MS, NONE, Stage, channel, hook};
+use super::resend::{MINUTE_MS, NONE, Stage, channel, delivery, hook};
 use super::stream::silence;
 use super::*;
 use crate::notifications::delivery::ResendPolicy;
@@ -121,6 +121,20 @@ fn an_acknowledgement_does_not_leave_a_late_end_as_the_last_word() {
         stage.refused.clear();
         stage.restart(&hook("one"));
         assert_eq!(stage.calls_after(60 * MINUTE_MS), ["one a"], "{is_announced}");
+
+        let change = |stage: &mut Stage, timestamp_ms: u64, withdrawn: bool| {
+            let body = json!({
+                "id": "a", "host": "db", "by": "Ada", "timestamp_ms": timestamp_ms,
+                "withdrawn": withdrawn,
+            });
+            stage.notifier.receive(&delivery("db.acknowledgement", &body), stage.now_ms);
+        };
+        change(&mut stage, 8, true);
+        stage.receive("a", json!({"kind": "failed", "repeat": 9}));
+        let reminder = stage.take_one();
+        stage.refuse(&reminder);
+        change(&mut stage, 9, false);
+        assert_eq!(stage.calls_after(60 * MINUTE_MS), NONE, "it holds back a later reminder");
         stage.end_outage(4);
         assert_eq!(stage.calls_after(60 * MINUTE_MS), ["one a Recovered (4)"]);
     }
