@@ -139,6 +139,9 @@ impl AlertsFeed {
                 }
                 Some(()) = OptionFuture::from(next_change.map(until)) => {
                     read_clock(&live);
+                    if live.alerts(|board| board.pending().has_events()) {
+                        writer.changed();
+                    }
                 }
                 () = sleep_until(writer.next_attempt()), if writer.has_changes() => {}
                 _ = delete.tick() => writer.delete_old().await?,

@@ -23,8 +23,8 @@ use resources_model::alert_subject::{AlertSubject, checks_host, silenced_group};
 use resources_model::alerts::{Cleared, Raised};
 use resources_model::checks::Quorums;
 use resources_model::contract::{
-    Acknowledgement, AlertMessage, AlertProgress, AlertState, EndReason, Heartbeat, HostName,
-    HostSettings, Removal, Report, SilenceMessage,
+    Acknowledgement, AlertMessage, AlertProgress, AlertState, EndReason, HostName, HostSettings,
+    Removal, Report, SilenceMessage,
 };
 use resources_model::jobs::MaintenanceEnds;
 use resources_model::silences::KnownSilence;
@@ -47,6 +47,8 @@ use updates::SentAlerts;
 pub(crate) struct Board {
     now_ms: u64,
     clock: ClockSteps,
+    /// The first reading of the clock since it was last set.
+    steady_since_ms: Option<u64>,
     /// The last message of the stream that was applied.
     position: Option<Position>,
     /// When the newest event was published.
@@ -179,6 +181,7 @@ impl Board {
     pub(crate) fn read_clock(&mut self, now_ms: u64, instant: std::time::Instant) {
         if let Some(step) = self.clock.read(now_ms, instant) {
             self.pass_time(*step.before.end());
+            self.steady_since_ms = None;
             let moved = self.silences.shift(step.by_ms, &step.before, now_ms);
             self.tick(now_ms);
             for silence in moved {
@@ -189,12 +192,12 @@ impl Board {
         self.pass_time(now_ms);
     }
 
-    /// Like [`tick`](Self::tick), and keeps the silences that have ended from running again, as the
-    /// observer does. The stream must confirm the time, as this clock may be wrongly ahead.
+    /// Like [`tick`](Self::tick), and keeps the silences that have run out from running again. That
+    /// leaves out those whose end the clock has jumped over, as the jump may be wrong.
     fn pass_time(&mut self, now_ms: u64) {
         self.tick(now_ms);
-        let passed_ms = now_ms.min(self.newest_ms.saturating_add(2 * Heartbeat::EVERY_MS));
-        let ended = self.silences.close(|it| it.end_ms().is_some_and(|end_ms| end_ms <= passed_ms));
+        let passed = *self.steady_since_ms.get_or_insert(now_ms)..=now_ms;
+        let ended = self.silences.close(|it| it.end_ms().is_some_and(|ms| passed.contains(&ms)));
         self.pending.ended_silences.extend(ended);
     }
 

@@ -136,7 +136,8 @@ async fn add_details(
     let new = never_passed(state, checks).await;
     for (check, subject) in checks.iter_mut().zip(&subjects) {
         check.has_never_passed = new.contains(&check.name);
-        check.in_maintenance = planned.of(subject).iter().any(|time| time.contains(&now_ms));
+        check.in_maintenance =
+            planned.open(subject).any(|it| (it.from_ms..it.until_ms).contains(&now_ms));
         check.uptime = uptimes.remove(subject);
     }
     Ok(())

@@ -116,8 +116,7 @@ impl LiveView {
         };
         let observe = |source| {
             let (subject, mut observed) = (subject(source), Observed::UNKNOWN);
-            let open = planned.covering(&subject).filter(|it| !it.is_over);
-            observed.maintenance.extend(open.map(|it| window(it, source)));
+            observed.maintenance.extend(planned.open(&subject).map(|it| window(it, source)));
             if let Subject::Host(host) = &subject {
                 observed.verdict = uptime::host_verdict(&self.state.live, host, now_ms);
             } else if let Some(check) = self.checks.get(subject.name()) {

@@ -79,10 +79,15 @@ impl MaintenanceWindows {
         Ok(planned)
     }
 
-    pub(crate) fn covering<'a>(
+    /// The windows of `subject` that may run now or later.
+    pub(crate) fn open<'a>(
         &'a self,
         subject: &'a Subject,
     ) -> impl Iterator<Item = &'a Maintenance> {
+        self.covering(subject).filter(|one| !one.is_over)
+    }
+
+    fn covering<'a>(&'a self, subject: &'a Subject) -> impl Iterator<Item = &'a Maintenance> {
         let groups = self.0.get(subject.silenced_host()).into_iter().flat_map(BTreeMap::values);
         let covers =
             |one: &Maintenance| subject.is_covered_by(one.host.as_str(), one.resource.as_deref());

@@ -49,7 +49,7 @@ pub struct Maintenance {
 }
 
 /// The past and planned maintenance that overlaps `range`, sorted by start and not clipped to the
-/// range. Occurrences may overlap if their host, resource or notice differs.
+/// range. Occurrences may overlap if their host, resource, notice or `is_over` differs.
 pub fn maintenance(
     connection: &Connection,
     range: Range<u64>,
@@ -86,7 +86,6 @@ pub fn maintenance(
     found.dedup_by(|later, first| {
         let overlaps = later.subject() == first.subject() && later.from_ms < first.until_ms;
         if overlaps {
-            first.is_over &= later.is_over;
             first.until_ms = first.until_ms.max(later.until_ms);
         }
         overlaps
@@ -96,8 +95,9 @@ pub fn maintenance(
 }
 
 impl Maintenance {
-    fn subject(&self) -> (&HostName, [Option<&str>; 3]) {
-        (&self.host, [&self.resource, &self.notice, &self.status_page].map(Option::as_deref))
+    fn subject(&self) -> (&HostName, [Option<&str>; 3], bool) {
+        let texts = [&self.resource, &self.notice, &self.status_page].map(Option::as_deref);
+        (&self.host, texts, self.is_over)
     }
 }
 

@@ -116,9 +116,12 @@ impl Silences {
             .max()
     }
 
-    /// All silences, including those that ended recently.
+    /// All silences, including those that ended recently. One that is over is left out if the clock
+    /// was set back to before its end, as a reader would let it run again.
     pub(super) fn messages(&self) -> Vec<SilenceMessage> {
-        self.known.iter().map(|known| known.message().clone()).collect()
+        let looks_open = |it: &KnownSilence| it.message().end_ms() > Some(it.as_of_ms());
+        let wanted = self.known.iter().filter(|known| !(known.is_over && looks_open(known)));
+        wanted.map(|known| known.message().clone()).collect()
     }
 
     /// The open silences of all hosts.

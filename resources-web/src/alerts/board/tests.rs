@@ -654,6 +654,9 @@ fn maintenance_that_has_ended_stays_ended_when_the_clock_is_set_back() {
     for mut board in [board, restarted] {
         let open: Vec<_> = board.open_silences().map(|it| &*it.id).collect();
         assert_eq!(open, ["planned"]);
+        board.finish_catch_up();
+        board.outgoing.has_lost_stream = true;
+        assert_eq!(board.take_messages().len(), 1, "only the planned one is published again");
         for (now_ms, windows) in [(2 * HOUR_MS, 0), (3 * HOUR_MS, 1)] {
             board.tick(now_ms);
             assert_eq!(board.maintenance(now_ms).len(), windows);
@@ -663,11 +666,13 @@ fn maintenance_that_has_ended_stays_ended_when_the_clock_is_set_back() {
 }
 
 #[test]
-fn a_clock_that_is_far_ahead_of_the_stream_ends_no_silence_for_good() {
+fn a_jump_of_the_clock_ends_no_silence_for_good() {
     let (mut board, instant) = (Board::default(), std::time::Instant::now());
     let planned = Silence { timestamp_ms: 10, ..silence("s", "web", 100_000, 200_000) };
     board.read_clock(10, instant);
     board.apply(Event::Silence(planned.into()), 10);
+    board.read_clock(3_600_000, instant);
+    board.apply(event(raised("a", "web", 3_600_000)), 3_600_000);
     board.read_clock(3_600_000, instant);
     assert_eq!(board.open_silences().count(), 0);
     board.read_clock(10, instant);

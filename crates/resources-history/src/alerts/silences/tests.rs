@@ -96,10 +96,12 @@ fn a_silence_that_was_moved_with_the_clock_replaces_its_row() {
 }
 
 #[test]
-fn maintenance_is_over_once_all_silences_that_make_it_up_are() {
+fn maintenance_that_is_over_stays_so_and_is_not_merged_with_open_maintenance() {
     let (_dir, _recorder, mut connection) = open();
     let mut message = series("2026-01-01T10:00Z", &json!(null));
-    for (id, has_ended, is_over) in [("a", true, true), ("b", false, false), ("b", true, true)] {
+    for (id, has_ended, is_over) in
+        [("a", true, &[true][..]), ("b", false, &[false, true]), ("b", true, &[true])]
+    {
         message.silence.id = id.into();
         store(&mut connection, &message, 0);
         if has_ended {
@@ -109,6 +111,6 @@ fn maintenance_is_over_once_all_silences_that_make_it_up_are() {
             transaction.commit().unwrap();
         }
         let found = maintenance(&connection, 0..u64::MAX, |_| true).unwrap();
-        assert_eq!(found.iter().map(|one| one.is_over).collect::<Vec<_>>(), [is_over]);
+        assert_eq!(found.iter().map(|one| one.is_over).collect::<Vec<_>>(), is_over);
     }
 }
