@@ -209,9 +209,10 @@ pub(super) fn verdict_since(segments: &[Segment], now_ms: u64) -> Option<(Verdic
     Some((if is_down { Verdict::Down } else { Verdict::Up }, since_ms))
 }
 
-/// Extends each `maintenance` window over a failure that began in it and ended with the check's
-/// next result. The target was probably back in time.
-pub(super) fn extend_to_next_result(maintenance: &mut [Range<u64>], segments: &[Segment]) {
+/// Joins overlapping `maintenance` windows, and extends each over a failure that began in it and
+/// ended with the check's next result. The target was probably back in time.
+pub(super) fn extend_to_next_result(maintenance: &mut Vec<Range<u64>>, segments: &[Segment]) {
+    *maintenance = super::timeline::merged(std::mem::take(maintenance));
     for window in maintenance {
         let index = segments.partition_point(|segment| segment.time.end <= window.end);
         if let [failed, next, ..] = &segments[index..]

@@ -74,15 +74,8 @@ pub(crate) struct Timeline {
 impl Timeline {
     /// `segments` must be in order and must not overlap. The maintenance times in `planned` may
     /// overlap.
-    pub(super) fn new(segments: Vec<Segment>, mut planned: Vec<Range<u64>>, now_ms: u64) -> Self {
-        planned.sort_unstable_by_key(|time| time.start);
-        let mut maintenance: Vec<Range<u64>> = Vec::new();
-        for time in planned.into_iter().filter(|time| !time.is_empty()) {
-            match maintenance.last_mut() {
-                Some(last) if time.start <= last.end => last.end = last.end.max(time.end),
-                _ => maintenance.push(time),
-            }
-        }
+    pub(super) fn new(segments: Vec<Segment>, planned: Vec<Range<u64>>, now_ms: u64) -> Self {
+        let maintenance = merged(planned);
         let first_ms = segments.first().map(|segment| segment.time.start);
         let mut outside = Vec::with_capacity(segments.len());
         for Segment { time, failure } in segments {
@@ -241,4 +234,17 @@ impl Timeline {
         outages.reverse();
         outages
     }
+}
+
+/// Sorts `times`, and joins those that overlap or touch.
+pub(super) fn merged(mut times: Vec<Range<u64>>) -> Vec<Range<u64>> {
+    times.sort_unstable_by_key(|time| time.start);
+    let mut merged: Vec<Range<u64>> = Vec::new();
+    for time in times.into_iter().filter(|time| !time.is_empty()) {
+        match merged.last_mut() {
+            Some(last) if time.start <= last.end => last.end = last.end.max(time.end),
+            _ => merged.push(time),
+        }
+    }
+    merged
 }

@@ -117,10 +117,10 @@ fn maintenance_covers_a_failure_until_the_next_result_and_no_longer() {
     for (failed, end_ms) in cases {
         let failure = Some(Downtime { cause: "refused".into(), locations: Vec::new() });
         let next = Segment { time: failed.end..400_000, failure: None };
-        let mut window = 100_000..200_000;
+        let mut windows = vec![155_000..200_000, 100_000..160_000];
         let segments = [Segment { time: failed, failure }, next];
-        crate::uptime::check::extend_to_next_result(std::slice::from_mut(&mut window), &segments);
-        assert_eq!(window.end, end_ms);
+        crate::uptime::check::extend_to_next_result(&mut windows, &segments);
+        assert_eq!(windows, std::slice::from_ref(&(100_000..end_ms)));
     }
 }
 
