@@ -125,6 +125,8 @@ impl AlertsFeed {
                     read_clock(&live);
                     let is_replay = catch_up.is_some() && self.start == Start::First;
                     receive(&live, &chunk, is_replay, &mut rejecter);
+                    // Again, so that a silence that these messages have ended is stored as over.
+                    read_clock(&live);
                     if catch_up.take_if(|it| chunk.is_empty() || it.ends_with(&chunk)).is_some() {
                         live.change_alerts(Board::finish_catch_up);
                         live.alerts_read.set(()).ok();

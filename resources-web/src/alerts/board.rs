@@ -39,7 +39,7 @@ use active::Active;
 use outgoing::Outgoing;
 pub(crate) use reported::Jobs;
 use reported::Reported;
-use silences::Silences;
+use silences::{Silences, has_run_out};
 use updates::SentAlerts;
 
 /// The state that follows from the stream of alerts.
@@ -90,7 +90,7 @@ impl Board {
             self.newest_ms = self.newest_ms.max(silence.timestamp_ms);
             self.silences.add(silence, now_ms);
         }
-        self.silences.close(|silence| stored.ended_silences.contains(&silence.id));
+        self.silences.close(|known| stored.ended_silences.contains(&known.message().id));
         self.unsent_silences.extend(self.silences.hosts());
         stored.ended.iter().for_each(|id| self.active.insert_ended(id));
         for entry in stored.active {
@@ -178,9 +178,11 @@ impl Board {
 
     /// Like [`tick`](Self::tick), but first moves the running silences if the clock has been set
     /// since the last call. `instant` is the same moment by the monotonic clock.
+    ///
+    /// A silence that has run out never runs again. That leaves out one whose end the clock has
+    /// jumped over, as the jump may be wrong.
     pub(crate) fn read_clock(&mut self, now_ms: u64, instant: std::time::Instant) {
         if let Some(step) = self.clock.read(now_ms, instant) {
-            self.pass_time(*step.before.end());
             self.steady_since_ms = None;
             let moved = self.silences.shift(step.by_ms, &step.before, now_ms);
             self.tick(now_ms);
@@ -189,15 +191,9 @@ impl Board {
                 self.pending.silences.insert(silence.id.clone(), silence);
             }
         }
-        self.pass_time(now_ms);
-    }
-
-    /// Like [`tick`](Self::tick), and keeps the silences that have run out from running again. That
-    /// leaves out those whose end the clock has jumped over, as the jump may be wrong.
-    fn pass_time(&mut self, now_ms: u64) {
         self.tick(now_ms);
-        let passed = *self.steady_since_ms.get_or_insert(now_ms)..=now_ms;
-        let ended = self.silences.close(|it| it.end_ms().is_some_and(|ms| passed.contains(&ms)));
+        let since_ms = *self.steady_since_ms.get_or_insert(now_ms);
+        let ended = self.silences.close(|known| has_run_out(known, &(since_ms..=now_ms)));
         self.pending.ended_silences.extend(ended);
     }
 

@@ -9,6 +9,7 @@ use resources_model::alert_subject::checks_host;
 use resources_model::contract::{HostName, SilenceMessage};
 use resources_model::jobs::{EVERY_CHECK, HEARTBEAT_MS, MAX_MAINTAINED, MaintenanceEnds};
 use resources_model::silences::{KnownSilence, MAX_SILENCES, Merged, SilenceSet};
+use resources_model::zone::Zone;
 
 use crate::protocol::{self, AlertEntry};
 
@@ -57,8 +58,8 @@ impl Silences {
 
     /// Ends the silences for good that `has_ended` selects. Returns their ids, except those that were
     /// over already.
-    pub(super) fn close(&mut self, has_ended: impl Fn(&SilenceMessage) -> bool) -> Vec<Box<str>> {
-        let ended = self.known.iter_mut().filter(|it| !it.is_over && has_ended(it.message()));
+    pub(super) fn close(&mut self, has_ended: impl Fn(&KnownSilence) -> bool) -> Vec<Box<str>> {
+        let ended = self.known.iter_mut().filter(|it| !it.is_over && has_ended(it));
         let close = |known: &mut KnownSilence| {
             known.is_over = true;
             known.message().id.clone()
@@ -119,7 +120,8 @@ impl Silences {
     /// All silences, including those that ended recently. One that is over is left out if the clock
     /// was set back to before its end, as a reader would let it run again.
     pub(super) fn messages(&self) -> Vec<SilenceMessage> {
-        let looks_open = |it: &KnownSilence| it.message().end_ms() > Some(it.as_of_ms());
+        let looks_open =
+            |it: &KnownSilence| it.message().occurrences::<Zone>(it.as_of_ms()).next().is_some();
         let wanted = self.known.iter().filter(|known| !(known.is_over && looks_open(known)));
         wanted.map(|known| known.message().clone()).collect()
     }
@@ -174,6 +176,14 @@ impl Silences {
     pub(super) fn take_dropped(&mut self) -> u64 {
         self.known.take_dropped()
     }
+}
+
+/// Whether the silence or its last occurrence has ended within `times`, which reach to now.
+pub(super) fn has_run_out(known: &KnownSilence, times: &RangeInclusive<u64>) -> bool {
+    let message = known.message();
+    !is_open(known)
+        && (message.end_ms().is_some_and(|end_ms| times.contains(&end_ms))
+            || message.occurrences::<Zone>(*times.start()).next().is_some())
 }
 
 fn is_open(known: &KnownSilence) -> bool {

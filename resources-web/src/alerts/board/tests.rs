@@ -678,3 +678,37 @@ fn a_jump_of_the_clock_ends_no_silence_for_good() {
     board.read_clock(10, instant);
     assert_eq!(board.planned_silences().len(), 1);
 }
+
+#[test]
+fn a_jump_over_the_last_occurrence_ends_no_series_for_good() {
+    use resources_model::test_support::silences::{daily, ms, series};
+    let mut last_day = series("2027-01-01T10:00Z", &daily("UTC"));
+    last_day.repeat.as_mut().unwrap().until_ms = Some(ms("2027-01-01T23:59Z"));
+    let (mut board, instant) = (Board::default(), std::time::Instant::now());
+    board.apply(Event::Silence(last_day), ms("2027-01-01T09:00Z"));
+    for (time, planned) in [("09:00", 1), ("12:00", 0), ("09:00", 1)] {
+        board.read_clock(ms(&format!("2027-01-01T{time}Z")), instant);
+        assert_eq!(board.planned_silences().len(), planned, "{time}");
+    }
+}
+
+#[test]
+fn a_series_is_over_with_its_last_occurrence_and_a_window_only_once_its_end_was_seen() {
+    use resources_model::test_support::silences::{daily, ms, series};
+    let mut last_day = series("2027-01-01T10:00Z", &daily("UTC"));
+    last_day.repeat.as_mut().unwrap().until_ms = Some(ms("2027-01-01T23:59Z"));
+    let mut planned = series("2027-01-01T10:00Z", &serde_json::Value::Null);
+    planned.silence.timestamp_ms = 0;
+    for (silence, is_end_seen) in [(last_day, true), (planned, false)] {
+        let (mut board, start) = (Board::default(), std::time::Instant::now());
+        let (half_ms, later) =
+            (ms("2027-01-01T10:30Z"), start + std::time::Duration::from_hours(1));
+        board.read_clock(half_ms, start);
+        board.apply(Event::Silence(silence), half_ms);
+        if is_end_seen {
+            board.read_clock(ms("2027-01-01T11:30Z"), later);
+        }
+        board.read_clock(half_ms, later);
+        assert_eq!(board.running_silences().is_empty(), is_end_seen);
+    }
+}
