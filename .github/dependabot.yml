@@ -38,18 +38,22 @@ updates:
       actions:
         patterns: ["*"]
 
+  # The images are checked weekly, as the broker's port is open to other hosts.
   - package-ecosystem: docker
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      # Other updates get their own pull requests. The compiler must be the version in Cargo.toml, and
+      # RabbitMQ can take over the data of only some older versions: docs/internals/brokers.md.
+      images:
+        patterns: ["*"]
+        update-types: [patch]
+
+  - package-ecosystem: docker-compose
     directory: /
     schedule:
       interval: monthly
     groups:
-      images:
+      observability:
         patterns: ["*"]
-    ignore:
-      # The compiler must be the version in Cargo.toml, with which the lints are tested.
-      - dependency-name: rust
-      # RabbitMQ can take over the data of only some older versions: docs/internals/brokers.md.
-      - dependency-name: rabbitmq
-      # Odd major versions of Node.js have no long-term support, and the workflows name the version too.
-      - dependency-name: node
-        update-types: ["version-update:semver-major"]

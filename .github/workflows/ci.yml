@@ -31,7 +31,7 @@ jobs:
       # The privilege is for the tests that make network namespaces and mount a small disk.
       options: --shm-size=1g --privileged
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: rustup component add clippy rustfmt
@@ -42,7 +42,7 @@ jobs:
           save-if: ${{ matrix.only == 'rust' }}
           cache-on-failure: true
       - if: matrix.only != 'scripts'
-        uses: actions/cache@v5
+        uses: actions/cache@v6
         with:
           path: ~/.npm
           key: npm-${{ hashFiles('static/package-lock.json') }}
@@ -51,7 +51,7 @@ jobs:
         env:
           ONLY: ${{ matrix.only }}
       - if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.only }}
           path: |
@@ -64,7 +64,7 @@ jobs:
     timeout-minutes: 45
     container: rust:1.100-trixie
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: Swatinem/rust-cache@v2.9.2
@@ -84,7 +84,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: rustup toolchain install 1.100 --profile minimal --no-self-update
@@ -96,7 +96,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: docker compose up --build --detach --wait --wait-timeout 300

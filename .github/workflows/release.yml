@@ -26,7 +26,7 @@ jobs:
     outputs:
       version: ${{ steps.version.outputs.version }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: version
@@ -43,7 +43,7 @@ jobs:
         run: |
           filter='[.jobs[] | select(.name | startswith("tracker for")) | .status] | unique == ["completed"]'
           until [ "$(gh run view "$GITHUB_RUN_ID" --json jobs --jq "$filter")" = true ]; do sleep 20; done
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: "{macos,windows}"
           path: archives
@@ -54,7 +54,7 @@ jobs:
             compgen -G "archives/*-$system-*" || echo "::warning::This release has no tracker for $system."
           done
       # A copy, so that a tracker that arrives later is in none of the release's files rather than in some.
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: experimental
           path: archives
@@ -74,10 +74,10 @@ jobs:
     env:
       VERSION: ${{ needs.prepare.outputs.version }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: rustup toolchain install 1.100 --profile minimal && rustup default 1.100
@@ -85,7 +85,7 @@ jobs:
       - run: >-
           sudo apt-get update &&
           sudo apt-get install -y debian-archive-keyring debootstrap python3-venv qemu-user-static rpm systemd-container
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           # Unlike a name, a pattern may match nothing.
           pattern: experimental
@@ -113,7 +113,7 @@ jobs:
           sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh rabbitmq
           sudo --preserve-env=PREVIOUS_PACKAGES DEBIAN_RELEASE=trixie scripts/test-packages.sh rabbitmq
           sudo --preserve-env=PREVIOUS_PACKAGES scripts/test-packages.sh nats
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.arch }}
           path: target/packages
@@ -136,10 +136,10 @@ jobs:
       ARCH: ${{ matrix.arch }}
       VERSION: ${{ needs.prepare.outputs.version }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: "{amd64,arm64,experimental}"
           path: ${{ runner.temp }}/archives
@@ -175,7 +175,7 @@ jobs:
             docker tag "$image" "$image-$ARCH"
             docker push "$image-$ARCH"
           done
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: images-${{ matrix.arch }}
           path: resources-images-*.tar.gz
@@ -206,7 +206,7 @@ jobs:
     steps:
       - name: Scripts keep their line ends
         run: git config --global core.autocrlf false
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: rustup toolchain install 1.100 --profile minimal --no-self-update && rustup default 1.100
@@ -224,7 +224,7 @@ jobs:
           else
             COPYFILE_DISABLE=1 tar -czf "archives/$name.tar.gz" "$name"
           fi
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: ${{ matrix.system }}
           path: archives
@@ -237,10 +237,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: amd64
           path: packages
@@ -250,7 +250,7 @@ jobs:
           dpkg-deb --extract packages/resources_*_amd64.deb hub
           sudo cp -r hub/usr/lib/resources /usr/lib
           scripts/print-installers.sh hub/usr/bin/resources installers
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: installers
           path: installers
@@ -267,10 +267,10 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: installers
       - if: runner.os == 'macOS'
@@ -290,10 +290,10 @@ jobs:
     env:
       VERSION: ${{ needs.prepare.outputs.version }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: "{amd64,arm64,images-*,experimental}"
           path: files

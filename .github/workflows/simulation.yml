@@ -19,7 +19,7 @@ jobs:
     container:
       image: rust:1.100-trixie
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: make page
