@@ -33,6 +33,11 @@ impl Pattern {
             _ if text.split('.').any(|word| word.len() > 1 && word.contains(['*', '#'])) => {
                 invalid("`*` and `#` stand for whole words, as in `*.measure` or `#.measure`")
             }
+            // RabbitMQ refuses such a binding. Other brokers get the same rule, so that a program
+            // can move between them.
+            _ if text.matches('#').count() > 2 => {
+                invalid("it has more than two `#`, which RabbitMQ refuses; use several patterns")
+            }
             _ => Ok(Self(text.into())),
         }
     }

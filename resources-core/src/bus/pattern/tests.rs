@@ -37,6 +37,13 @@ fn refuses_wildcards_inside_words() {
     }
 }
 
+#[test]
+fn refuses_more_than_two_hashes() {
+    assert!(Pattern::new("#.a.*.#.b.*").is_ok());
+    let error = Pattern::new("#.a.#.b.#").unwrap_err().to_string();
+    assert!(error.contains("more than two `#`"), "{error}");
+}
+
 /// A reference implementation: slow, and obviously right.
 fn by_definition(pattern: &[&str], words: &[&str]) -> bool {
     match (pattern, words) {

@@ -44,7 +44,7 @@ proptest! {
         key in text(&["a", "b", "alert", "measure"]),
     ) {
         // A kind without a host is no key of that kind.
-        if Pattern::new(&pattern).unwrap().matches(&key) && key != "alert" {
+        if Pattern::new(&pattern).is_ok_and(|it| it.matches(&key)) && key != "alert" {
             let subject = subject_of(&Names::default(), &key).unwrap();
             let apart = without_overlaps(subjects(&pattern));
             prop_assert_eq!(apart.iter().filter(|ours| overlap(ours, &subject)).count(), 1);
