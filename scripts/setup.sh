@@ -102,6 +102,8 @@ look() {
       { left_out+=('the fonts DejaVu Sans and Liberation Sans'); packages+=(fontconfig fonts-dejavu-core fonts-liberation); }
     has curl || { missing+=(curl); packages+=(curl); }
     has openssl || { left_out+=('openssl'); packages+=(openssl); }
+    has certtool || { left_out+=('certtool'); packages+=(gnutls-bin); }
+    has javac || { left_out+=('a JDK'); packages+=(default-jdk-headless); }
     has_nginx || { left_out+=('nginx'); packages+=(nginx-light); }
     has caddy || { left_out+=('Caddy'); packages+=(caddy); }
     has ip || [ -x /usr/sbin/ip ] || { left_out+=('ip'); packages+=(iproute2); }

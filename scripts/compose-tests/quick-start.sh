@@ -85,7 +85,7 @@ printed "=$fingerprint\$" || fail 'the fingerprint is not that of the certificat
 refused on_phone curl -fsS --cacert "$machines/authority.pem" "${url}api/v1/hosts"
 expect 'error: 401'
 for service in web observer; do
-  for key in authority-key.pem dashboard-authority-key.pem broker/key.pem; do
+  for key in authority-key.pem broker/key.pem; do
     refused anna "docker compose exec -T resources-$service cat /etc/resources/tls/$key"
     expect 'Permission denied'
   done

@@ -20,6 +20,7 @@ if [ -e "$clone/open-hub.sh" ]; then
   quiet anna "./open-hub.sh $hub_name"
   runs=2
   wait_for_all_samples hub $runs
+  quiet on web-01 curl -fsS --insecure -o earlier.pem "https://$hub_name:8888/resources-ca.crt"
 fi
 
 step 'samples wait in the spool of the old tracker'
@@ -38,21 +39,23 @@ wait_for 120 alert_id hub nightly-backup
 
 before=$(grep RABBITMQ_PASSWORD "$clone/.env")
 follow docs/compose.md ./open-hub.sh
+fingerprint=$(printed_after 'SHA-256 ')
 ! printed_code || fail 'a hub with users prints a code'
 grep -qxF "$before" "$clone/.env" || fail 'the password has changed'
 anna 'docker compose exec -T rabbitmq cat /etc/resources/tls/authority.pem' >"$machines/web-01/root/authority.pem"
 quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
 wait_for_all_samples web-01 1
 
-step 'changing to a CA for this hub alone'
-quiet on web-01 curl -fsS --cacert authority.pem -o downloaded.pem "https://$hub_name:8888/resources-ca.crt"
-if cmp -s "$machines"/web-01/root/{authority,downloaded}.pem; then
-  quiet anna 'docker compose exec -T rabbitmq resources doctor || true'
-  expect 'resources certificate constrain'
-  step 'doctor names the command'
+step 'the hub has changed to a CA for browsers whose key it does not have'
+quiet anna 'docker compose exec -T rabbitmq test ! -e /etc/resources/tls/dashboard-authority-key.pem'
+download_ca web-01 "https://$hub_name:8888" "$fingerprint"
+if [ -e "$machines/web-01/root/earlier.pem" ]; then
+  quiet signs_in web-01 "https://$hub_name:8888" --cacert earlier.pem
 fi
-quiet anna 'docker compose run --rm -T hub certificate constrain'
-download_ca web-01 "https://$hub_name:8888" "$(printed_after 'SHA-256 ')"
+if [ -e "$machines/web-01/root/earlier.pem" ] && ! cmp -s "$machines"/web-01/root/{earlier,downloaded}.pem; then
+  quiet anna 'docker compose exec -T rabbitmq resources doctor || true'
+  expect 'devices may trust a CA certificate from before the upgrade'
+fi
 wait_for 30 signs_in web-01 "https://$hub_name:8888" --cacert downloaded.pem
 quiet signs_in web-01 "https://$hub_name:8888" --cacert authority.pem
 wait_for_all_samples web-01 1

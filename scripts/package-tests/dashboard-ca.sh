@@ -20,8 +20,9 @@ quiet on hub resources setup --address $hub_name --admin anna --certificate hub 
 download_ca web-01 "$page" "$(printed_after 'SHA-256 ')"
 trust_download
 make_token
-[ "$(on hub stat --format '%U %a' /etc/resources/tls/dashboard-authority-key.pem)" = 'root 600' ] ||
-  fail "others can read the CA's key"
+[ "$(on hub grep -rl 'PRIVATE KEY' /etc/resources/tls | sort | xargs)" = \
+  "$(echo /etc/resources/tls/{authority-key,broker/key,page/key}.pem)" ] ||
+  fail 'the hub has stored another key, such as that of the CA for browsers'
 
 step 'the relay, and a ping URL'
 paste_line web-01 add web-01 --via "$page"

@@ -1,6 +1,6 @@
 //! Detects how the hub on this host was installed, because commands and remedies depend on that.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
@@ -14,12 +14,12 @@ pub const CA_FILE: &str = "authority.pem";
 /// The file with the certificate of the CA that can vouch only for the dashboard's own names.
 pub const DASHBOARD_CA_FILE: &str = "dashboard-authority.pem";
 
-/// The CA certificate in `tls_dir` that browsers are asked to trust. An older hub has only one.
-#[must_use]
-pub fn ca_for_browsers(tls_dir: &Path) -> PathBuf {
-    let constrained = tls_dir.join(DASHBOARD_CA_FILE);
-    if constrained.exists() { constrained } else { tls_dir.join(CA_FILE) }
-}
+/// The file in which version 0.6.0 stored that CA's key.
+pub const FORMER_CA_KEY_FILE: &str = "dashboard-authority-key.pem";
+
+/// An empty file that says that devices may trust a CA whose key is, or was, on the hub. The operator
+/// deletes it after replacing that certificate on all devices.
+pub const EARLIER_CA_MARKER: &str = "devices-trust-earlier-ca";
 
 /// The hub renews its certificates 30 days before they expire. If a certificate expires in less
 /// than this time, its renewal has failed.

@@ -1,15 +1,14 @@
 //! Implements `resources certificate`, which lists, renews and extends the certificates that the
 //! hub's CA issues.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use resources_core::service::Failure;
 
 use crate::hub::address;
 use crate::hub::certificate_authority::{
-    BROKER_CERTIFICATE, Certificate, CertificateAuthority, DASHBOARD_CERTIFICATE, TLS_DIR,
-    certificates,
+    BROKER_CERTIFICATE, Certificate, CertificateAuthority, TLS_DIR, certificates,
 };
 use crate::hub::credentials::reload_nats;
 use crate::hub::renewal::{Renew, renew};
@@ -51,12 +50,6 @@ enum Action {
         #[arg(long = "for", value_name = "DIR", default_value = BROKER_CERTIFICATE, value_parser = parse_dir_name)]
         name: String,
     },
-
-    /// Give browsers a certificate authority that can sign only for this hub's own names.
-    ///
-    /// This is for a hub from version 0.5.0 or earlier; newer hubs have one from the start. Hosts and
-    /// programs that trust the hub keep working.
-    Constrain,
 }
 
 fn parse_dir_name(text: &str) -> Result<String, &'static str> {
@@ -71,7 +64,7 @@ fn parse_dir_name(text: &str) -> Result<String, &'static str> {
 pub(crate) async fn run(args: &CertificateArgs) -> Result<(), Failure> {
     act(args)?;
     match args.action {
-        Action::List | Action::Constrain => Ok(()),
+        Action::List => Ok(()),
         // Make NATS reload its certificate even if none was renewed now, because the reload after
         // the last renewal may have failed.
         Action::Renew { .. } | Action::Add { .. } => {
@@ -105,33 +98,7 @@ fn act(args: &CertificateArgs) -> Result<(), Failure> {
             authority.renew(&mut certificate)?;
             print(&table(&[certificate]))
         }
-        Action::Constrain => print(&constrain(&args.tls_dir)?),
     }
-}
-
-fn constrain(tls_dir: &Path) -> Result<String, Failure> {
-    let mut all = certificates(tls_dir)?.into_iter();
-    if !all.any(|it| it.name() == DASHBOARD_CERTIFICATE && !it.names.is_empty()) {
-        return Ok(
-            "The dashboard has no certificate from the hub, so no device needs to trust it.\n"
-                .into(),
-        );
-    }
-    let authority = CertificateAuthority::open(tls_dir)?;
-    let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
-    let before = authority.fingerprint().ok();
-    authority.create_dashboard_ca()?;
-    authority.renew(&mut certificate)?;
-    let fingerprint = authority.fingerprint()?;
-    let advice = match before.as_ref() == Some(&fingerprint) {
-        true => "Nothing has changed.",
-        false => {
-            "Remove the former certificate, whose name begins with \"Resources\", from your devices. \
-             Then download the new one on the sign-in page, and trust it."
-        }
-    };
-    let names = Vec::from_iter(certificate.names).join(", ");
-    Ok(format!("The certificate authority for {names}: SHA-256 {fingerprint}\n{advice}\n"))
 }
 
 fn table(certificates: &[Certificate]) -> String {

@@ -21,6 +21,7 @@ use crate::hub::layout::LocalHub;
 use crate::hub::paths::WEB_STATE_DIR;
 use crate::hub::prepare::{self, PackageBroker};
 use crate::hub::record::Record;
+use crate::hub::renewal::renew_dashboard;
 use crate::hub::system::has_program;
 use crate::output::{print, time};
 
@@ -57,6 +58,8 @@ pub(crate) async fn run(args: RestoreArgs, stop: CancellationToken) -> Result<()
             time(Some(manifest.made_ms))
         ));
     }
+    // A hub in containers may stay stopped, and an old backup has a key that it must not keep.
+    renew_dashboard(Path::new(TLS_DIR));
     let record = Record::read(Path::new(TLS_DIR))?;
     let address = record.address.as_deref().unwrap_or("the address of the old hub");
     print(&format!(

@@ -16,7 +16,7 @@ use clap::{Args, ValueEnum};
 use resources_accounts::{Edit, Role, Users};
 use resources_core::service::{Failure, Unit, file_parser};
 use resources_model::text::clean;
-use resources_service::hub_layout::{DASHBOARD_CA_FILE, ca_for_browsers};
+use resources_service::hub_layout::DASHBOARD_CA_FILE;
 use resources_web::{BasePath, Network};
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
@@ -305,10 +305,12 @@ fn provide_certificate(dashboard: &DashboardAccess, tls_dir: &Path) -> Result<St
     if dashboard.https.files().is_none() {
         delete(&operator_certificate_dir(tls_dir))?;
     }
-    let fingerprint = CertificateAuthority::open(tls_dir)?.fingerprint()?;
+    // This also creates the CA for trackers.
+    let authority = CertificateAuthority::open(tls_dir)?;
     if dashboard.https != Https::Hub {
         return Ok(String::new());
     }
+    let fingerprint = authority.fingerprint()?;
     let is_replaced = before.is_some() && before != stored_ca()?;
     Ok(format!(
         "{}Browsers warn until they trust the hub's certificate authority: SHA-256 {fingerprint}\n",
@@ -346,7 +348,10 @@ fn summary(dashboard: &DashboardAccess, trust: &str) -> String {
     let url = dashboard.url();
     let https = match &dashboard.https {
         Https::Hub => {
-            format!("{trust}Its file is {}.\n", ca_for_browsers(Path::new(TLS_DIR)).display())
+            format!(
+                "{trust}Its file is {}.\n",
+                Path::new(TLS_DIR).join(DASHBOARD_CA_FILE).display()
+            )
         }
         Https::Files(_) => String::new(),
         Https::Proxy { .. } => format!(

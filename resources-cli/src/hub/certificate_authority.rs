@@ -19,7 +19,7 @@ use rcgen::{
 };
 use resources_core::service::{Failure, now_ms};
 pub(crate) use resources_service::hub_layout::CA_FILE;
-use resources_service::hub_layout::{ISSUED_CERTIFICATES, ca_for_browsers};
+use resources_service::hub_layout::{DASHBOARD_CA_FILE, ISSUED_CERTIFICATES};
 use resources_service::trust::validities_ms;
 use ring::digest::{SHA256, digest};
 use ring::rand::{SystemRandom, generate};
@@ -112,27 +112,29 @@ impl CertificateAuthority {
 
     /// Whether `certificate` [is due](Certificate::is_due), or lacks the current dashboard CA.
     pub(crate) fn is_due(&self, certificate: &Certificate) -> Result<bool, Failure> {
-        let dashboard_ca = self.dashboard_ca(certificate)?;
-        Ok(certificate.is_due() || dashboard_ca.is_some_and(|it| !it.is_current(&certificate.pem)))
+        Ok(certificate.is_due()
+            || (certificate.name() == DASHBOARD_CERTIFICATE
+                && !self.has_dashboard_ca(certificate)?))
     }
 
     /// Issues `certificate` for its present names. An existing key is kept.
     pub(crate) fn renew(&self, certificate: &mut Certificate) -> Result<(), Failure> {
         let dir = &certificate.dir;
         fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
-        // This comes before the certificate's key, whose absence shows that a hub is new.
-        let dashboard_ca = self.dashboard_ca(certificate)?;
-        let key = key(&dir.join(KEY_FILE), 0o640)?;
-        let future_ms = certificate.validity_ms.clone().filter(|it| now_ms() < it.start);
+        let is_dashboard = certificate.name() == DASHBOARD_CERTIFICATE;
         // A name in a certificate has no final dot.
         let names =
             certificate.names.iter().map(|it| it.trim_end_matches('.').to_owned()).collect();
+        let names = if is_dashboard { dashboard::with_hostname(names) } else { names };
+        let future_ms = certificate.validity_ms.clone().filter(|it| now_ms() < it.start);
         let mut params = params(names, VALIDITY_MS, future_ms)?;
+        // This comes before the certificate's key, whose absence shows that a hub is new.
+        let cross = is_dashboard.then(|| self.cross_certificates(certificate)).transpose()?;
+        let key = key(&dir.join(KEY_FILE), 0o640)?;
         params.use_authority_key_identifier_extension = true;
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
         params.distinguished_name.push(DnType::CommonName, "Resources");
         let signed = params.signed_by(&key, &self.issuer).map_err(Failure::failed)?;
-        let cross = dashboard_ca.map(|it| self.cross_certificate(&it)).transpose()?;
         let chain = signed.pem() + &cross.unwrap_or_default();
         write(&dir.join(CERTIFICATE_FILE), &chain, 0o644)?;
         // Write the file `names` last, so that after an interruption it lists no name that the
@@ -154,7 +156,7 @@ impl CertificateAuthority {
 
     /// The SHA-256 fingerprint of the certificate that browsers trust, formatted as they show it.
     pub(crate) fn fingerprint(&self) -> Result<String, Failure> {
-        let file = ca_for_browsers(&self.dir);
+        let file = self.dir.join(DASHBOARD_CA_FILE);
         let certificate = CertificateDer::from_pem_file(&file)
             .map_err(|_| failure!("{} is damaged", file.display()))?;
         let hash = digest(&SHA256, &certificate);

@@ -32,7 +32,7 @@ use super::paths::{
     BROKER_URL_FILE, CHECKER_SERVICE, HUB_SERVICE, SERVICES, SETTINGS_DIR, read_bus_config,
 };
 use super::record::Record;
-use super::renewal::{Renew, renew};
+use super::renewal::{Renew, renew, renew_dashboard};
 use super::system::has_program;
 
 /// The file that is locked while the hub is being prepared. It is on a tmpfs, as the disk may be
@@ -132,7 +132,10 @@ pub(crate) async fn package() -> Result<(), Failure> {
             nats::make_server(Path::new(SETTINGS_DIR), NATS_PORT)?;
             synchronize(tls_dir, &read_bus_config(BROKER_URL_FILE)?).await?;
         }
-        PackageBroker::External => return synchronize_operator_broker().await,
+        PackageBroker::External => {
+            renew_dashboard(tls_dir);
+            return synchronize_operator_broker().await;
+        }
     }
     // Renew the certificates that are due. Only warn if that fails, as on a full disk, because the
     // services must start in any case.

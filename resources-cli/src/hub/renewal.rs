@@ -11,7 +11,7 @@ use tokio::time::sleep;
 
 use super::address;
 use super::certificate_authority::{
-    BROKER_CERTIFICATE, Certificate, CertificateAuthority, DASHBOARD_CERTIFICATE, TLS_DIR,
+    BROKER_CERTIFICATE, CA_FILE, Certificate, CertificateAuthority, DASHBOARD_CERTIFICATE, TLS_DIR,
     certificates,
 };
 use super::credentials::reload_nats;
@@ -55,6 +55,7 @@ pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Fa
             renewed.push(certificate);
         }
     }
+    authority.discard_former_key()?;
     if let Some(Err(failure)) =
         record.operator_certificate.map(|files| copy_operator_certificate(tls_dir, &files))
     {
@@ -77,6 +78,24 @@ pub(super) async fn keep_renewing() {
         if let Err(failure) = renewed.await {
             tracing::warn!("the certificates were not renewed: {failure}");
         }
+    }
+}
+
+/// Renews only the dashboard's certificate, if it has one that is due. That gives the files of an older
+/// version their CA for browsers. A failure is only logged, as the daily renewal tries again.
+pub(crate) fn renew_dashboard(tls_dir: &Path) {
+    let renewed = || {
+        let authority = CertificateAuthority::open(tls_dir)?;
+        let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
+        if !certificate.names.is_empty() && authority.is_due(&certificate)? {
+            authority.renew(&mut certificate)?;
+        }
+        authority.discard_former_key()
+    };
+    if tls_dir.join(CA_FILE).exists()
+        && let Err(failure) = renewed()
+    {
+        tracing::warn!("the dashboard's certificate was not renewed: {failure}");
     }
 }
 

@@ -7,7 +7,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse as _;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use resources_service::hub_layout::ca_for_browsers;
+use resources_service::hub_layout::DASHBOARD_CA_FILE;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 
@@ -28,8 +28,7 @@ const MEDIA_TYPE: &str = "application/x-x509-ca-cert";
 /// A hub keeps an operator's certificate in another directory.
 fn file(settings: &Settings) -> Option<PathBuf> {
     let certificate = &settings.tls.as_ref()?.certificate;
-    let dir = certificate.parent()?.parent()?;
-    let file = ca_for_browsers(dir);
+    let file = certificate.parent()?.with_file_name(DASHBOARD_CA_FILE);
     (certificate.ends_with("page/certificate.pem") && file.is_file()).then_some(file)
 }
 

@@ -69,7 +69,7 @@ async fn get(
 async fn a_new_certificate_is_used_without_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let first = write_certificate(dir.path());
-    let dashboard = serve(&dir, &[]).await;
+    let dashboard = serve(&dir, &["--login", "optional"]).await;
     assert_eq!(get(&dashboard, &first, "/healthz").await.unwrap().status, 200);
     let second = write_certificate(dir.path());
     let is_new = async || get(&dashboard, &second, "/healthz").await.is_ok();
@@ -120,7 +120,9 @@ async fn only_a_hub_with_its_own_ca_offers_the_ca_certificate() {
         let path = |name: &str| dir.path().join(name);
         let certificate = write_certificate(dir.path());
         let read = |name| std::fs::read_to_string(path(name)).unwrap();
-        std::fs::write(path("authority.pem"), read("key.pem") + &read("cert.pem")).unwrap();
+        std::fs::write(path("authority.pem"), read("cert.pem")).unwrap();
+        let ca_file = path("dashboard-authority.pem");
+        std::fs::write(&ca_file, read("key.pem") + &read("cert.pem")).unwrap();
         std::fs::create_dir(path("page")).unwrap();
         std::fs::rename(path("cert.pem"), path(file)).unwrap();
         let users = path("users.sqlite");
@@ -139,9 +141,9 @@ async fn only_a_hub_with_its_own_ca_offers_the_ca_certificate() {
             let pem = download.text();
             assert_eq!(CertificateDer::from_pem_slice(pem.as_bytes()).unwrap(), certificate);
             assert!(!pem.contains("KEY"));
-            let constrained = generate_simple_self_signed([]).unwrap().cert;
-            std::fs::write(path("dashboard-authority.pem"), constrained.pem()).unwrap();
-            assert_eq!(get("/resources-ca.crt").await.text(), constrained.pem());
+            // The CA for trackers can sign for any name, so it is never offered instead.
+            std::fs::remove_file(ca_file).unwrap();
+            assert_eq!(get("/resources-ca.crt").await.status, 404);
         }
 
         let proxy = [("x-forwarded-for", "192.0.2.7"), ("x-forwarded-proto", "https")];

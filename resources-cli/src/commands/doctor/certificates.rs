@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{BusConfig, Protocol};
-use resources_service::hub_layout::{DASHBOARD_CA_FILE, RENEWAL_OVERDUE};
+use resources_service::hub_layout::{DASHBOARD_CA_FILE, EARLIER_CA_MARKER, RENEWAL_OVERDUE};
 use resources_service::trust::{validities_ms, validity_ms};
 
 use super::findings::{Findings, format_duration};
@@ -81,18 +81,23 @@ pub(super) fn check_hub_file(file: &Path, now_ms: u64, findings: &mut Findings) 
     }
 }
 
-/// Checks the CA that browsers trust, if the hub that has `file`, normally [`HUB_CERTIFICATE`], has
-/// issued a certificate for its dashboard.
+/// Checks the CA that browsers trust, on the hub that has `file`, normally [`HUB_CERTIFICATE`].
 pub(super) fn check_dashboard_ca(file: &Path, findings: &mut Findings) {
-    let tls_dir = file.ancestors().nth(2).filter(|it| it.join("page/certificate.pem").exists());
-    match tls_dir.map(|it| it.join(DASHBOARD_CA_FILE)) {
-        Some(file) if file.exists() => drop(read_hub_file(&file, findings)),
-        Some(_) => findings.warning(
+    let Some(tls_dir) = file.ancestors().nth(2) else { return };
+    if tls_dir.join("page/certificate.pem").exists() {
+        read_hub_file(&tls_dir.join(DASHBOARD_CA_FILE), findings);
+    }
+    let marker = tls_dir.join(EARLIER_CA_MARKER);
+    if marker.exists() {
+        findings.warning(
             "certificate",
-            "a device that trusts this hub's CA accepts its certificates for any website",
-            "run `resources certificate constrain`, and remove the old CA certificate from your devices",
-        ),
-        None => {}
+            "devices may trust a CA certificate from before the upgrade, whose key can sign for any website",
+            &format!(
+                "remove \"Resources hub\" and \"Resources dashboard\" from them, trust the certificate \
+                 from the sign-in page instead, and then delete {}",
+                marker.display()
+            ),
+        );
     }
 }
 

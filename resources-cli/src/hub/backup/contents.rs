@@ -18,6 +18,7 @@ use resources_checker::{ChecksFile, DEFAULT_FILE};
 use resources_core::service::reload::Format as _;
 use resources_core::service::{Failure, Unit, read_text};
 use resources_service::editing::{LOG_FILE, Part, read_shared};
+use resources_service::hub_layout::FORMER_CA_KEY_FILE;
 use resources_web::protocol::HostRequest;
 
 use super::{Entry, Kind, Manifest, Owner};
@@ -177,13 +178,13 @@ pub(crate) fn entries(roots: &[Root], named: &[PathBuf]) -> Result<Vec<Entry>, F
     Ok(finder.found)
 }
 
-/// Whether a file belongs in a backup. Locks, SQLite's logs, temporary files and the marker of a
-/// hub that is closed for a move do not.
+/// Whether a file belongs in a backup. Locks, SQLite's logs, temporary files, the marker of a hub
+/// that is closed for a move, and a key that the hub's next start deletes do not.
 fn is_wanted(path: &Path) -> bool {
     let name = name(path);
     // `resources repair` keeps damaged databases under such names.
     !name.contains(".damaged-")
-        && !["lock", "closed"].contains(&&*name)
+        && !["lock", "closed", FORMER_CA_KEY_FILE].contains(&&*name)
         && !SQLITE_LOG_SUFFIXES.iter().chain(&TRANSIENT).any(|end| name.ends_with(end))
 }
 

@@ -113,6 +113,14 @@ fn a_restored_hub_has_the_files_of_the_backup_and_no_others() {
 }
 
 #[test]
+fn a_backup_lacks_the_key_that_an_older_version_stored_for_browsers() {
+    let hub = Hub::new();
+    let before = hub.manifest();
+    fs::write(hub.path("etc/tls/dashboard-authority-key.pem"), "key").unwrap();
+    assert_eq!(hub.manifest(), before);
+}
+
+#[test]
 fn a_backup_moves_only_between_the_container_and_the_package_with_nats() {
     use BrokerKind::{Nats, RabbitMq};
     use HubLayout::{Compose, Container, Package};

@@ -4,158 +4,279 @@
 //! It signs no server certificate itself, but a cross-certificate for the hub's CA, which the
 //! dashboard sends after its own. So one chain serves both the browsers, and the trackers and programs
 //! that trust the hub's CA.
+//!
+//! Java and Android ignore the constraints of a trusted certificate, but apply those of a
+//! cross-certificate. So the CA's key signs once and is never stored, and other names need another CA.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::path::{Path, PathBuf};
 
 use rcgen::{
     CertificateParams, CidrSubnet, ExtendedKeyUsagePurpose, GeneralSubtree, Issuer, KeyPair,
-    NameConstraints,
+    NameConstraints, PublicKeyData, SignatureAlgorithm, date_time_ymd,
 };
 use resources_core::service::{Failure, now_ms};
-use resources_service::hub_layout::DASHBOARD_CA_FILE;
+use resources_service::hub_layout::{DASHBOARD_CA_FILE, EARLIER_CA_MARKER, FORMER_CA_KEY_FILE};
+use resources_service::trust::validities_ms;
 use ring::digest::{SHA256, digest};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 
 use super::{
-    CA_NAME, Certificate, CertificateAuthority, KEY_FILE, NAMES_FILE, ca_params, key, validity_of,
+    CA_NAME, Certificate, CertificateAuthority, KEY_FILE, NAMES_FILE, RENEWAL_MARGIN_MS, ca_params,
+    generate_key, public_key,
 };
-use crate::hub::files::{read_lossy, write};
+use crate::hub::backup::contents::REPLACED_SUFFIX;
+use crate::hub::files::{delete, name, read_lossy, update};
 
 /// The name of the dashboard's certificate.
 pub(crate) const DASHBOARD_CERTIFICATE: &str = "page";
 
-const CA_KEY_FILE: &str = "dashboard-authority-key.pem";
+/// The cross-certificates, followed by the dashboard CA's own certificate. None of them can be signed
+/// again, so they are stored in one atomic write.
+const CHAIN_FILE: &str = "dashboard-chain.pem";
+
+/// The hostname of a dashboard that has only addresses. It is reserved, and never resolves.
+const NO_HOSTNAME: &str = "invalid";
+
+const PEM_BEGIN: &str = "-----BEGIN";
 
 /// What the operator must know when the dashboard CA has been replaced.
 pub(crate) const TRUST_AGAIN: &str = "Devices must trust a new CA certificate, also for the hub's \
     former names. Remove \"Resources dashboard\" from them, and download the new one on the sign-in \
     page.";
 
-/// The dashboard CA for one set of names.
-pub(super) struct DashboardCa {
-    key: KeyPair,
-    /// Ends with a hash of the key and the names, so that a certificate shows whether it is current,
-    /// and devices tell it from earlier ones.
+/// The dashboard CA of version 0.6.0. Its key is in old backups, so new devices must not trust it. It
+/// becomes an intermediate CA, which keeps the devices that do trust it working. A second
+/// cross-certificate beside its own would not: OpenSSL and GnuTLS try only the first.
+struct FormerCa {
     name: String,
-    constraints: NameConstraints,
-    /// The names that have another of the names below them.
-    parents: Vec<String>,
-    /// The stored certificate, of any names.
-    stored: Option<String>,
+    /// A point on the curve P-256.
+    public_key: Vec<u8>,
+    /// Its cross-certificate for the hub's CA.
+    cross: String,
+    /// Another one, which ends the chain. GnuTLS looks for a trusted CA only among the subject and the
+    /// issuer of the last certificate, unless the chain has led to one before. It skips exact copies.
+    last: String,
+}
+
+impl PublicKeyData for FormerCa {
+    fn der_bytes(&self) -> &[u8] {
+        &self.public_key
+    }
+
+    fn algorithm(&self) -> &'static SignatureAlgorithm {
+        &rcgen::PKCS_ECDSA_P256_SHA256
+    }
 }
 
 impl CertificateAuthority {
-    /// Gives a hub without one a dashboard CA, from the next renewal of the dashboard's certificate.
-    pub(crate) fn create_dashboard_ca(&self) -> Result<(), Failure> {
-        key(&self.dir.join(CA_KEY_FILE), 0o600).map(drop)
+    /// Whether the dashboard's `certificate` and the stored files are those of one dashboard CA that
+    /// fits its names.
+    pub(super) fn has_dashboard_ca(&self, certificate: &Certificate) -> Result<bool, Failure> {
+        let Some(chain) = self.current_chain(&self.dir, certificate)? else { return Ok(false) };
+        let (cross, root) = split_last(&chain);
+        Ok(certificate.pem.ends_with(cross)
+            && read_lossy(&self.dir.join(DASHBOARD_CA_FILE))?.as_deref() == Some(root))
     }
 
-    /// The CA that vouches for `certificate`. `None` unless that is the dashboard's, and for a hub
-    /// whose dashboard had its certificate before there were such CAs: devices trust the hub's CA.
-    pub(super) fn dashboard_ca(
+    /// Provides a dashboard CA that fits the dashboard's `certificate`, and returns the
+    /// cross-certificates that lead to it.
+    pub(super) fn cross_certificates(&self, certificate: &Certificate) -> Result<String, Failure> {
+        let is_upgrade = self.dir.join(FORMER_CA_KEY_FILE).exists()
+            || (certificate.dir.join(KEY_FILE).exists() && !self.dir.join(CHAIN_FILE).exists());
+        if is_upgrade {
+            update(&self.dir.join(EARLIER_CA_MARKER), "", 0o644)?;
+        }
+        // After the restore of a backup from before the upgrade, the replaced files have the CA that
+        // devices have changed to since.
+        let stored =
+            self.present_and_replaced_dirs().map(|dir| self.current_chain(&dir, certificate));
+        let chain = stored.into_iter().find_map(Result::transpose);
+        let chain = chain.unwrap_or_else(|| self.new_chain(certificate))?;
+        let (cross, root) = split_last(&chain);
+        update(&self.dir.join(CHAIN_FILE), &chain, 0o644)?;
+        update(&self.dir.join(DASHBOARD_CA_FILE), root, 0o644)?;
+        Ok(cross.to_owned())
+    }
+
+    /// Deletes the key that version 0.6.0 stored. Renew the dashboard's certificate first.
+    pub(crate) fn discard_former_key(&self) -> Result<(), Failure> {
+        let dirs = self.present_and_replaced_dirs();
+        dirs.iter().try_for_each(|dir| delete(&dir.join(FORMER_CA_KEY_FILE)))
+    }
+
+    /// The CA's directory, and where a restore has moved its previous files: with Compose, and in the
+    /// other layouts.
+    fn present_and_replaced_dirs(&self) -> [PathBuf; 3] {
+        let beside = self.dir.with_file_name(REPLACED_SUFFIX).join(&*name(&self.dir));
+        [self.dir.clone(), self.dir.join(REPLACED_SUFFIX), beside]
+    }
+
+    /// The chain in `dir`, if it is undamaged and vouches for this CA and for `certificate`'s names.
+    fn current_chain(
         &self,
+        dir: &Path,
         certificate: &Certificate,
-    ) -> Result<Option<DashboardCa>, Failure> {
-        let (key_file, stored) =
-            (self.dir.join(CA_KEY_FILE), read_lossy(&self.dir.join(DASHBOARD_CA_FILE))?);
-        let is_older =
-            certificate.dir.join(KEY_FILE).exists() && !key_file.exists() && stored.is_none();
-        if certificate.name() != DASHBOARD_CERTIFICATE || is_older {
+    ) -> Result<Option<String>, Failure> {
+        Ok(read_lossy(&dir.join(CHAIN_FILE))?.filter(|chain| {
+            let (_, root) = split_last(chain);
+            let lasting = validities_ms(chain.as_bytes());
+            let lasting = lasting.filter(|it| now_ms() + RENEWAL_MARGIN_MS < it.end).count();
+            lasting == chain.matches(PEM_BEGIN).count().max(2)
+                && public_key(root).is_some_and(|key| {
+                    is_named_in(root, &self.dashboard_ca_name(&key, certificate))
+                })
+        }))
+    }
+
+    fn dashboard_ca_name(&self, public_key: &[u8], certificate: &Certificate) -> String {
+        let keys = [public_key, &self.issuer.key().subject_public_key_info()].concat();
+        ca_name(&keys, &certificate.names)
+    }
+
+    /// Creates a dashboard CA, and returns the content of [`CHAIN_FILE`].
+    fn new_chain(&self, certificate: &Certificate) -> Result<String, Failure> {
+        let (constraints, parents) = constraints(&certificate.names);
+        let previous = read_lossy(&self.dir.join(DASHBOARD_CA_FILE))?;
+        let former = self.former_ca(previous.as_deref().unwrap_or_default(), certificate)?;
+        let key = generate_key()?;
+        let name = self.dashboard_ca_name(&key.subject_public_key_info(), certificate);
+        let own = constrained_params(&name, 1 + u8::from(former.is_some()), &constraints)?;
+        let root = own.self_signed(&key).map_err(Failure::failed)?.pem();
+        let issuer = Issuer::new(own, key);
+        let cross = match &former {
+            Some(former) => {
+                let link = cross_sign(&former.name, 1, former, &constraints, &issuer)?;
+                format!("{}{link}{}", former.cross, former.last)
+            }
+            None => cross_sign(CA_NAME, 0, self.issuer.key(), &constraints, &issuer)?,
+        };
+        if previous.is_some() && former.is_none() {
+            tracing::warn!("{TRUST_AGAIN}");
+        }
+        for name in parents {
+            tracing::warn!(
+                "the CA for browsers can sign for all names below {name}, as the hub has one of \
+                 them; to avoid that, remove either name from {}, and run `resources certificate \
+                 renew`",
+                certificate.dir.join(NAMES_FILE).display()
+            );
+        }
+        Ok(cross + &root)
+    }
+
+    /// The CA of the certificate `root`, if version 0.6.0 made it for `certificate`'s present names.
+    fn former_ca(
+        &self,
+        root: &str,
+        certificate: &Certificate,
+    ) -> Result<Option<FormerCa>, Failure> {
+        let point = public_key(root).and_then(|info| Some(info.last_chunk::<65>()?.to_vec()));
+        let public_key = point.unwrap_or_default();
+        let name = ca_name(&public_key, &certificate.names);
+        if !is_named_in(root, &name) {
             return Ok(None);
         }
-        let key = key(&key_file, 0o600)?;
-        let names: String = certificate.names.iter().flat_map(|name| [name, "\n"]).collect();
-        let hash = digest(&SHA256, &[key.public_key_raw(), names.as_bytes()].concat());
-        let id = hash.as_ref()[..4].iter().fold(0_u32, |id, byte| id << 8 | u32::from(*byte));
-        let name = format!("Resources dashboard {id:08X}");
-        let (constraints, parents) = constraints(&certificate.names);
-        Ok(Some(DashboardCa { key, name, constraints, parents, stored }))
-    }
-
-    /// Stores the certificate of `ca` unless it is current, and returns the cross-certificate.
-    pub(super) fn cross_certificate(&self, ca: &DashboardCa) -> Result<String, Failure> {
-        let wrong_ms =
-            ca.stored.as_deref().and_then(validity_of).filter(|it| !it.contains(&now_ms()));
-        let own = ca.restrict(ca_params(&ca.name, 1, wrong_ms)?);
-        let pem = match ca.stored.clone().filter(|_| ca.is_stored()) {
-            Some(pem) => pem,
-            None => {
-                let pem = own.self_signed(&ca.key).map_err(Failure::failed)?.pem();
-                write(&self.dir.join(DASHBOARD_CA_FILE), &pem, 0o644)?;
-                if ca.stored.is_some() {
-                    tracing::warn!("{TRUST_AGAIN}");
-                }
-                for name in &ca.parents {
-                    tracing::warn!(
-                        "the CA for browsers can sign for all names below {name}, as the hub has one \
-                         of them; to avoid that, remove either name from {}, and run `resources \
-                         certificate renew`",
-                        self.dir.join(DASHBOARD_CERTIFICATE).join(NAMES_FILE).display()
-                    );
-                }
-                pem
+        let key = read_lossy(&self.dir.join(FORMER_CA_KEY_FILE))?;
+        let key = key.and_then(|pem| KeyPair::from_pem(&pem).ok());
+        // Its cross-certificate has constraints that Java cannot evaluate, so sign another. A backup
+        // that this version made before the hub changed over has no key for that.
+        let (cross, last) = match key.filter(|key| key.public_key_raw() == public_key) {
+            Some(key) => {
+                let issuer = Issuer::new(ca_params(&name, 1, None)?, key);
+                let (constraints, _) = constraints(&certificate.names);
+                let sign = || cross_sign(CA_NAME, 0, self.issuer.key(), &constraints, &issuer);
+                (sign()?, sign()?)
             }
+            None => (split_last(&certificate.pem).1.to_owned(), String::new()),
         };
-        // The constraints are repeated for clients that ignore those of a trusted certificate.
-        let mut cross = ca.restrict(ca_params(CA_NAME, 0, validity_of(&pem))?);
-        cross.use_authority_key_identifier_extension = true;
-        let signed = cross.signed_by(self.issuer.key(), &Issuer::from_params(&own, &ca.key));
-        Ok(signed.map_err(Failure::failed)?.pem())
+        Ok(is_named_in(&cross, &name).then_some(FormerCa { name, public_key, cross, last }))
     }
 }
 
-impl DashboardCa {
-    /// Whether both the stored certificate and the dashboard's `chain` are those of this CA.
-    pub(super) fn is_current(&self, chain: &str) -> bool {
-        self.is_stored() && self.is_named_in(chain)
-    }
+/// The name of a dashboard CA. It ends with a hash, so that a certificate shows whether it is current,
+/// and devices tell it from earlier ones.
+fn ca_name(keys: &[u8], names: &BTreeSet<String>) -> String {
+    let names: String = names.iter().flat_map(|name| [name, "\n"]).collect();
+    let hash = digest(&SHA256, &[keys, names.as_bytes()].concat());
+    let id = hash.as_ref()[..4].iter().fold(0_u32, |id, byte| id << 8 | u32::from(*byte));
+    format!("Resources dashboard {id:08X}")
+}
 
-    fn is_stored(&self) -> bool {
-        self.stored.as_deref().is_some_and(|pem| {
-            self.is_named_in(pem) && validity_of(pem).is_some_and(|it| it.contains(&now_ms()))
-        })
-    }
+/// Whether the first certificate in `pem` has `name` as its subject or issuer.
+fn is_named_in(pem: &str, name: &str) -> bool {
+    CertificateDer::from_pem_slice(pem.as_bytes())
+        .is_ok_and(|der| der.windows(name.len()).any(|it| it == name.as_bytes()))
+}
 
-    fn is_named_in(&self, pem: &str) -> bool {
-        let mut all = CertificateDer::pem_slice_iter(pem.as_bytes()).flatten();
-        all.any(|der| der.windows(self.name.len()).any(|it| it == self.name.as_bytes()))
-    }
+/// Splits `pem` before its last certificate.
+fn split_last(pem: &str) -> (&str, &str) {
+    pem.split_at(pem.rfind(PEM_BEGIN).unwrap_or(0))
+}
 
-    fn restrict(&self, mut params: CertificateParams) -> CertificateParams {
-        params.name_constraints = Some(self.constraints.clone());
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
-        params
+fn cross_sign(
+    name: &str,
+    intermediates: u8,
+    key: &impl PublicKeyData,
+    constraints: &NameConstraints,
+    issuer: &Issuer<'_, KeyPair>,
+) -> Result<String, Failure> {
+    let mut params = constrained_params(name, intermediates, constraints)?;
+    params.use_authority_key_identifier_extension = true;
+    Ok(params.signed_by(key, issuer).map_err(Failure::failed)?.pem())
+}
+
+fn constrained_params(
+    name: &str,
+    intermediates: u8,
+    constraints: &NameConstraints,
+) -> Result<CertificateParams, Failure> {
+    let mut params = ca_params(name, intermediates, None)?;
+    // No key remains to sign it again, so neither age nor a wrong clock may make it invalid.
+    (params.not_before, params.not_after) = (date_time_ymd(1975, 1, 1), date_time_ymd(4096, 1, 1));
+    params.name_constraints = Some(constraints.clone());
+    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    Ok(params)
+}
+
+/// The names in the dashboard's certificate. Without a hostname, GnuTLS and Java would check its
+/// common name against the constraints.
+pub(super) fn with_hostname(mut names: Vec<String>) -> Vec<String> {
+    if names.iter().all(|name| name.parse::<IpAddr>().is_ok()) {
+        names.push(NO_HOSTNAME.to_owned());
     }
+    names
 }
 
 /// Permits exactly `names`. Constraints restrict only the types of names that they mention, and a
 /// permitted hostname includes all below it, which for a hub called `dev` is a whole top-level domain.
 /// Also returns the names for which that cannot be prevented.
 fn constraints(names: &BTreeSet<String>) -> (NameConstraints, Vec<String>) {
-    let addresses: Vec<IpAddr> = names.iter().filter_map(|name| name.parse().ok()).collect();
-    let hosts = names.iter().filter(|name| name.parse::<IpAddr>().is_err());
-    let mut hosts: Vec<_> = hosts.map(|name| name.trim_end_matches('.').to_owned()).collect();
-    if hosts.is_empty() {
-        hosts.push("invalid".to_owned());
-    }
+    let mut hosts = with_hostname(names.iter().map(|it| it.trim_end_matches('.').into()).collect());
+    let mut addresses: Vec<IpAddr> = hosts.iter().filter_map(|name| name.parse().ok()).collect();
+    hosts.retain(|name| name.parse::<IpAddr>().is_err());
     let is_parent = |it: &String| hosts.iter().any(|name| name.ends_with(&format!(".{it}")));
     let (parents, others): (Vec<_>, Vec<_>) = hosts.iter().cloned().partition(is_parent);
+    // GnuTLS admits every address of a family that is not mentioned, and Java throws if a whole family
+    // is excluded. So permit an address that no server has. It is not 0.0.0.0, which Java takes for a
+    // prefix of the IPv4-mapped addresses.
+    for unusable in [IpAddr::from(Ipv4Addr::BROADCAST), Ipv6Addr::UNSPECIFIED.into()] {
+        if !addresses.iter().any(|it| it.is_ipv4() == unusable.is_ipv4()) {
+            addresses.push(unusable);
+        }
+    }
+    let single = |it: IpAddr| CidrSubnet::from_addr_prefix(it, if it.is_ipv4() { 32 } else { 128 });
+    let addresses = addresses.into_iter().map(single).map(GeneralSubtree::IpAddress);
     let below = others.iter().map(|name| format!(".{name}"));
-    let subnet =
-        |address, prefix| GeneralSubtree::IpAddress(CidrSubnet::from_addr_prefix(address, prefix));
-    let families: [IpAddr; 2] = [Ipv4Addr::UNSPECIFIED.into(), Ipv6Addr::UNSPECIFIED.into()];
-    let unused = families
-        .into_iter()
-        .filter(|all| !addresses.iter().any(|it| it.is_ipv4() == all.is_ipv4()));
-    let own = addresses.iter().map(|it| subnet(*it, if it.is_ipv4() { 32 } else { 128 }));
     let constraints = NameConstraints {
-        excluded_subtrees: below
+        excluded_subtrees: below.map(GeneralSubtree::DnsName).collect(),
+        permitted_subtrees: hosts
+            .into_iter()
             .map(GeneralSubtree::DnsName)
-            .chain(unused.map(|all| subnet(all, 0)))
+            .chain(addresses)
             .collect(),
-        permitted_subtrees: hosts.iter().cloned().map(GeneralSubtree::DnsName).chain(own).collect(),
     };
     (constraints, parents)
 }

@@ -76,7 +76,7 @@ fn each_certificate_of_a_hub_that_begins_in_the_future_is_named() {
 }
 
 #[test]
-fn a_hub_whose_ca_can_sign_for_any_website_gets_the_command_to_change_that() {
+fn devices_are_to_replace_an_earlier_ca_until_the_operator_deletes_the_marker() {
     let dir = tempfile::tempdir().unwrap();
     let findings = || {
         let mut findings = Findings::default();
@@ -85,9 +85,12 @@ fn a_hub_whose_ca_can_sign_for_any_website_gets_the_command_to_change_that() {
     };
     assert_eq!(findings(), "[]");
     let [.., authority] = write_hub_files(dir.path());
-    assert!(findings().contains("resources certificate constrain"));
+    assert!(findings().contains("dashboard-authority.pem is missing"));
     std::fs::copy(authority, dir.path().join(DASHBOARD_CA_FILE)).unwrap();
     assert_eq!(findings(), "[]");
+    let marker = dir.path().join(EARLIER_CA_MARKER);
+    std::fs::write(&marker, "").unwrap();
+    assert!(findings().contains(&format!("and then delete {}", marker.display())));
 }
 
 #[test]

@@ -1,125 +1,341 @@
 use std::fs;
-use std::path::Path;
 use std::process::Command;
 
-use resources_service::hub_layout::ca_for_browsers;
 use resources_service::test_support::skip;
 use resources_service::trust::Trust;
 use rustls::client::danger::ServerCertVerifier as _;
 use rustls::pki_types::UnixTime;
+use tempfile::TempDir;
 
 use super::super::{CA_FILE, params};
 use super::*;
+use crate::hub::renewal::{Renew, renew, renew_dashboard};
 
-/// Adds `names` to the dashboard's certificate if it is due, and returns its chain.
-fn certify(dir: &Path, names: &[&str]) -> String {
-    let authority = CertificateAuthority::open(dir).unwrap();
-    let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE).unwrap();
-    certificate.names.extend(names.iter().map(ToString::to_string));
-    if authority.is_due(&certificate).unwrap() {
-        authority.renew(&mut certificate).unwrap();
+const LEAF_FILE: &str = "page/certificate.pem";
+
+const KINDS_OF_NAMES: [&[&str]; 4] = [
+    &["hub.example.com"],
+    &["192.0.2.1"],
+    &["2001:db8::1"],
+    &["dev", "127.0.0.1", "::1", "hub.lan", "lan"],
+];
+
+const OTHER_NAMES: [&str; 5] =
+    ["bank.example", "example.com", "192.0.2.2", "2001:db8::2", "::ffff:192.0.2.2"];
+
+/// The TLS directory of a hub.
+struct Hub(TempDir);
+
+impl Hub {
+    fn new(names: &[&str]) -> Self {
+        let hub = Self(tempfile::tempdir().unwrap());
+        hub.certify(names);
+        hub
     }
-    assert!(!authority.is_due(&certificate).unwrap());
-    certificate.pem
+
+    /// A hub as version 0.5.0 left it: its dashboard has a certificate of the hub's CA alone.
+    fn of_0_5(names: &[&str]) -> Self {
+        let hub = Self::new(names);
+        for file in [CHAIN_FILE, DASHBOARD_CA_FILE] {
+            fs::remove_file(hub.path(file)).unwrap();
+        }
+        hub.write(LEAF_FILE, split_last(&hub.text(LEAF_FILE)).0);
+        hub
+    }
+
+    /// A hub as version 0.6.0 left it.
+    fn of_0_6(names: &[&str]) -> Self {
+        let (hub, key) = (Self::of_0_5(names), generate_key().unwrap());
+        let names = names.iter().map(ToString::to_string).collect();
+        let (mut constraints, _) = constraints(&names);
+        let all = CidrSubnet::from_addr_prefix(Ipv6Addr::UNSPECIFIED.into(), 0);
+        if !names.iter().any(|name| name.contains(':')) {
+            constraints.excluded_subtrees.push(GeneralSubtree::IpAddress(all));
+        }
+        let own = constrained_params(&ca_name(key.public_key_raw(), &names), 1, &constraints);
+        let own = own.unwrap();
+        hub.write(DASHBOARD_CA_FILE, &own.self_signed(&key).unwrap().pem());
+        hub.write(FORMER_CA_KEY_FILE, &key.serialize_pem());
+        let issuer = Issuer::new(own, key);
+        let cross = cross_sign(CA_NAME, 0, hub.authority().issuer.key(), &constraints, &issuer);
+        hub.write(LEAF_FILE, &(hub.text(LEAF_FILE) + &cross.unwrap()));
+        hub
+    }
+
+    fn dir(&self) -> PathBuf {
+        self.0.path().join("tls")
+    }
+
+    fn path(&self, file: &str) -> PathBuf {
+        self.dir().join(file)
+    }
+
+    fn text(&self, file: &str) -> String {
+        fs::read_to_string(self.path(file)).unwrap()
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        fs::create_dir_all(self.path(file).parent().unwrap()).unwrap();
+        fs::write(self.path(file), text).unwrap();
+    }
+
+    fn root(&self) -> String {
+        self.text(DASHBOARD_CA_FILE)
+    }
+
+    fn authority(&self) -> CertificateAuthority {
+        CertificateAuthority::open(&self.dir()).unwrap()
+    }
+
+    /// Adds `names` to the dashboard's certificate if it is due, and returns its chain.
+    fn certify(&self, names: &[&str]) -> String {
+        let authority = self.authority();
+        let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE).unwrap();
+        certificate.names.extend(names.iter().map(ToString::to_string));
+        if authority.is_due(&certificate).unwrap() {
+            authority.renew(&mut certificate).unwrap();
+        }
+        assert!(!authority.is_due(&certificate).unwrap());
+        certificate.pem
+    }
+
+    /// A chain for `name` that somebody makes with the key of the hub's CA.
+    fn forge(&self, name: &str) -> String {
+        let mut params = params(vec![name.to_owned()], 3_600_000, None).unwrap();
+        params.distinguished_name.push(rcgen::DnType::OrganizationName, "Forged");
+        let forged = params.signed_by(&generate_key().unwrap(), &self.authority().issuer);
+        forged.unwrap().pem() + split_last(&self.text(CHAIN_FILE)).0
+    }
+
+    /// Whether any file in `dir` has the private key of the certificate `root`.
+    fn has_key(dir: &Path, root: &str) -> bool {
+        fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path()).any(|path| {
+            if path.is_dir() {
+                return Self::has_key(&path, root);
+            }
+            let key = KeyPair::from_pem(&fs::read_to_string(path).unwrap());
+            key.is_ok_and(|key| Some(key.subject_public_key_info()) == public_key(root))
+        })
+    }
 }
 
-fn text(dir: &Path, file: &str) -> String {
-    fs::read_to_string(dir.join(file)).unwrap()
-}
-
-/// Whether a client that trusts only `root` accepts `chain` for `name`. A tracker and OpenSSL must
-/// agree on that.
-fn is_accepted(root: &str, chain: &str, name: &str) -> bool {
+fn is_accepted_at(root: &str, chain: &str, name: &str, now: UnixTime) -> bool {
     let parse =
         |pem: &str| CertificateDer::pem_slice_iter(pem.as_bytes()).flatten().collect::<Vec<_>>();
     let (trust, sent) = (Trust::new(parse(root)), parse(chain));
-    let server = name.try_into().unwrap();
-    let verdict = trust.verify_server_cert(&sent[0], &sent[1..], &server, &[], UnixTime::now());
-    let dir = tempfile::tempdir().unwrap();
-    fs::write(dir.path().join("root"), root).unwrap();
-    fs::write(dir.path().join("chain"), chain).unwrap();
-    let kind = if name.parse::<IpAddr>().is_ok() { "ip" } else { "hostname" };
-    let verify = format!(
-        "verify -purpose sslserver -trusted root -untrusted chain -verify_{kind} {name} chain"
-    );
-    match Command::new("openssl").args(verify.split(' ')).current_dir(dir.path()).output() {
-        Ok(output) => {
-            assert_eq!(output.status.success(), verdict.is_ok(), "{name}: {output:?} {verdict:?}");
+    trust.verify_server_cert(&sent[0], &sent[1..], &name.try_into().unwrap(), &[], now).is_ok()
+}
+
+/// Whether rustls accepts `chain` for `name`, if it trusts only `root`.
+fn is_accepted(root: &str, chain: &str, name: &str) -> bool {
+    is_accepted_at(root, chain, name, UnixTime::now())
+}
+
+/// Compares the verdicts of rustls, OpenSSL, GnuTLS and Java with the expected ones.
+#[derive(Default)]
+struct Clients {
+    /// Java is slow to start, so it gets all cases at the end.
+    for_java: Vec<(TempDir, String, bool)>,
+}
+
+impl Clients {
+    fn expect(&mut self, root: &str, chain: &str, name: &str, expected: bool) {
+        assert_eq!(is_accepted(root, chain, name), expected, "rustls: {name}");
+        let dir = tempfile::tempdir().unwrap();
+        fs::write(dir.path().join("root"), root).unwrap();
+        fs::write(dir.path().join("chain"), chain).unwrap();
+        let kind = if name.parse::<IpAddr>().is_ok() { "ip" } else { "hostname" };
+        let openssl = format!(
+            "verify -purpose sslserver -trusted root -untrusted chain -verify_{kind} {name} chain"
+        );
+        let gnutls =
+            format!("--verify --load-ca-certificate root --infile chain --verify-hostname {name}");
+        for (program, arguments) in [("openssl", openssl), ("certtool", gnutls)] {
+            match Command::new(program).args(arguments.split(' ')).current_dir(&dir).output() {
+                Ok(output) => assert_eq!(output.status.success(), expected, "{name}: {output:?}"),
+                Err(_) => skip(&format!("{program} is missing")),
+            }
         }
-        Err(_) => skip("openssl is missing"),
+        self.for_java.push((dir, name.to_owned(), expected));
     }
-    verdict.is_ok()
+
+    /// Expects that a client with the hub's dashboard CA accepts the names `own`, and no others.
+    fn expect_only(&mut self, hub: &Hub, own: &[&str]) {
+        self.expect(&hub.root(), &hub.text(LEAF_FILE), own[0], true);
+        self.expect(&hub.text(CA_FILE), &hub.text(LEAF_FILE), own[0], true);
+        self.expect(&hub.root(), &hub.forge(own[0]), own[0], true);
+        for name in OTHER_NAMES {
+            self.expect(&hub.root(), &hub.forge(name), name, false);
+        }
+    }
+
+    fn finish(self) {
+        let dir = tempfile::tempdir().unwrap();
+        let source = dir.path().join("Verify.java");
+        fs::write(&source, include_str!("Verify.java")).unwrap();
+        let dirs = self.for_java.iter().map(|(dir, ..)| dir.path());
+        let Ok(output) = Command::new("java").arg(source).args(dirs).output() else {
+            return skip("java is missing");
+        };
+        let verdicts = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(verdicts.lines().count(), self.for_java.len(), "{output:?}");
+        for (verdict, (_, name, expected)) in verdicts.lines().zip(&self.for_java) {
+            assert_eq!(verdict == "accepted", *expected, "Java: {name}: {verdict}");
+        }
+    }
 }
 
 #[test]
-fn neither_key_of_the_hub_can_sign_for_another_name_or_address() {
-    let others = [
-        "bank.example",
-        "www.hub.example.com",
-        "example.com",
-        "web.dev",
-        "192.0.2.2",
-        "2001:db8::2",
-    ];
-    for own in [&["hub.example.com"][..], &["192.0.2.1"], &["dev", "2001:db8::1", "hub.lan", "lan"]]
-    {
-        let dir = tempfile::tempdir().unwrap();
-        let chain = certify(dir.path(), own);
-        let [root, hub_root] = [DASHBOARD_CA_FILE, CA_FILE].map(|file| text(dir.path(), file));
-        let authority = CertificateAuthority::open(dir.path()).unwrap();
-        let dashboard = authority.certificate(DASHBOARD_CERTIFICATE).unwrap();
-        let ca = authority.dashboard_ca(&dashboard).unwrap().unwrap();
-        let direct = Issuer::new(ca_params(&ca.name, 1, None).unwrap(), ca.key);
-        let cross = &chain[chain.rfind("-----BEGIN").unwrap()..];
-        for name in own.iter().chain(&others) {
-            let is_own = own.contains(name);
-            assert_eq!(is_accepted(&root, &chain, name), is_own, "{name}");
-            assert_eq!(is_accepted(&hub_root, &chain, name), is_own, "{name}");
-            for (issuer, rest) in [(&direct, ""), (&authority.issuer, cross)] {
-                let mut params = params(vec![name.to_string()], 3_600_000, None).unwrap();
-                params.distinguished_name.push(rcgen::DnType::CommonName, "Forged");
-                let forged = params.signed_by(&KeyPair::generate().unwrap(), issuer).unwrap();
-                assert_eq!(is_accepted(&root, &(forged.pem() + rest), name), is_own, "{name}");
-            }
-        }
+fn clients_accept_the_dashboard_and_nothing_else_that_the_hub_can_sign() {
+    let mut clients = Clients::default();
+    for own in KINDS_OF_NAMES {
+        let hub = Hub::new(own);
+        clients.expect_only(&hub, own);
+        assert!(Hub::has_key(hub.0.path(), &hub.text(CA_FILE)));
+        assert!(!Hub::has_key(hub.0.path(), &hub.root()));
+        assert!(!hub.path(EARLIER_CA_MARKER).exists());
+    }
+    clients.finish();
+}
+
+#[test]
+fn the_hub_cannot_sign_for_a_name_below_its_own() {
+    for (own, below) in [("hub.example.com", "www.hub.example.com"), ("dev", "web.dev")] {
+        let hub = Hub::new(&[own]);
+        assert!(!is_accepted(&hub.root(), &hub.forge(below), below), "{below}");
     }
 }
 
 #[test]
 fn devices_need_a_new_certificate_only_for_a_new_name_or_after_a_loss() {
-    let dir = tempfile::tempdir().unwrap();
-    let (dir, root) = (dir.path(), || text(dir.path(), DASHBOARD_CA_FILE));
-    certify(dir, &["hub.lan"]);
-    let (first, hub_root) = (root(), text(dir, CA_FILE));
-    fs::remove_file(dir.join("page/certificate.pem")).unwrap();
-    assert!(is_accepted(&first, &certify(dir, &[]), "hub.lan") && root() == first);
+    let hub = Hub::new(&["hub.lan"]);
+    let first = hub.root();
+    for lost in [LEAF_FILE, DASHBOARD_CA_FILE] {
+        fs::remove_file(hub.path(lost)).unwrap();
+        assert!(is_accepted(&first, &hub.certify(&[]), "hub.lan") && hub.root() == first);
+    }
 
-    let chain = certify(dir, &["192.0.2.1", "dotted.lan."]);
-    assert!(!is_accepted(&first, &chain, "192.0.2.1") && is_accepted(&root(), &chain, "192.0.2.1"));
-    for lost in [CA_KEY_FILE, DASHBOARD_CA_FILE] {
-        fs::remove_file(dir.join(lost)).unwrap();
-        let chain = certify(dir, &[]);
-        assert!(
-            is_accepted(&root(), &chain, "hub.lan") && is_accepted(&hub_root, &chain, "hub.lan")
-        );
+    let chain = hub.certify(&["192.0.2.1", "dotted.lan."]);
+    assert!(!is_accepted(&first, &chain, "192.0.2.1"));
+    assert!(is_accepted(&hub.root(), &chain, "192.0.2.1"));
+    let whole = hub.text(CHAIN_FILE);
+    let (cross, root) = split_last(&whole);
+    for damaged in ["", cross, root, &whole[..whole.len() - 100], &whole[100..]] {
+        hub.write(CHAIN_FILE, damaged);
+        let chain = hub.certify(&[]);
+        assert!(is_accepted(&hub.root(), &chain, "hub.lan"), "{damaged}");
     }
 }
 
 #[test]
-fn an_older_hub_keeps_its_ca_until_it_is_told_to_change() {
-    let dir = tempfile::tempdir().unwrap();
-    let dir = dir.path();
-    certify(dir, &["hub.lan"]);
-    for file in [CA_KEY_FILE, DASHBOARD_CA_FILE] {
-        fs::remove_file(dir.join(file)).unwrap();
+fn the_ca_is_valid_in_any_year_in_which_the_dashboard_is_renewed() {
+    let hub = Hub::new(&["hub.lan"]);
+    for year in [1980, 2100] {
+        let mut params = CertificateParams::new(["hub.lan".to_owned()]).unwrap();
+        (params.not_before, params.not_after) =
+            (date_time_ymd(year, 1, 1), date_time_ymd(year, 3, 1));
+        let now = params.not_before.unix_timestamp().try_into().unwrap();
+        let now = UnixTime::since_unix_epoch(std::time::Duration::from_secs(now));
+        let leaf = params.signed_by(&generate_key().unwrap(), &hub.authority().issuer).unwrap();
+        let chain = leaf.pem() + split_last(&hub.text(LEAF_FILE)).1;
+        assert!(is_accepted_at(&hub.root(), &chain, "hub.lan", now), "{year}");
     }
-    assert_eq!(certify(dir, &["192.0.2.1"]).matches("BEGIN").count(), 1);
-    assert_eq!(ca_for_browsers(dir), dir.join(CA_FILE));
+}
 
-    CertificateAuthority::open(dir).unwrap().create_dashboard_ca().unwrap();
-    let chain = certify(dir, &[]);
-    assert_eq!(ca_for_browsers(dir), dir.join(DASHBOARD_CA_FILE));
-    for file in [CA_FILE, DASHBOARD_CA_FILE] {
-        assert!(is_accepted(&text(dir, file), &chain, "hub.lan"), "{file}");
+#[test]
+fn a_hub_that_offered_its_own_ca_changes_over() {
+    let mut clients = Clients::default();
+    let hub = Hub::of_0_5(&["192.0.2.1"]);
+    renew(&hub.dir(), Renew::Due).unwrap();
+    clients.expect_only(&hub, &["192.0.2.1"]);
+    clients.finish();
+
+    fs::remove_file(hub.path(EARLIER_CA_MARKER)).unwrap();
+    renew(&hub.dir(), Renew::All).unwrap();
+    hub.certify(&["hub.lan"]);
+    assert!(!hub.path(EARLIER_CA_MARKER).exists());
+}
+
+#[test]
+fn a_hub_that_stored_the_key_gets_another_ca_and_devices_with_the_former_keep_working() {
+    let mut clients = Clients::default();
+    for own in KINDS_OF_NAMES {
+        let hub = Hub::of_0_6(own);
+        let (former, key) = (hub.root(), hub.text(FORMER_CA_KEY_FILE));
+        for left_by_a_restore in [".replaced", "../.replaced/tls"] {
+            hub.write(&format!("{left_by_a_restore}/{FORMER_CA_KEY_FILE}"), &key);
+        }
+        renew(&hub.dir(), Renew::Due).unwrap();
+        let root = hub.root();
+        assert_ne!(public_key(&root), public_key(&former));
+        assert!(!Hub::has_key(hub.0.path(), &former) && !Hub::has_key(hub.0.path(), &root));
+        assert!(hub.path(EARLIER_CA_MARKER).exists());
+
+        renew(&hub.dir(), Renew::All).unwrap();
+        assert_eq!(hub.root(), root);
+        clients.expect_only(&hub, own);
+        clients.expect(&former, &hub.text(LEAF_FILE), own[0], true);
+
+        // The former key, from an old backup, is no better than that of the hub's CA.
+        let names = own.iter().map(ToString::to_string).collect();
+        let key = KeyPair::from_pem(&key).unwrap();
+        let issuer = ca_params(&ca_name(key.public_key_raw(), &names), 1, None).unwrap();
+        let (issuer, chain) = (Issuer::new(issuer, key), hub.text(CHAIN_FILE));
+        for (name, expected) in [(own[0], true), ("bank.example", false)] {
+            let mut forged = params(vec![name.to_owned()], 3_600_000, None).unwrap();
+            forged.distinguished_name.push(rcgen::DnType::OrganizationName, "Forged");
+            let forged = forged.signed_by(&generate_key().unwrap(), &issuer).unwrap();
+            clients.expect(&root, &(forged.pem() + split_last(&chain).0), name, expected);
+        }
     }
+    clients.finish();
+}
+
+#[test]
+fn devices_with_the_former_ca_keep_working_without_its_key() {
+    let hub = Hub::of_0_6(&["hub.lan"]);
+    let former = hub.root();
+    fs::remove_file(hub.path(FORMER_CA_KEY_FILE)).unwrap();
+    let chain = hub.certify(&[]);
+    assert!(hub.root() != former && hub.path(EARLIER_CA_MARKER).exists());
+    assert!(is_accepted(&former, &chain, "hub.lan") && is_accepted(&hub.root(), &chain, "hub.lan"));
+}
+
+#[test]
+fn the_former_key_is_deleted_also_without_a_dashboard_certificate() {
+    let hub = Hub::of_0_6(&["hub.lan"]);
+    fs::remove_dir_all(hub.path(DASHBOARD_CERTIFICATE)).unwrap();
+    renew(&hub.dir(), Renew::Due).unwrap();
+    assert!(!hub.path(FORMER_CA_KEY_FILE).exists());
+}
+
+#[test]
+fn the_restore_of_a_backup_from_before_the_upgrade_keeps_the_present_ca() {
+    for replaced in [".replaced", "../.replaced/tls"] {
+        let hub = Hub::of_0_6(&["hub.lan"]);
+        let former = hub.root();
+        let backup =
+            [DASHBOARD_CA_FILE, FORMER_CA_KEY_FILE, LEAF_FILE].map(|it| (it, hub.text(it)));
+        hub.certify(&[]);
+        let present = hub.root();
+
+        hub.write(&format!("{replaced}/{CHAIN_FILE}"), &hub.text(CHAIN_FILE));
+        fs::remove_file(hub.path(CHAIN_FILE)).unwrap();
+        for (file, text) in backup {
+            hub.write(file, &text);
+        }
+        renew_dashboard(&hub.dir());
+        assert!(hub.root() == present && !Hub::has_key(hub.0.path(), &former));
+        for root in [former, present] {
+            assert!(is_accepted(&root, &hub.text(LEAF_FILE), "hub.lan"));
+        }
+    }
+}
+
+#[test]
+fn the_restore_of_another_hub_does_not_keep_the_present_ca() {
+    let (present, restored) = (Hub::new(&["hub.lan"]), Hub::of_0_5(&["hub.lan"]));
+    restored.write(&format!(".replaced/{CHAIN_FILE}"), &present.text(CHAIN_FILE));
+    renew_dashboard(&restored.dir());
+    assert!(is_accepted(&restored.root(), &restored.text(LEAF_FILE), "hub.lan"));
 }
