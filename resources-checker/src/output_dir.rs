@@ -50,7 +50,7 @@ impl OutputDir {
         let path = self.path.join(FILE);
         let written = list::encode(outline, items)
             .map_err(io::Error::other)
-            .and_then(|json| atomic_file::write_volatile(&path, &json, Some(0o644)));
+            .and_then(|json| atomic_file::write_volatile(&path, &json, 0o644));
         let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
         match written {
             Err(error) if !was_failing => tracing::error!(

@@ -4,7 +4,7 @@ use std::fs::{self};
 use std::io::{self};
 use std::path::{Path, PathBuf};
 
-use resources_service::atomic_file;
+use resources_service::private;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -69,7 +69,7 @@ impl Host {
     /// Loads the state that the job `kind` has stored. An unusable file is logged and ignored.
     pub(crate) fn load<T: DeserializeOwned>(&self, kind: &str) -> Option<T> {
         let path = self.state.as_ref()?.join(format!("{kind}.json"));
-        match fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
+        match private::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
             Ok(state) => Some(state),
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => {
@@ -84,7 +84,7 @@ impl Host {
         let Some(dir) = &self.state else { return };
         let path = dir.join(format!("{kind}.json"));
         let json = serde_json::to_vec(state).map_err(Into::into);
-        let stored = json.and_then(|json| atomic_file::write(&path, &json, None));
+        let stored = json.and_then(|json| private::write(&path, &json));
         if let Err(error) = stored {
             tracing::warn!("cannot write {}: {error}; a restart forgets it", path.display());
         }

@@ -24,6 +24,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use resources_core::service::FileLock;
+use resources_service::private;
 use tokio::time::Instant;
 
 use self::segment::StoredSample;
@@ -265,7 +266,7 @@ impl Spool {
         // Advance even if creating the file fails, so that the next attempt uses another name.
         self.next_number += 1;
         let path = directory::segment_path(&self.dir, number);
-        let mut file = File::options().write(true).create_new(true).open(&path)?;
+        let mut file = private::options().write(true).create_new(true).open(&path)?;
         self.unsynced.dir = true;
         let bytes = segment::MAGIC.len() as u64;
         self.segments.insert(number, Segment { bytes, needed: 0 });

@@ -2,9 +2,11 @@
 //! to have users. A marker survives when the users file is emptied, deleted or replaced. The web
 //! server can therefore tell such an accident from a first start, when nobody has to sign in.
 
-use std::fs::{self, OpenOptions};
+use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
+
+use resources_service::private;
 
 /// What a marker says about its users file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,7 +40,7 @@ impl LoginMarker {
         let path = self.path(users);
         // Use `create_new`, which follows no symbolic link. This may run as root, and the service's
         // user could have planted a link here.
-        let created = OpenOptions::new().write(true).create_new(true).open(&path).map(drop);
+        let created = private::options().write(true).create_new(true).open(&path).map(drop);
         let created = unless(ErrorKind::AlreadyExists, created);
         let removed = unless(ErrorKind::NotFound, fs::remove_file(other.path(users)));
         if let Err(error) = created.and(removed) {

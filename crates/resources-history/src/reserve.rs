@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use resources_store::Disk;
+use resources_store::{Disk, private};
 
 /// The size of the reserve. On a small disk it is at most a twentieth of the disk.
 const RESERVE_BYTES: u64 = 16 << 20;
@@ -26,7 +26,7 @@ impl Reserve {
     pub(super) fn keep(&self, disk: Disk) {
         let bytes = RESERVE_BYTES.min(disk.total_bytes / 20);
         if disk.free_bytes > disk.eviction_bytes() + bytes
-            && let Ok(file) = fs::File::create_new(&self.0)
+            && let Ok(file) = private::options().write(true).create_new(true).open(&self.0)
         {
             #[cfg(target_os = "linux")]
             if let Err(error) =

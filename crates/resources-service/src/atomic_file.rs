@@ -8,11 +8,11 @@ use std::path::Path;
 /// The name prefix of the temporary file that is being written.
 pub(crate) const NEXT: &str = ".next-";
 
-/// Replaces `path`, and syncs it to disk. Without a `mode`, the umask decides the permissions.
+/// Replaces `path`, and syncs it to disk. The file gets exactly `mode`, whatever the umask.
 ///
 /// # Errors
 /// If the directory cannot be written. The file is then unchanged.
-pub fn write(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Result<()> {
+pub fn write(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     stage(path, bytes, mode, |file, next| file.sync_all().and_then(|()| rename(next, path)))
 }
 
@@ -20,7 +20,7 @@ pub fn write(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Result<()> {
 ///
 /// # Errors
 /// As [`write()`].
-pub fn write_volatile(path: &Path, bytes: &[u8], mode: Option<u32>) -> io::Result<()> {
+pub fn write_volatile(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
     stage(path, bytes, mode, |_, next| fs::rename(next, path))
 }
 
@@ -37,23 +37,20 @@ pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
 
 /// Creates a file. Fails if the name exists, even as a symbolic link.
 #[cfg_attr(not(unix), expect(unused_variables, reason = "only Unix has modes"))]
-pub(crate) fn create(path: &Path, mode: Option<u32>) -> io::Result<File> {
+pub(crate) fn create(path: &Path, mode: u32) -> io::Result<File> {
     let mut options = File::options();
-    options.write(true).create_new(true);
     #[cfg(unix)]
-    if let Some(mode) = mode {
-        use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
-        let file = options.mode(mode).open(path)?;
-        file.set_permissions(fs::Permissions::from_mode(mode))?;
-        return Ok(file);
-    }
-    options.open(path)
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, mode);
+    let file = options.write(true).create_new(true).open(path)?;
+    #[cfg(unix)]
+    file.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(mode))?;
+    Ok(file)
 }
 
 fn stage(
     path: &Path,
     bytes: &[u8],
-    mode: Option<u32>,
+    mode: u32,
     commit: impl FnOnce(File, &Path) -> io::Result<()>,
 ) -> io::Result<()> {
     let next = path
@@ -78,7 +75,7 @@ mod tests {
         let [path, next, other] =
             ["a", ".next-a.tmp", "other"].map(|name| directory.path().join(name));
         symlink(other, next).unwrap();
-        write(&path, b"new", Some(0o660)).unwrap();
+        write(&path, b"new", 0o660).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"new");
         assert_eq!(path.metadata().unwrap().mode() & 0o777, 0o660);
         assert_eq!(directory.path().read_dir().unwrap().count(), 1);

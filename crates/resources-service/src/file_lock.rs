@@ -3,6 +3,8 @@
 use std::fs::{File, TryLockError};
 use std::path::Path;
 
+use crate::private;
+
 /// An exclusive advisory lock, which is held until this value is dropped.
 #[derive(Debug)]
 pub struct FileLock(File);
@@ -14,7 +16,9 @@ impl FileLock {
     /// # Errors
     /// If another process holds the lock, or the file cannot be opened or locked.
     pub fn take(path: &Path) -> Result<Self, TryLockError> {
-        let file = File::options().create(true).truncate(false).write(true).open(path);
+        // Any account that can read the file could also hold its lock.
+        private::restrict(path);
+        let file = private::options().create(true).truncate(false).write(true).open(path);
         let file = file.map_err(TryLockError::Error)?;
         file.try_lock()?;
         Ok(Self(file))

@@ -19,6 +19,7 @@ pub mod nesting;
 #[cfg(feature = "net")]
 pub mod origin;
 mod part_health;
+pub mod private;
 pub mod reload;
 pub mod secrets;
 pub mod settings_file;

@@ -15,7 +15,7 @@ use tokio::time::sleep;
 use super::config_errors::ListedError;
 use super::hub_layout::HubLayout;
 use super::stop::Hangups;
-use super::{Failure, FileChanges, read_text};
+use super::{Failure, FileChanges, private, read_text};
 
 /// How often an invalid or unwatchable file is read again. The cause of an error may be outside the
 /// file, such as a program that is not installed yet.
@@ -67,6 +67,13 @@ pub trait Format: Send + 'static {
     #[doc(hidden)]
     fn parse_within_limits(&self, _path: &str, _text: &str) -> Option<Self::Settings> {
         None
+    }
+
+    /// Checks what only the order of the lines in a handwritten `text` shows. No part of a text that
+    /// fails is used, also not from the copy, which an earlier version may have stored.
+    #[doc(hidden)]
+    fn check_layout(_path: &str, _text: &str) -> Result<(), Failure> {
+        Ok(())
     }
 }
 
@@ -144,12 +151,12 @@ impl Source {
         if self.is_absent() {
             return Ok(String::new());
         }
-        read_text(&self.path).map_err(|error| {
-            let remedy = remedy_in_compose(error.kind())
-                .filter(|_| HubLayout::detect() == Some(HubLayout::Compose))
-                .unwrap_or_default();
+        let text = read_text(&self.path).map_err(|error| {
+            let remedy = HubLayout::detect().and_then(|hub| remedy(hub, error.kind()));
+            let remedy = remedy.unwrap_or_default();
             Failure::caused_by(&error, format_args!("{} {}: {error}{remedy}", F::FILE, self.name()))
-        })
+        })?;
+        F::check_layout(&self.name(), &text).map(|()| text)
     }
 
     /// The first line of the copy. It names the original file, so that the copy is ignored if the
@@ -159,7 +166,7 @@ impl Source {
     }
 
     fn read_copy(&self) -> Option<String> {
-        let copy = std::fs::read_to_string(self.copy.as_ref()?).ok()?;
+        let copy = String::from_utf8(private::read(self.copy.as_ref()?).ok()?).ok()?;
         copy.strip_prefix(&self.heading()).map(str::to_owned)
     }
 
@@ -180,14 +187,17 @@ impl Source {
     }
 }
 
-/// The end of the message about a settings file that Compose has mounted from the host.
-const fn remedy_in_compose(error: io::ErrorKind) -> Option<&'static str> {
-    match error {
-        io::ErrorKind::PermissionDenied => Some(
+/// The end of the message about a hub's settings file that cannot be read.
+const fn remedy(hub: HubLayout, error: io::ErrorKind) -> Option<&'static str> {
+    match (hub, error) {
+        (HubLayout::Package | HubLayout::Container, io::ErrorKind::PermissionDenied) => {
+            Some("; a restart corrects the permissions of the hub's own files in /etc/resources")
+        }
+        (HubLayout::Compose, io::ErrorKind::PermissionDenied) => Some(
             "; the container has its own user, so on the host run `chmod a+r deploy/*.toml`, or \
              the same for the file that .env names",
         ),
-        io::ErrorKind::IsADirectory => Some(
+        (HubLayout::Compose, io::ErrorKind::IsADirectory) => Some(
             "; Docker creates a directory where .env names a missing file, so replace it with the \
              file",
         ),
@@ -198,8 +208,8 @@ const fn remedy_in_compose(error: io::ErrorKind) -> Option<&'static str> {
 /// Replaces `path` atomically with a file that only its owner can read, because settings contain
 /// secrets.
 fn replace_privately(path: &Path, text: &str) -> io::Result<()> {
-    path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
-    crate::atomic_file::write(path, text.as_bytes(), Some(0o600))
+    path.parent().map_or(Ok(()), private::create_dir)?;
+    private::write(path, text.as_bytes())
 }
 
 /// A file that was loaded without an error.
@@ -239,6 +249,7 @@ impl<F: Format> Reloader<F> {
             Err(failure) => failure,
         };
         let name = self.source.name();
+        let copy = copy.filter(|copy| F::check_layout(&name, copy).is_ok());
         let (format, copy) = (&self.format, copy.as_deref());
         let whole_copy = || Some((format.parse(&name, copy?).ok()?, previous_stay::<F>()));
         let within_limits = || {

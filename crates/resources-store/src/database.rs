@@ -8,10 +8,14 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use resources_core::service::FileLock;
+use resources_service::private;
 use rusqlite::{Connection, OpenFlags, Transaction, TransactionBehavior};
 
 use crate::check::{BUSY_TIMEOUT, check_content, check_header, damaged, with_suffix};
 use crate::{Format, Location, OpenError, is_damage};
+
+/// The suffixes of the files that SQLite keeps beside a database.
+pub(crate) const COMPANIONS: [&str; 3] = ["-wal", "-shm", "-journal"];
 
 /// How long a connection waits for a locked in-memory database, in which readers and the writer
 /// block each other. A long wait is safe, because only this process can lock the database and each
@@ -143,10 +147,11 @@ impl Database {
     }
 }
 
-/// Creates the directory of the file at `path`, checks the file if it exists, and locks it.
+/// Checks the file at `path` if it exists, locks it, and makes it private. Creates it and its
+/// directory if they are missing.
 fn check_and_lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
     if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
-        std::fs::create_dir_all(dir)
+        private::create_dir(dir)
             .map_err(|source| OpenError::Io { path: dir.to_owned(), source })?;
     }
     // Check the header before locking, so that no lock file is created beside another program's
@@ -159,6 +164,11 @@ fn check_and_lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
         return Err(error);
     }
     let lock = lock(path, format)?;
+    // SQLite would create the file as the umask says. It reports a failure when it opens the file.
+    if !path.exists() {
+        private::options().append(true).create(true).open(path).ok();
+    }
+    restrict_files(path);
     let has_content = check_header(path, format).map_err(|error| match error {
         OpenError::Foreign { reason: OpenError::NO_DATABASE, .. } => {
             damaged(path, "its header is overwritten".to_owned())
@@ -169,6 +179,28 @@ fn check_and_lock(path: &Path, format: &Format) -> Result<FileLock, OpenError> {
         check_content(path, format)?;
     }
     Ok(lock)
+}
+
+/// Makes the database at `path` private, with the files whose names extend its name: SQLite's logs,
+/// the copies that a repair or a restore has kept, and its service's other files. SQLite gives a new
+/// log the mode of its database.
+pub(crate) fn restrict_files(path: &Path) {
+    // SQLite keeps its logs beside the target of a symbolic link.
+    for path in [path, &path.canonicalize().unwrap_or_default()] {
+        let Some(name) = path.file_name() else { continue };
+        private::restrict(path);
+        for file in path.with_file_name(".").read_dir().into_iter().flatten().flatten() {
+            let other = file.file_name();
+            let rest = other.as_encoded_bytes().strip_prefix(name.as_encoded_bytes());
+            let is_companion = |rest: &[u8]| {
+                rest.starts_with(b".")
+                    || COMPANIONS.iter().any(|it| rest.starts_with(it.as_bytes()))
+            };
+            if rest.is_some_and(is_companion) && file.file_type().is_ok_and(|it| it.is_file()) {
+                private::restrict(&file.path());
+            }
+        }
+    }
 }
 
 /// Creates the tables, or migrates an older schema to the newest version.

@@ -45,6 +45,7 @@ pub use format::Format;
 pub use json::Json;
 pub use location::Location;
 pub use position::{is_new_stream, position_from_columns, position_to_columns};
+pub use resources_service::private;
 pub use retry::{Stopped, batch_time, retry};
 pub use shared::{SharedFormat, open_shared};
 pub use state::{FallbackReason, State};

@@ -6,18 +6,15 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use resources_service::atomic_file;
+use resources_service::{atomic_file, private};
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, OpenFlags};
 
 use crate::check::{check_pages, find_damage, with_suffix};
-use crate::database::{lock, lock_path, update_tables};
+use crate::database::{COMPANIONS, lock, lock_path, update_tables};
 use crate::disk::size;
 pub use crate::salvage::{Gap, Key, SalvagedTable};
 use crate::{Disk, Format, Location, OpenError, salvage};
-
-/// The suffixes of the other files that belong to a database.
-const COMPANIONS: [&str; 3] = ["-wal", "-shm", "-journal"];
 
 /// How long reading a file waits for a service that writes to it.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
@@ -168,7 +165,7 @@ fn unless_missing(outcome: io::Result<()>) -> io::Result<()> {
 
 /// Creates an empty file with the owner and the permissions of `model`.
 fn create_like(path: &Path, model: &fs::Metadata) -> io::Result<()> {
-    let file = File::create_new(path)?;
+    let file = private::options().write(true).create_new(true).open(path)?;
     #[cfg(unix)]
     {
         use std::os::unix::fs::{MetadataExt as _, fchown};

@@ -1,15 +1,16 @@
 //! Opens a database that several processes use at the same time, such as the users file. SQLite's
 //! own locks serialise their changes.
 
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File};
 use std::io::{self, ErrorKind};
 use std::path::Path;
 use std::time::Duration;
 
+use resources_service::private;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 
 use crate::check::{check_pages, damaged};
-use crate::database::begin_write;
+use crate::database::{begin_write, restrict_files};
 use crate::{Location, OpenError};
 
 /// How long to wait for another process. A writer blocks all others while it syncs its change to
@@ -48,6 +49,7 @@ pub fn open_shared(path: &Path, format: &SharedFormat) -> Result<Connection, Ope
     connection.busy_timeout(BUSY_TIMEOUT).map_err(not_opened)?;
     let header = Header::read(&connection).map_err(not_opened)?;
     header.check(path, format)?;
+    restrict_files(path);
     if let Some(damage) = check_pages(&connection, "quick_check").map_err(not_opened)? {
         return Err(damaged(path, damage));
     }
@@ -114,13 +116,9 @@ fn update_tables(connection: &mut Connection, format: &SharedFormat) -> rusqlite
 /// Creates an empty file and its directory, unless the file exists.
 fn create(path: &Path) -> io::Result<()> {
     if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
-        fs::create_dir_all(dir)?;
+        private::create_dir(dir)?;
     }
-    let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
-    #[cfg(unix)]
-    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    match options.open(path) {
+    match private::options().write(true).create_new(true).open(path) {
         Ok(file) => give_to_directory_owner(&file, path),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
         Err(error) => Err(error),

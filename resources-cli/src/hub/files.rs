@@ -1,18 +1,18 @@
 //! Reads, replaces and locks the hub's files, with errors that include the path.
 
 use std::borrow::Cow;
-use std::fs::{self, File, OpenOptions, Permissions};
+use std::fs::{self, File, Permissions};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _, PermissionsExt as _, lchown};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, lchown};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
-use resources_service::atomic_file;
+use resources_service::{atomic_file, private};
 
 /// Locks the file at `path`, and blocks while another process holds the lock.
 pub(crate) fn lock(path: &Path) -> Result<File, Failure> {
     // The file is private, because anybody who can read a file can also lock it.
-    let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path);
+    let file = private::options().write(true).create(true).truncate(true).open(path);
     let locked = file.and_then(|file| file.lock().map(|()| file));
     locked.map_err(|error| cannot_write(path, &error))
 }
@@ -37,8 +37,7 @@ fn unless_missing(path: &Path, text: io::Result<String>) -> Result<Option<String
 
 /// Replaces a file atomically. The new file gets the group of its directory.
 pub(crate) fn write(path: &Path, text: &str, mode: u32) -> Result<(), Failure> {
-    atomic_file::write(path, text.as_bytes(), Some(mode))
-        .map_err(|error| cannot_write(path, &error))
+    atomic_file::write(path, text.as_bytes(), mode).map_err(|error| cannot_write(path, &error))
 }
 
 pub(crate) fn cannot_read(path: &Path, error: &io::Error) -> Failure {
@@ -90,6 +89,18 @@ pub(crate) fn create_shared_dir(path: &Path, group: u32) -> Result<(), Failure> 
         fs::read_dir(path)?.try_for_each(|entry| lchown(entry?.path(), None, Some(group)))
     };
     shared().map_err(|error| cannot_write(path, &error))
+}
+
+/// Gives the directory `path` to the owner of its parent, and closes it to all others. Creates it if
+/// it is missing.
+pub(crate) fn create_private_dir(path: &Path) -> Result<(), Failure> {
+    let create = || -> io::Result<()> {
+        private::create_dir(path)?;
+        let parent = path.with_file_name(".").metadata()?;
+        lchown(path, Some(parent.uid()), Some(parent.gid()))?;
+        fs::set_permissions(path, Permissions::from_mode(0o700))
+    };
+    create().map_err(|error| cannot_write(path, &error))
 }
 
 /// Deletes a file, a link or a whole directory, if it exists.

@@ -17,6 +17,8 @@ mod imports;
 mod jobs;
 mod observability;
 mod pipeline;
+#[cfg(unix)]
+mod private_files;
 mod public_api;
 mod rejected;
 #[cfg(target_os = "linux")]

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use resources_service::atomic_file;
+use resources_service::{atomic_file, private};
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
@@ -91,7 +91,7 @@ fn write(path: &Path, link: &Link) -> std::io::Result<()> {
     let health = serde_json::json!({
         "written_ms": now_ms(), "link": link, "troubles": problems, "mistakes": config_errors,
     });
-    atomic_file::write_volatile(path, health.to_string().as_bytes(), None)
+    atomic_file::write_volatile(path, health.to_string().as_bytes(), private::MODE)
 }
 
 /// Checks a running service by its health file.

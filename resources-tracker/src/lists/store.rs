@@ -1,10 +1,9 @@
 //! Stores the state that collectors need across restarts, in one JSON file for each collector.
 
-use std::fs::{self};
 use std::io::{self};
 use std::path::PathBuf;
 
-use resources_service::atomic_file;
+use resources_service::private;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -36,7 +35,7 @@ impl Store {
     /// Loads the state that the collector `kind` has saved.
     pub(crate) fn load<T: DeserializeOwned>(&self, kind: &str) -> Option<T> {
         let path = self.path(kind)?;
-        let state = fs::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
+        let state = private::read(&path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?));
         if let Some(error) = state.as_ref().err().filter(|it| it.kind() != io::ErrorKind::NotFound)
         {
             tracing::warn!("cannot read {}: {error}; beginning without it", path.display());
@@ -47,9 +46,8 @@ impl Store {
     /// Replaces the state file of `kind` atomically, and syncs it to disk.
     pub(crate) fn save(&mut self, kind: &str, state: &impl Serialize) {
         let Some(path) = self.path(kind).filter(|_| !self.is_read_only) else { return };
-        let saved = serde_json::to_vec(state)
-            .map_err(Into::into)
-            .and_then(|it| atomic_file::write(&path, &it, None));
+        let saved =
+            serde_json::to_vec(state).map_err(Into::into).and_then(|it| private::write(&path, &it));
         let had_failed = std::mem::replace(&mut self.has_failed, saved.is_err());
         if let (Err(error), false) = (saved, had_failed) {
             tracing::warn!(
@@ -76,7 +74,7 @@ mod tests {
         let mut reader = store.clone().read_only();
         reader.save("a", &2);
         assert_eq!(reader.load("a"), Some(1));
-        fs::write(dir.path().join("a.json"), "\0\0").unwrap();
+        std::fs::write(dir.path().join("a.json"), "\0\0").unwrap();
         assert_eq!(store.load::<u8>("a"), None);
     }
 }

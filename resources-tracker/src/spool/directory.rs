@@ -5,6 +5,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use resources_core::service::{Failure, FileLock};
+use resources_service::private;
 
 use super::segment::{self, MAGIC, MAX_RECORD_BYTES, StoredSample};
 
@@ -117,6 +118,7 @@ pub(super) fn read(dir: &Path) -> Result<(Vec<FoundSegment>, u64), SpoolError> {
     let mut segments = Vec::new();
     for number in numbers {
         let path = segment_path(dir, number);
+        private::restrict(&path);
         match read_segment(number, &path, &mut damage) {
             Ok(segment) => segments.extend(segment),
             Err(error) => {

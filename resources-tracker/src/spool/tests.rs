@@ -47,6 +47,20 @@ fn files(dir: &TempDir) -> Vec<PathBuf> {
 
 #[cfg(unix)]
 #[test]
+fn segments_are_private_and_those_of_an_earlier_version_are_corrected() {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let dir = TempDir::new().unwrap();
+    open(&dir).0.append(&sample(1, 10), Instant::now()).unwrap();
+    let segment = files(&dir).remove(0);
+    let mode = || segment.metadata().unwrap().permissions().mode() & 0o777;
+    assert_eq!(mode(), 0o600);
+    fs::set_permissions(&segment, fs::Permissions::from_mode(0o644)).unwrap();
+    assert_eq!((open(&dir).1.samples.len(), mode()), (1, 0o600));
+}
+
+#[cfg(unix)]
+#[test]
 fn a_segment_that_cannot_be_deleted_counts_until_it_is() {
     let (dir, now) = (TempDir::new().unwrap(), Instant::now());
     let (mut spool, _) = open(&dir);

@@ -10,8 +10,8 @@ use std::time::Duration;
 use futures_util::future::OptionFuture;
 use resources_core::service::now_ms;
 use resources_model::checks::Verdict;
-use resources_service::atomic_file;
 use resources_service::editing::{self, exchange};
+use resources_service::private;
 use tokio::time::sleep;
 
 use super::Live;
@@ -100,7 +100,7 @@ pub(super) fn store_results(results: &mut LatestResults, file: &Path) {
     results.interrupt(now_ms());
     if !results.is_empty()
         && let Ok(json) = serde_json::to_vec(&*results)
-        && let Err(error) = atomic_file::write(file, &json, Some(0o600))
+        && let Err(error) = private::write(file, &json)
     {
         tracing::warn!("cannot store the latest check results in {}: {error}", file.display());
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use resources_core::service::now_ms;
+use resources_service::private;
 use resources_status::defaults::MAIN_PAGE;
 use resources_status::{Observed, Published, Rendered, ReportMonth};
 use tokio::task::{JoinError, spawn_blocking};
@@ -36,7 +37,7 @@ impl PageState {
         let extension =
             if stem == MAIN_PAGE { "status.json" } else { &format!("status.{stem}.json") };
         let published_file = beside_history(state, extension);
-        let json = published_file.as_ref().and_then(|file| std::fs::read(file).ok());
+        let json = published_file.as_ref().and_then(|file| private::read(file).ok());
         let published: Published =
             json.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
         let (stored, file_stem) = (published.revision(), stem.to_owned());

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use resources_history::read::{follow_host, host_id, named_ms, removed_ms};
 use resources_model::contract::HostName;
-use resources_service::atomic_file;
+use resources_service::private;
 use resources_status::{HostMove, HostMoves, Pages, PastSettings};
 use serde::Serialize;
 use tokio::task::spawn_blocking;
@@ -27,7 +27,7 @@ impl Record {
         let (settings, file) = (PastSettings::default(), beside_history(state, "pages.json"));
         let mut record = Self { settings, file, problem: None, is_unstored: false };
         let Some(file) = &record.file else { return record };
-        match std::fs::read(file).and_then(|json| Ok(serde_json::from_slice(&json)?)) {
+        match private::read(file).and_then(|json| Ok(serde_json::from_slice(&json)?)) {
             Ok(settings) => record.settings = settings,
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => {
@@ -106,5 +106,5 @@ pub(super) fn beside_history(state: &AppState, extension: &str) -> Option<PathBu
 
 pub(super) async fn write_json(file: PathBuf, value: &(impl Serialize + Sync)) -> io::Result<()> {
     let json = serde_json::to_vec(value)?;
-    spawn_blocking(move || atomic_file::write(&file, &json, Some(0o600))).await?
+    spawn_blocking(move || private::write(&file, &json)).await?
 }

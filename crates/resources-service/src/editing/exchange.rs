@@ -168,7 +168,8 @@ impl RequestDirectory {
     /// # Errors
     /// If the directory cannot be written or watched.
     pub fn open(dir: &Path) -> io::Result<Self> {
-        files::create_dir(dir)?;
+        crate::private::create_dir(dir)?;
+        crate::private::restrict(dir);
         Ok(Self {
             dir: dir.to_owned(),
             opened: OpenDirectory::open(dir)?.into(),

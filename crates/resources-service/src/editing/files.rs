@@ -11,7 +11,7 @@ use crate::atomic_file;
 const MAX_BYTES: u64 = 8 << 20;
 
 /// Read and write permission for the owner and the group.
-const MODE: Option<u32> = Some(0o660);
+const MODE: u32 = 0o660;
 
 /// Opens a regular file for reading.
 pub(super) fn open(path: &Path) -> io::Result<File> {
@@ -32,15 +32,6 @@ pub(super) fn open(path: &Path) -> io::Result<File> {
 
 pub(super) fn create(path: &Path) -> io::Result<File> {
     atomic_file::create(path, MODE)
-}
-
-/// Creates the directory for one part of the settings, accessible only to this user. An existing
-/// directory, such as one from an installer, keeps its permissions.
-pub(super) fn create_dir(path: &Path) -> io::Result<()> {
-    let mut builder = std::fs::DirBuilder::new();
-    #[cfg(unix)]
-    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
-    builder.recursive(true).create(path)
 }
 
 /// Reads a file in a shared directory; `None` if it does not exist.

@@ -23,6 +23,14 @@ impl Format for Number {
         number.map_err(|_| Failure::settings(format_args!("{path}, line 1: no number")))
     }
 
+    fn check_layout(path: &str, text: &str) -> Result<(), Failure> {
+        if text.starts_with('+') {
+            Err(Failure::settings(format_args!("{path}: a sign")))
+        } else {
+            Ok(())
+        }
+    }
+
     fn named_files(&self, text: &str) -> Vec<PathBuf> {
         text.starts_with('/').then(|| text.into()).into_iter().collect()
     }
@@ -45,6 +53,20 @@ async fn error_of(path: &Path, words: Option<&str>) -> Option<ConfigError> {
         (found, words) => found.is_none() && words.is_none(),
     });
     find(&in_time("the mistake is listed or gone", found).await.unwrap())
+}
+
+#[tokio::test]
+async fn a_refused_layout_is_used_neither_from_the_file_nor_from_its_copy() {
+    let dir = tempfile::tempdir().unwrap();
+    let [file, copy] = ["file", "copy"].map(|name| dir.path().join(name));
+    let source = Source { path: file.clone(), is_optional: true, copy: Some(copy) };
+    fs::write(&file, "+1").unwrap();
+    for (stored, expected) in [("+1", 0), ("2", 2)] {
+        source.write_copy(stored);
+        let settings = source.clone().watch(Number).unwrap();
+        assert_eq!(*settings.borrow(), expected);
+        error_of(&file, Some("a sign")).await;
+    }
 }
 
 #[tokio::test]

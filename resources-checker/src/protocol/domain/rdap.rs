@@ -10,7 +10,7 @@ use hyper::Method;
 use hyper::header::{ACCEPT, HeaderValue};
 use resources_model::contract::List;
 use resources_model::millis::DAY_MS;
-use resources_service::atomic_file;
+use resources_service::{atomic_file, private};
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
@@ -79,7 +79,7 @@ pub(crate) struct ServerList {
 impl Cache {
     /// Loads the cache from `dir`, and keeps it there. A lost file costs only new lookups.
     pub(crate) fn open(&mut self, dir: &Path) {
-        let json = std::fs::read(self.file.insert(dir.join(".rdap.json"))).unwrap_or_default();
+        let json = private::read(self.file.insert(dir.join(".rdap.json"))).unwrap_or_default();
         let stored: Self = serde_json::from_slice(&json).unwrap_or_default();
         self.dates.extend(stored.dates);
         self.lists.extend(stored.lists);
@@ -93,7 +93,7 @@ impl Cache {
         evict_oldest(&mut self.dates, MAX_DATES, |it| it.asked_ms);
         self.dates.insert(format!("{domain} {list}"), date);
         if let (Some(file), Ok(json)) = (&self.file, serde_json::to_vec(self))
-            && let Err(error) = atomic_file::write_volatile(file, &json, Some(0o600))
+            && let Err(error) = atomic_file::write_volatile(file, &json, private::MODE)
         {
             tracing::warn!("cannot store the dates of domains in {}: {error}", file.display());
         }
