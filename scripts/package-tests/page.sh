@@ -46,10 +46,14 @@ check_rights() {
   uses_only analyzer hosts levels
   uses_only tracker
   prints_nothing on $hub find $settings -mindepth 1 -perm /007
-  for file in broker-url checks.toml tls/authority-key.pem; do
+  for file in broker-url checks.toml rules.toml tls/authority-key.pem; do
     quiet on $hub test -e /etc/resources/$file
     ! as_service web test -r /etc/resources/$file || fail "the web server can read $file"
   done
+  prints_nothing on $hub find /etc/resources -maxdepth 1 '(' -name '*.toml' -o -name '*.env' ')' -perm /007
+  as_service observer test -r /etc/resources/rules.toml || fail 'the observer cannot read its rules'
+  as_service analyzer test -r /etc/resources/hosts.toml || fail 'the analyzer cannot read its hosts'
+  as_service web test -r /etc/resources/status.toml || fail 'the web server cannot read its status pages'
   for file in . rules.toml settings hub; do
     ! as_service web test -w /etc/resources/$file || fail "the web server can write $file"
   done

@@ -52,6 +52,10 @@ wait_for_all_samples shop-01 2
 step 'upgrading the hub'
 install_hub
 [ "$before" = "$(kept)" ] || fail 'settings were changed'
+for expected in 'rules.toml resources-rules 640' 'status.toml resources-settings-web 640' 'observer.env root 600'; do
+  [ "$(on hub stat --format '%G %a' "/etc/resources/${expected%% *}")" = "${expected#* }" ] ||
+    fail "the upgrade did not leave $expected"
+done
 ! reaches web-01 4369 && ! reaches web-01 25672 || fail "Erlang's ports are open to other machines"
 wait_for 120 has_queue classic
 wait_for_all_samples hub 2

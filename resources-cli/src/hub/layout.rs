@@ -17,7 +17,7 @@ use super::backup::contents::{self, DROP_IN_DIR, Root};
 use super::backup::staging::StagedFiles;
 use super::backup::{BrokerKind, Manifest};
 use super::certificate_authority::TLS_DIR;
-use super::files::create_dir;
+use super::files::{create_dir, create_private_dir};
 use super::paths::{
     BROKER_URL_FILE, COMPOSE_DIR, DASHBOARD_SETTINGS_DIR, HUB_SERVICE, OBSERVER_STATE_DIR,
     SERVICES, SETTINGS_DIR, WEB_STATE_DIR, read_bus_config,
@@ -279,7 +279,15 @@ impl LocalHub {
         work_dir: &Path,
     ) -> Result<StagedFiles, Failure> {
         let skipped_dir = match self.layout {
-            HubLayout::Package | HubLayout::Compose => None,
+            HubLayout::Package => None,
+            HubLayout::Compose => {
+                // Only this directory protects the operator's files, which the containers must read.
+                let private = Path::new(COMPOSE_DIR).join("private");
+                if manifest.entries.iter().any(|entry| entry.path.starts_with(&private)) {
+                    create_private_dir(&private)?;
+                }
+                None
+            }
             HubLayout::Container => {
                 volume::make_directories().await?;
                 // This directory marks the volume as a hub's, and a backup of `up` lacks it.

@@ -7,13 +7,14 @@ use std::path::{Path, PathBuf};
 
 use resources_core::service::Failure;
 use resources_model::contract::HostName;
+use resources_service::private;
 
 use super::parts::{PARTS, RUNTIME_DIR};
 use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::files::{
     cannot_write, create_dir, create_shared_dir, delete, list, name, read, write,
 };
-use crate::hub::paths::{BROKER_URL_FILE, CHECKER_SERVICE, SETTINGS_DIR, read_bus_config};
+use crate::hub::paths::{BROKER_URL_FILE, SETTINGS_DIR, read_bus_config};
 use crate::hub::prepare::{flash, nats, synchronize, use_own_nats};
 use crate::hub::record::{Record, RecordEditor};
 use crate::hub::renewal::certify_dashboard;
@@ -31,15 +32,15 @@ pub(super) const HOST: &str = "RESOURCES_HOST";
 /// unsuitable because it changes whenever the container is replaced.
 const TRACKER_SETTINGS: &str = "/etc/resources/tracker.env";
 
-/// The package's list of directories for the dashboard's settings, with their groups.
-const SHARED_DIRECTORIES: &str = include_str!("../../../../deploy/packages/resources.tmpfiles");
+/// The package's list of the settings' directories and files, with their groups.
+const PERMISSIONS: &str = include_str!("../../../../deploy/packages/resources.tmpfiles");
 
-/// The example settings files, with the same modes as in the package.
-const EXAMPLES: [(&str, u32, &str); 4] = [
-    ("checks.toml", 0o640, include_str!("../../../../deploy/packages/checks.toml")),
-    ("hosts.toml", 0o644, include_str!("../../../../deploy/packages/hosts.toml")),
-    ("rules.toml", 0o644, include_str!("../../../../deploy/packages/rules.toml")),
-    ("status.toml", 0o644, include_str!("../../../../deploy/packages/status.toml")),
+/// The example settings files.
+const EXAMPLES: [(&str, &str); 4] = [
+    ("checks.toml", include_str!("../../../../deploy/packages/checks.toml")),
+    ("hosts.toml", include_str!("../../../../deploy/packages/hosts.toml")),
+    ("rules.toml", include_str!("../../../../deploy/packages/rules.toml")),
+    ("status.toml", include_str!("../../../../deploy/packages/status.toml")),
 ];
 
 /// Takes a lock that prevents other containers from running a hub on this volume.
@@ -144,24 +145,46 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
 }
 
 fn prepare_settings() -> Result<(), Failure> {
-    let groups = IdTable::groups();
-    for line in SHARED_DIRECTORIES.lines() {
-        if let ["d", path, "2770", _, group] = line.split_whitespace().collect::<Vec<_>>()[..] {
-            create_shared_dir(Path::new(path), groups.id(group)?)?;
-            set_mode(Path::new(path), 0o2770)?;
-        }
-    }
-    for (name, mode, text) in EXAMPLES {
+    for (name, text) in EXAMPLES {
         let file = Path::new(SETTINGS_DIR).join(name);
         if file.symlink_metadata().is_err() {
-            write(&file, text, mode)?;
+            write(&file, text, 0o640)?;
         }
     }
-    // Let the checker read its file. Ignore an error, as the file may be mounted read-only.
-    chown(resources_checker::DEFAULT_FILE, None, Some(groups.id(CHECKER_SERVICE)?)).ok();
     let host = HostName::new(variable(HOST, &host_name()).trim())
         .map_err(|error| settings_failure!("{HOST}: {error}"))?;
-    set_variables(Path::new(TRACKER_SETTINGS), &[(HOST, Some(host.to_string()))])
+    set_variables(Path::new(TRACKER_SETTINGS), &[(HOST, Some(host.to_string()))])?;
+    let groups = IdTable::groups();
+    set_permissions(PERMISSIONS, |group| groups.id(group))
+}
+
+/// Applies the lines of a `tmpfiles.d` file as systemd would, for the kinds that the package has.
+fn set_permissions(
+    tmpfiles: &str,
+    id_of: impl Fn(&str) -> Result<u32, Failure>,
+) -> Result<(), Failure> {
+    for line in tmpfiles.lines() {
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            ["d", path, "2770", _, group] => {
+                create_shared_dir(Path::new(path), id_of(group)?)?;
+                set_mode(Path::new(path), 0o2770)?;
+            }
+            // A file that is mounted read-only keeps its permissions.
+            ["z!", path, "0640", _, group] if chown(path, None, Some(id_of(group)?)).is_ok() => {
+                set_mode(Path::new(path), 0o640).ok();
+            }
+            // A backup of the package brings such files, with their secrets.
+            ["z!", pattern, "0600", ..] if let Some((dir, ending)) = pattern.split_once("/*") => {
+                let files = list(Path::new(dir))?;
+                files
+                    .iter()
+                    .filter(|it| name(it).ends_with(ending))
+                    .for_each(|it| private::restrict(it));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 fn prepare_runtime() -> Result<(), Failure> {
@@ -185,6 +208,26 @@ fn set_mode(path: &Path, mode: u32) -> Result<(), Failure> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn each_settings_file_is_closed_to_all_but_the_group_of_its_service() {
+        let volume = tempfile::tempdir().unwrap();
+        let files = EXAMPLES.map(|(name, _)| volume.path().join(name));
+        let variables = volume.path().join("observer.env");
+        files.iter().chain([&variables]).for_each(|file| write(file, "", 0o666).unwrap());
+        let tmpfiles = PERMISSIONS.replace(SETTINGS_DIR, volume.path().to_str().unwrap());
+        let image = include_str!("../../../../Dockerfile");
+        set_permissions(&tmpfiles, |group| {
+            let name = group.trim_start_matches("resources-");
+            let is_added =
+                image.contains(&format!(" {name}:")) || image.contains(&format!("add {group} "));
+            assert!(is_added, "the image lacks the group {group}");
+            Ok(rustix::process::getegid().as_raw())
+        })
+        .unwrap();
+        assert_eq!(files.map(|file| file.metadata().unwrap().mode() & 0o777), [0o640; 4]);
+        assert_eq!(variables.metadata().unwrap().mode() & 0o777, 0o600);
+    }
 
     #[test]
     fn a_directory_with_foreign_files_is_refused() {

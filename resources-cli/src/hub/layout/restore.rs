@@ -25,8 +25,9 @@ use crate::hub::variables::set_variables;
 /// The shell commands that create missing example settings files, as the package's installation
 /// does.
 const ADD_EXAMPLES: &str = "set -e; . /usr/lib/resources/checker.sh; prepare_checker; \
-                            add_example hosts.toml 644 root; add_example rules.toml 644 root; \
-                            add_example status.toml 644 root";
+                            add_example hosts.toml 640 resources-settings-analyzer; \
+                            add_example rules.toml 640 resources-rules; \
+                            add_example status.toml 640 resources-settings-web";
 
 /// Stops the package's services, replaces the hub's files and starts the restored hub. Returns a
 /// note for the operator.
