@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use resources_model::text::plain_line;
+use resources_service::editing::{Part, text_of};
 use serde_json::{Value, json};
 
 /// The name of the main page, whose keys are at the top level of the settings.
@@ -70,5 +71,5 @@ pub fn pages_toml(pages: &[Page]) -> Result<String, String> {
     }
     let notes: String =
         pages.iter().flat_map(Page::named_notes).map(|it| format!("# {it}\n")).collect();
-    Ok(notes + &resources_service::editing::text_of(&file).map_err(|error| error.reason)?)
+    Ok(notes + &text_of(Part::Status, &file).map_err(|error| error.reason)?)
 }

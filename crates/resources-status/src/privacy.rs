@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use resources_service::editing::{Edit, EditError};
+use resources_service::settings_file::SpannedError;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
@@ -49,7 +50,7 @@ fn pages_at_risk<'a>(operator: &Value, dashboard: &'a Value) -> BTreeMap<&'a str
     [MAIN_PAGE].into_iter().chain(further.map(String::as_str)).filter_map(risk).collect()
 }
 
-/// The edits that keep a change of the dashboard's table from putting a page at risk.
+/// The edits that keep the dashboard's table `after` from putting a page at risk.
 pub(crate) fn complete(
     operator: &Value,
     before: &Value,
@@ -57,36 +58,26 @@ pub(crate) fn complete(
 ) -> Result<Vec<Edit>, EditError> {
     let (known, mut edits) = (pages_at_risk(operator, before), Vec::new());
     for (name, risk) in pages_at_risk(operator, after) {
-        let is_new = known.get(name) != Some(&risk);
-        if risk == AtRisk::Operator && is_new {
+        if risk == AtRisk::Dashboard {
+            edits.push(Edit { path: path(name, "private"), entry: None, value: true.into() });
+        } else if known.get(name) != Some(&risk) {
             let reason = "the status page's file has entries of this page, and would publish them if \
                           the dashboard's settings were lost; first add `private = true` to the page \
                           in that file";
             return Err(EditError::at(&path(name, "private"), reason));
         }
-        // Operators may change these keys, and could not undo a change that includes `private`.
-        let is_edited = |(key, value): (&String, &Value)| {
-            !matches!(&**key, "note" | "withdrawn" | "page") && page(before, name)[key] != *value
-        };
-        let is_edited = page(after, name).as_object().into_iter().flatten().any(is_edited);
-        if risk == AtRisk::Dashboard && (is_new || is_edited) {
-            edits.push(Edit { path: path(name, "private"), entry: None, value: true.into() });
-        }
     }
     Ok(edits)
 }
 
-/// A warning for each page that is at risk.
+/// A warning for each page that is at risk through the operator's file, which only a person edits.
 pub(crate) fn warnings(operator: &Value, dashboard: &Value) -> impl Iterator<Item = String> {
-    pages_at_risk(operator, dashboard).into_iter().map(|(name, risk)| match risk {
-        AtRisk::Operator => format!(
+    let pages = pages_at_risk(operator, dashboard).into_iter();
+    pages.filter(|(_, risk)| *risk == AtRisk::Operator).map(|(name, _)| {
+        format!(
             "the private status page {name:?} becomes public if the dashboard's settings are lost; add \
              `private = true` to the page in its file"
-        ),
-        AtRisk::Dashboard => format!(
-            "the private status page {name:?} becomes public if its file is lost or broken; to \
-             prevent that, change any of its entries or options in the dashboard"
-        ),
+        )
     })
 }
 
@@ -100,9 +91,9 @@ struct Outline {
     page: BTreeMap<Spanned<String>, Self>,
 }
 
-/// A warning for each private page in the operator's file `text` that is followed by an entry of a
-/// public page. That entry's heading probably lacks the page's name, or has a slip in it.
-pub(crate) fn misplaced_entries(text: &str) -> Vec<String> {
+/// Refuses an entry of a public page that stands below a private page's table in the operator's
+/// file `text`. That entry's heading probably lacks the page's name, or has a typo in it.
+pub(crate) fn check_entries(text: &str) -> Result<(), SpannedError> {
     let main: Outline = toml::from_str(text).unwrap_or_default();
     let line_start = |at: usize| text[..at].rsplit('\n').next().unwrap_or_default().trim();
     let is_private = |page: &Outline| page.private || page.secret.is_some();
@@ -111,23 +102,21 @@ pub(crate) fn misplaced_entries(text: &str) -> Vec<String> {
         start.starts_with('[') && !start.starts_with("[[")
     };
     let headed = main.page.iter().filter(|(name, _)| has_heading(name));
-    let mut sections: BTreeMap<_, _> = headed.map(|it| (it.0.span().start, it)).collect();
+    let sections: BTreeMap<_, _> = headed.map(|it| (it.0.span().start, it)).collect();
     let further = main.page.iter().map(|(name, page)| (&**name.get_ref(), page));
-    let mut warnings = Vec::new();
     for (public, page) in further.chain([(MAIN_PAGE, &main)]).filter(|(_, it)| !is_private(it)) {
         let starts = page.show.iter().map(|entry| entry.span().start);
         for start in starts.filter(|start| text[*start..].starts_with("[[")) {
             let above = sections.range(..start).next_back().filter(|(_, it)| is_private(it.1));
-            let Some((at, name)) = above.map(|(at, it)| (*at, it.0.get_ref())) else { continue };
-            warnings.push(format!(
-                "the entry in line {} stands below the private status page {name:?}, but is public on \
-                 the page {public:?}; write [[page.{name}.show]], or else move the entry",
-                text[..start].matches('\n').count() + 1
-            ));
-            sections.entry(at).and_modify(|it| it.1 = page);
+            let Some(name) = above.map(|(_, it)| it.0.get_ref()) else { continue };
+            let reason = format!(
+                "this entry stands below the private page {name:?}, but would be public on the page \
+                 {public:?}; write [[page.{name}.show]], or move the entry above [page.{name}]"
+            );
+            return Err(SpannedError::at(start, reason));
         }
     }
-    warnings
+    Ok(())
 }
 
 /// Whether the rest of the settings may be used without the invalid value at `path`. They may not if

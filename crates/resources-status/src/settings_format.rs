@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use resources_service::Failure;
 use resources_service::editing::{
     self, Edit, EditError, Editable, ParseError, Part, SettingsDir, overlay,
 };
 use resources_service::reload::{Format, Source};
+use resources_service::{Failure, settings_file};
 use serde_json::Value as JsonValue;
 use tokio::sync::watch;
 use toml::{Table, Value};
@@ -23,11 +23,7 @@ use crate::privacy;
 pub type StatusSettingsReceiver = watch::Receiver<Arc<Pages>>;
 
 /// Tells `resources-service` how to parse, reload and edit the status page's settings.
-#[derive(Default)]
-pub(super) struct StatusFormat {
-    /// Whether there is no settings directory, whose editor would log the risks of a file.
-    logs_risks: bool,
-}
+pub(super) struct StatusFormat;
 
 impl Format for StatusFormat {
     type Settings = Arc<Pages>;
@@ -37,13 +33,11 @@ impl Format for StatusFormat {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
-        let pages = self.parse_located(path, text).map_err(Failure::settings)?;
-        if self.logs_risks {
-            privacy::misplaced_entries(text)
-                .iter()
-                .for_each(|risk| tracing::warn!("{path}: {risk}"));
-        }
-        Ok(pages)
+        self.parse_located(path, text).map_err(Failure::settings)
+    }
+
+    fn check_layout(path: &str, text: &str) -> Result<(), Failure> {
+        settings_file::parse(path, text, privacy::check_entries).map_err(Failure::settings)
     }
 
     fn parse_within_limits(&self, path: &str, text: &str) -> Option<Self::Settings> {
@@ -81,9 +75,8 @@ impl Editable for StatusFormat {
             .collect()
     }
 
-    fn risks(text: &str, operator: &JsonValue, dashboard: &JsonValue) -> Vec<String> {
-        let misplaced = privacy::misplaced_entries(text).into_iter();
-        misplaced.chain(privacy::warnings(operator, dashboard)).collect()
+    fn risks(operator: &JsonValue, dashboard: &JsonValue) -> Vec<String> {
+        privacy::warnings(operator, dashboard).collect()
     }
 
     fn complete(
@@ -180,8 +173,7 @@ pub fn watch_settings(
     path: Option<&Path>,
     dir: &SettingsDir,
 ) -> Result<StatusSettingsReceiver, Failure> {
-    let format = StatusFormat { logs_risks: dir.settings_dir.is_none() };
-    editing::watch_settings(format, path.map(source), dir)
+    editing::watch_settings(StatusFormat, path.map(source), dir)
 }
 
 fn source(path: &Path) -> Source {
@@ -204,8 +196,8 @@ mod tests {
                        note = [{ at = 2026-01-31 18:05:00, text = 'of the file' }]";
 
     fn joined(dashboard: Table) -> Arc<crate::StatusFile> {
-        let both = StatusFormat::default().join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
-        Arc::clone(&StatusFormat::default().parse("s.toml", &both.to_string()).unwrap().all()[0])
+        let both = StatusFormat.join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
+        Arc::clone(&StatusFormat.parse("s.toml", &both.to_string()).unwrap().all()[0])
     }
 
     #[test]

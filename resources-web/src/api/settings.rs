@@ -154,7 +154,7 @@ pub(super) async fn text(cx: Context, Path(part): Path<String>) -> ApiResult {
         (CONTENT_TYPE, "text/plain; charset=utf-8".to_owned()),
         (CONTENT_DISPOSITION, format!("attachment; filename=\"{}\"", part.file_name())),
     ];
-    Ok((headers, editing::text_of(&table).map_err(edit_error)?).into_response())
+    Ok((headers, editing::text_of(part, &table).map_err(edit_error)?).into_response())
 }
 
 /// Returns the change log of a part, newest first, with only the edits that the visitor may see.
@@ -217,7 +217,7 @@ fn service_unavailable_with_toml(part: Part, edits: Vec<Edit>) -> ApiError {
         // edit that replaces an entry into one that appends it, which `{}` means.
         Edit { entry: edit.entry.map(|_| json!({})), ..edit }.apply(&mut table)
     });
-    match applied.and_then(|()| editing::text_of(&table)) {
+    match applied.and_then(|()| editing::text_of(part, &table)) {
         Err(error) => edit_error(error),
         // Offer no text if the change refers to a stored secret. Only the service knows the secret,
         // so the text would be incomplete.

@@ -37,7 +37,7 @@ pub(super) fn read(file: &Path) -> Result<Value, String> {
 
 /// The content of the dashboard's file for `part`, with the table `dashboard`.
 pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, EditError> {
-    let (name, service, table) = (part.name(), part.service(), text_of(dashboard)?);
+    let (name, service, table) = (part.name(), part.service(), text_of(part, dashboard)?);
     let max = if part == Part::Status { MAX_STATUS_BYTES } else { MAX_BYTES };
     if table.len() > max {
         let reason = format!("the dashboard's {name} are limited to {max} bytes; remove some");
@@ -48,13 +48,28 @@ pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, EditErr
     ))
 }
 
-/// Formats a table as TOML.
+/// Formats a table of `part` as TOML. Private status pages come last, because an operator's file
+/// must have no public entry below them.
 ///
 /// # Errors
 /// If the table has a value that TOML cannot represent, such as `null`.
-pub fn text_of(table: &Value) -> Result<String, EditError> {
-    toml::to_string(&tree::to_toml(table)?)
-        .map_err(|error| EditError::of(EditErrorKind::Invalid, error))
+pub fn text_of(part: Part, table: &Value) -> Result<String, EditError> {
+    let text = |table: &toml::Table| {
+        toml::to_string(table).map_err(|error| EditError::of(EditErrorKind::Invalid, error))
+    };
+    let (mut table, mut last) = (tree::to_toml(table)?, toml::Table::new());
+    if let (Part::Status, Some(toml::Value::Table(pages))) = (part, table.get_mut("page")) {
+        let is_private = |(_, page): &(String, toml::Value)| {
+            page.get("secret").is_some() || page.get("private") == Some(&true.into())
+        };
+        (last, *pages) = std::mem::take(pages).into_iter().partition(is_private);
+    }
+    if last.is_empty() {
+        return text(&table);
+    }
+    table.retain(|key, value| key != "page" || value.as_table().is_some_and(|it| !it.is_empty()));
+    let last = text(&toml::Table::from_iter([("page".to_owned(), last.into())]))?;
+    Ok(format!("{}\n{last}", text(&table)?).trim_start().to_owned())
 }
 
 impl Edit {

@@ -82,16 +82,13 @@ pub trait Editable: Format + Sync {
     }
 
     /// Like [`warnings`](Self::warnings), for harm that only shows in the two files apart. These are
-    /// logged too. `text` is the operator's file, and `operator` its table.
-    fn risks(
-        _text: &str,
-        _operator: &serde_json::Value,
-        _dashboard: &serde_json::Value,
-    ) -> Vec<String> {
+    /// logged too.
+    fn risks(_operator: &serde_json::Value, _dashboard: &serde_json::Value) -> Vec<String> {
         Vec::new()
     }
 
-    /// The further edits that a change of the dashboard's table from `before` to `after` needs.
+    /// The further edits that a change of the dashboard's table from `before` to `after` needs. A
+    /// stored table gets those that it needs without a change.
     ///
     /// # Errors
     /// If the change must not be made.

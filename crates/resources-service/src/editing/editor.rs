@@ -2,6 +2,7 @@
 //! requests to change it. The active settings are joined from two files: the operator's file, which
 //! is written by hand, and the dashboard's file, which this task writes.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::fs::File;
@@ -24,7 +25,7 @@ use super::messages::{
 };
 use super::{draft, secrets, tree};
 use crate::reload::Source;
-use crate::{Failure, FileChanges, ListedError};
+use crate::{Failure, FileChanges, ListedError, read_text, settings_file};
 
 /// The maximum number of concurrent trials, such as test notifications. Further requests fail.
 const TRIALS_AT_A_TIME: usize = 4;
@@ -41,6 +42,7 @@ pub(super) fn start<F: Editable>(
 ) -> Result<watch::Receiver<F::Settings>, Failure> {
     let format = Arc::new(format);
     let operator_path = source.as_ref().map(|source| source.path.display().to_string());
+    let written = source.as_ref().and_then(written_table).unwrap_or_else(tree::empty);
     let mut operator = match source {
         Some(source) => source.watch(OperatorFormat(Arc::clone(&format)))?,
         None => watch::channel(OperatorFile::read(&*format, None)?).1,
@@ -60,6 +62,7 @@ pub(super) fn start<F: Editable>(
         dir: dir.clone(),
         operator_path,
         operator: operator.borrow_and_update().clone(),
+        written,
         active: tree::empty(),
         changes: FileChanges::default(),
         listed_error: ListedError::default(),
@@ -67,6 +70,7 @@ pub(super) fn start<F: Editable>(
         requests,
         trials: Arc::new(Semaphore::new(TRIALS_AT_A_TIME)),
     };
+    editor.complete_file();
     let first = match editor.load() {
         Some(settings) => settings,
         None => editor.format.parse(&editor.operator.path, &editor.operator.text)?,
@@ -78,6 +82,13 @@ pub(super) fn start<F: Editable>(
     let (sender, settings) = watch::channel(first);
     tokio::spawn(editor.run(operator, sender));
     Ok(settings)
+}
+
+/// The table in the operator's file, even if its format refuses it. A pipe can be read only once.
+fn written_table(source: &Source) -> Option<Value> {
+    let text = read_text(Some(&source.path).filter(|path| path.is_file())?).ok()?;
+    let table = settings_file::parse("", &text, |text| Ok(text.parse::<toml::Table>()?));
+    Some(tree::from_toml(table.ok()?.into()))
 }
 
 /// What replaces a dashboard file that has an error.
@@ -98,6 +109,9 @@ struct Editor<F> {
     /// The path of the operator's file; `None` if the service has none.
     operator_path: Option<String>,
     operator: OperatorFile,
+    /// The table that the operator's file had at the start, until that file changes. If the file was
+    /// refused, `operator` lacks what it says, such as that a status page is private.
+    written: Value,
     /// The active version of the dashboard's table. It differs from the file while the file has an
     /// error.
     active: Value,
@@ -128,17 +142,34 @@ impl<F: Editable> Editor<F> {
                 () = settings.closed() => return,
                 Ok(()) = operator.changed() => {
                     self.operator = operator.borrow_and_update().clone();
+                    self.written = tree::empty();
+                    self.complete_file();
                     self.load().map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
                 () = self.changes.settled() => {
                     let before = self.active.clone();
+                    self.complete_file();
                     let loaded = self.load().filter(|_| self.active != before);
                     loaded.map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
                 (request, reply) = next_request => self.handle_request(request, reply, &settings),
             }
+        }
+    }
+
+    /// Stores the edits that the dashboard's file lacks beside the operator's file, as after an
+    /// upgrade or a manual edit. The service is their author in the log of changes.
+    fn complete_file(&mut self) {
+        let Ok(stored) = draft::read(&self.file) else { return };
+        let edits = [&self.written, &self.operator.table(&*self.format)]
+            .map(|operator| F::complete(operator, &stored, &stored).unwrap_or_default())
+            .concat();
+        if !edits.is_empty()
+            && let Err(error) = self.change(F::PART.service().into(), None, None, |_, _| Ok(edits))
+        {
+            tracing::warn!("cannot update {}: {}", self.file.display(), error.reason);
         }
     }
 
@@ -223,7 +254,7 @@ impl<F: Editable> Editor<F> {
                 );
             }
         }
-        let risks = F::risks(&self.operator.text, &self.operator.table(&*self.format), &dashboard);
+        let risks = F::risks(&self.operator.table(&*self.format), &dashboard);
         for risk in risks.iter().filter(|risk| !self.warnings.contains(risk)) {
             tracing::warn!("{risk}");
         }
@@ -262,7 +293,12 @@ impl<F: Editable> Editor<F> {
     }
 
     fn join(&self, dashboard: &Value) -> Result<F::Settings, EditError> {
-        self.operator.join(&*self.format, dashboard)
+        // An earlier table lacks these edits, and so does a file that cannot be written.
+        let mut dashboard = Cow::Borrowed(dashboard);
+        for edit in F::complete(&self.written, &dashboard, &dashboard)? {
+            edit.apply(dashboard.to_mut())?;
+        }
+        self.operator.join(&*self.format, &dashboard)
     }
 
     fn publish(&self) {

@@ -223,6 +223,10 @@ impl<F: Editable> Format for OperatorFormat<F> {
         self.0.named_files(text)
     }
 
+    fn check_layout(path: &str, text: &str) -> Result<(), Failure> {
+        F::check_layout(path, text)
+    }
+
     fn parse_part(&self, path: &str, text: &str) -> Option<(OperatorFile, &'static str)> {
         let (_, effect) = self.0.parse_part(path, text)?;
         Some((

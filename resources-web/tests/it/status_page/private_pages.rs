@@ -43,6 +43,51 @@ async fn entries_stay_private_without_either_file() {
     dashboard.stop().await;
 }
 
+/// Stores an entry of the page `b` as the dashboard did before 0.6.0, without `private`.
+fn store_old_entry(file: &StatusPageFile) {
+    let dir = file.dir.path().join("settings/status");
+    std::fs::create_dir_all(&dir).unwrap();
+    std::fs::write(dir.join("status.toml"), "[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'")
+        .unwrap();
+}
+
+#[tokio::test]
+async fn stored_entries_are_marked_private_once_even_if_the_file_is_refused() {
+    let private = format!("[page.b]\nsecret = '{SECRET}'\n");
+    let refused = format!("{private}[[show]]\ncheck = 'pay'\nname = 'Pay'");
+    for (text, status) in [(&private, 200), (&refused, 404)] {
+        let file = StatusPageFile::new(text);
+        store_old_entry(&file);
+        for (text, status) in [(&**text, status), ("", 404), (&private, 200)] {
+            file.write(text);
+            let dashboard = start(&file).await;
+            for public in ["/status/", "/status/p/b/"] {
+                assert_eq!(dashboard.get(public).await.status, 404, "{public} with {text}");
+            }
+            assert_eq!(dashboard.get(&format!("/status/p/{SECRET}/")).await.status, status);
+            let log = dashboard.get("/api/v1/settings/status/changes").await.json();
+            let changes = log["changes"].as_array().unwrap().iter();
+            assert_eq!(changes.filter(|it| it["by"] == "resources-web").count(), 1, "{log}");
+            dashboard.stop().await;
+        }
+    }
+}
+
+#[tokio::test]
+async fn entries_are_marked_private_when_the_file_makes_their_page_private() {
+    let file = StatusPageFile::new("");
+    store_old_entry(&file);
+    let dashboard = start(&file).await;
+    assert_eq!(dashboard.get("/status/p/b/").await.status, 200);
+    file.write(&format!("[page.b]\nsecret = '{SECRET}'"));
+    let is_marked = async || {
+        dashboard.get("/api/v1/settings/status").await.json()["page"]["page"]["b"]["private"]
+            == true
+    };
+    eventually("the page is marked", is_marked).await;
+    dashboard.stop().await;
+}
+
 #[tokio::test]
 async fn a_mistyped_secret_in_the_dashboards_file_publishes_nothing() {
     for text in [
