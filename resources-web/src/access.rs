@@ -5,8 +5,8 @@
 //!   reads the headers of reverse proxies for it.
 //! - `rules` looks up the role that a route requires.
 //! - `users_file` keeps the database of accounts open.
-//! - `gate` decides whether a server without users is open to everybody, and `first_admin` has the
-//!   one-time code for adding the first admin.
+//! - `gate` decides whom a server without users serves, `owner` recognises the person who runs the
+//!   server, and `first_admin` has the one-time code for adding the first admin.
 //! - `attempts` rate-limits password guesses, and `hashing` limits concurrent password hashes.
 
 mod attempts;
@@ -15,6 +15,7 @@ mod first_admin;
 pub(crate) mod forwarded;
 mod gate;
 mod hashing;
+mod owner;
 mod rules;
 mod users_file;
 
@@ -29,7 +30,7 @@ use resources_accounts::{Digest, Principal, Role, Secret, Users, digest};
 use resources_core::service::now_ms;
 use tokio::time::sleep;
 
-use crate::error::{ApiError, ApiResult};
+use crate::error::{ApiError, ApiErrorCode, ApiResult};
 use crate::security::single_header;
 use attempts::{Attempts, Counted};
 pub(crate) use connection::{ConnectionInfo, Peer, Transport, client_network};
@@ -37,6 +38,7 @@ use first_admin::FirstAdminCode;
 pub use first_admin::first_admin_code_in_log;
 pub(crate) use gate::{Admission, LoginGate};
 pub(crate) use hashing::run_hashing;
+pub(crate) use owner::is_from_owner;
 pub(crate) use rules::{AccessRules, Requirement, is_read};
 pub(crate) use users_file::UsersFile;
 
@@ -53,12 +55,12 @@ const READ_AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// The authenticated sender of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Visitor {
-    /// `None` when nobody has to sign in and no proxy names the user.
+    /// `None` when the server has no users and no proxy names the visitor.
     pub(crate) name: Option<Box<str>>,
     pub(crate) role: Role,
     /// When the session or the token expires.
     pub(crate) ends_ms: Option<u64>,
-    /// Whether the server is open, so that nobody has to sign in.
+    /// Whether the server has no users, and serves this visitor without a sign-in.
     pub(crate) is_open: bool,
     /// Whether the visitor used an access link, which others may share.
     pub(crate) is_link: bool,
@@ -89,6 +91,8 @@ pub(crate) enum AuthError {
     NeedsHttps(IpAddr),
     /// The server should have users but has none, so it serves nobody.
     NoUsers,
+    /// The server has no users yet, and does not serve this visitor without one.
+    NotOwner,
     /// The users file cannot be read.
     Unknown(ApiError),
 }
@@ -174,10 +178,11 @@ impl Visitor {
     /// only that it failed, because the cause may quote private addresses and the responses of
     /// other servers.
     pub(crate) fn sees_causes(&self) -> bool {
-        self.is_open || self.role >= Role::Admin
+        let is_viewer_of_proxy = self.name.is_some() && self.role == Role::Viewer;
+        (self.is_open && !is_viewer_of_proxy) || self.role >= Role::Admin
     }
 
-    /// A visitor of a server on which nobody has to sign in.
+    /// A visitor of a server without users.
     fn without_login(credential: Credential, role: Role) -> Self {
         let name = match &credential {
             Credential::Proxy(name) => Some(name.clone()),
@@ -195,15 +200,26 @@ impl Visitor {
 
     /// The 403 for a request that needs `role`, which this visitor does not have.
     pub(crate) fn missing_role(&self, role: Role) -> ApiError {
-        let message = if self.is_open {
-            "this needs an admin, and this server has no user yet; add the first admin in \
-             Settings, or with `resources user add NAME --role admin`"
-                .to_owned()
-        } else {
-            let name = self.name.as_deref().unwrap_or_default();
-            format!("{name} is {}; this needs the role {}", self.role.name(), role.name())
-        };
+        if self.is_open {
+            let message = "this server has no user yet, and this needs one; add the first admin in \
+                           Settings > Users, or with `resources user add NAME --role admin`";
+            let error = ApiError::new(StatusCode::FORBIDDEN, message);
+            return error.with_code(ApiErrorCode::NeedsFirstAdmin);
+        }
+        let name = self.name.as_deref().unwrap_or_default();
+        let message =
+            format!("{name} is {}; this needs the role {}", self.role.name(), role.name());
         ApiError::new(StatusCode::FORBIDDEN, message)
+    }
+
+    /// The visitor of a server that has no users, and need not have any.
+    fn guest(
+        gate: &LoginGate,
+        credential: Credential,
+        connection: ConnectionInfo,
+    ) -> Result<Self, AuthError> {
+        let role = gate.guest_role(&credential, connection).ok_or(AuthError::NotOwner)?;
+        Ok(Self::without_login(credential, role))
     }
 
     /// Looks up who presents `credential`.
@@ -216,12 +232,7 @@ impl Visitor {
     ) -> rusqlite::Result<Result<Self, AuthError>> {
         match gate.admission(users.has_user()?) {
             Admission::Users => {}
-            Admission::Everybody => {
-                return Ok(Ok(Self::without_login(
-                    credential,
-                    gate.role_without_login(connection),
-                )));
-            }
+            Admission::Guests => return Ok(Self::guest(gate, credential, connection)),
             Admission::Nobody => return Ok(Err(AuthError::NoUsers)),
         }
         let principal = match &credential {
@@ -296,11 +307,10 @@ impl Access {
         connection: ConnectionInfo,
     ) -> Result<Visitor, AuthError> {
         let Some(users) = &self.users else {
-            let is_open = self.audience_at_start == Admission::Everybody;
-            let role = self.gate.role_without_login(connection);
-            return is_open
-                .then(|| Visitor::without_login(credential, role))
-                .ok_or(AuthError::NoUsers);
+            return match self.audience_at_start {
+                Admission::Guests => Visitor::guest(&self.gate, credential, connection),
+                Admission::Users | Admission::Nobody => Err(AuthError::NoUsers),
+            };
         };
         let gate = Arc::clone(&self.gate);
         let found =
@@ -331,11 +341,6 @@ impl Access {
             }
             known = Instant::now();
         }
-    }
-
-    /// Whether the dashboard has to warn `visitor` that strangers can use it without signing in.
-    pub(crate) fn is_open_to_others(&self, visitor: &Visitor, connection: ConnectionInfo) -> bool {
-        visitor.is_open && self.gate.warn_if_open(visitor.name.is_some(), connection.transport)
     }
 
     /// The code that adds the first admin; `None` if no admin can be added with a code now.
@@ -380,6 +385,12 @@ impl From<AuthError> for ApiError {
                 StatusCode::UNAUTHORIZED,
                 "this server needs a login, but finds no user, so it serves nobody; its log says \
                  why and what to do",
+            ),
+            AuthError::NotOwner => Self::new(
+                StatusCode::UNAUTHORIZED,
+                "this server has no user yet, so it serves only its owner, at localhost; create the \
+                 first admin in the dashboard, or open it to everybody with --login optional \
+                 (RESOURCES_LOGIN)",
             ),
             AuthError::Unknown(error) => error,
         }

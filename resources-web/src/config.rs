@@ -27,7 +27,7 @@ use crate::security::{HostRule, Network, OriginRule, RequestGuard, is_loopback};
 pub use history::{HistoryArgs, HistoryStorage};
 use login::StatePaths;
 pub use login::{LoginArgs, LoginMode, check_users_path, default_users};
-pub(crate) use login::{LoginRecords, TlsPaths, UsersPath};
+pub(crate) use login::{LoginRecords, RunsAs, TlsPaths, UsersPath};
 pub(crate) use relay::RelayTarget;
 pub use relay::{INSTALLER_PORT, RelayArgs};
 pub use resources_accounts::oidc::OidcArgs;
@@ -53,15 +53,12 @@ pub struct WebArgs {
     )]
     pub listen: SocketAddr,
 
-    /// Allow connections from other hosts.
-    ///
-    /// Until a user exists (`resources user add`), everyone who can reach the address sees every
-    /// host; see `--login`.
+    /// Allow connections from other hosts. They have to sign in, unless `--login` is `optional`.
     #[arg(long, env = "RESOURCES_ALLOW_REMOTE", value_parser = parse_switch)]
     pub allow_remote: bool,
 
     /// In a container: the address on which the port is published. If it is a loopback address,
-    /// `--listen` does not require `--allow-remote`.
+    /// visitors count as local, and may look while no user exists.
     #[arg(long, value_name = "ADDRESS", env = "RESOURCES_PUBLISHED_ON")]
     pub published_on: Option<String>,
 
@@ -99,8 +96,8 @@ pub struct WebArgs {
     /// The header in which a reverse proxy passes the authenticated user, such as
     /// `X-Forwarded-User`.
     ///
-    /// That user is signed in with the role of the local user of the same name, or otherwise as an
-    /// operator. Acknowledgements and silences then require and record the name. The header is
+    /// That user is signed in with the role of the local user of the same name, or otherwise as a
+    /// viewer. Acknowledgements and silences then require and record the name. The header is
     /// accepted only from this host and from `--trusted-proxy` networks. The name is not verified,
     /// so use this only if the proxy always sets or removes the header and the server cannot be
     /// reached without it.
@@ -312,6 +309,11 @@ impl WebArgs {
             users,
             tls: self.login.tls(),
             is_personal: false,
+            runs_as: match &self.published_on {
+                Some(_) => RunsAs::Container,
+                None if paths.is_service() => RunsAs::Service,
+                None => RunsAs::Person,
+            },
             hub_layout: HubLayout::detect(),
             has_temporary_settings: false,
             history,
@@ -382,6 +384,7 @@ pub struct Settings {
     pub(crate) tls: Option<TlsPaths>,
     /// See [`personal`](Self::personal).
     pub(crate) is_personal: bool,
+    pub(crate) runs_as: RunsAs,
     /// How this server's hub is installed, which decides the remedies that it suggests.
     pub(crate) hub_layout: Option<HubLayout>,
     /// See [`with_temporary_settings`](Self::with_temporary_settings).
@@ -390,10 +393,11 @@ pub struct Settings {
 
 impl Settings {
     /// Marks a server that a person started for their own use. While it has no users and serves
-    /// only this host, a direct request from this host has the admin role.
+    /// only this host, that person has the admin role.
     #[must_use]
     pub fn personal(self) -> Self {
-        Self { is_personal: true, hub_layout: None, ..self }
+        let runs_as = if self.runs_as == RunsAs::Service { RunsAs::Person } else { self.runs_as };
+        Self { is_personal: true, runs_as, hub_layout: None, ..self }
     }
 
     /// Says whether the settings directory is deleted when the program ends, which the dashboard

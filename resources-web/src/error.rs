@@ -38,6 +38,8 @@ pub enum ApiErrorCode {
     HistoryOff,
     /// The users file is damaged or cannot be read, so nobody can sign in.
     UsersFileUnusable,
+    /// The server has no user yet, and the request needs a role that this visitor gets only as one.
+    NeedsFirstAdmin,
 }
 
 /// The message of an error, as an extension of its response.

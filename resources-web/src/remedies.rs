@@ -153,7 +153,7 @@ mod tests {
         if is_proxy {
             headers.insert("x-forwarded-for", "198.51.100.1".parse().unwrap());
         }
-        let peer = Peer { address: peer.parse().unwrap(), is_tls: false };
+        let peer = Peer { address: peer.parse().unwrap(), is_tls: false, is_owner: false };
         RejectedRequest {
             hub_layout,
             host,

@@ -44,7 +44,7 @@ use crate::access::{Access, Admission, LoginGate, UsersFile};
 use crate::alerts_feed::{AlertsFeed, publish_for_board, watch_heartbeats};
 use crate::assets::DashboardFiles;
 use crate::base_path::BasePath;
-use crate::config::Settings;
+use crate::config::{RunsAs, Settings};
 use crate::defaults::MAX_BODY_BYTES;
 use crate::live::checks::watch_paused;
 use crate::live::{Live, States};
@@ -390,13 +390,14 @@ fn spawn_listeners(
         // The public status port uses no TLS, because serving the dashboard's certificate there
         // would reveal the hub's internal names, which it contains.
         let router = status_router(Arc::clone(state));
-        tasks.spawn(accept::run(listener, router, None, closing.clone()).map(Ok));
+        tasks.spawn(accept::run(listener, router, None, false, closing.clone()).map(Ok));
     }
     let acceptors = tls.as_ref().map(Tls::acceptors);
     if let Some(tls) = tls {
         tasks.spawn(tls.run(closing.clone()).map(Ok));
     }
-    let accept = accept::run(listener, router(Arc::clone(state)), acceptors, closing.clone());
+    let (routes, has_owner) = (router(Arc::clone(state)), state.settings.runs_as == RunsAs::Person);
+    let accept = accept::run(listener, routes, acceptors, has_owner, closing.clone());
     tasks.spawn(accept.map(Ok));
     #[cfg(unix)]
     if let Some(path) = state.settings.args.local_socket.clone() {

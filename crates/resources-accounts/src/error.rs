@@ -49,9 +49,9 @@ pub enum UserEditError {
     /// The first admin cannot be added, because a user exists by now.
     #[error("this server has a user already; sign in")]
     HasUser,
-    /// This is the last user. Removing it would open the dashboard to everybody.
+    /// This is the last user. Removing it would turn sign-in off.
     #[error(
-        "{0} is the last user: nobody would have to sign in. If that is intended, run `resources user remove {0} --last`"
+        "{0} is the last user: visitors on the hub itself would need no sign-in. If that is intended, run `resources user remove {0} --last`"
     )]
     LastUser(String),
     /// This is the last admin who can sign in with a password.

@@ -313,19 +313,19 @@ impl Users {
     }
 
     /// Returns the role of a person whom a reverse proxy has authenticated as `name`. It is the
-    /// role of the user with this name, or operator if there is no such user.
+    /// role of the user with this name, or viewer if there is no such user.
     ///
     /// Many proxies accept a name in any letter case and forward it as it was typed, while others
     /// treat `Ada` and `ada` as two people. So the result is the lowest role among all users whose
-    /// names differ from `name` only in case. Unless one of them matches exactly, it is at most
-    /// operator.
+    /// names differ from `name` only in case. Unless one of them matches exactly, it is
+    /// viewer.
     pub fn role_by_proxy(&self, name: &str) -> rusqlite::Result<Role> {
         let mut users =
             self.connection.prepare_cached("SELECT name, role FROM account WHERE kind = 'user'")?;
         let users = users.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
         let users: Vec<(String, Role)> = users.collect::<Result<_, _>>()?;
         let is_known = users.iter().any(|(user, _)| user == name);
-        let highest = if is_known { Role::Admin } else { Role::Operator };
+        let highest = if is_known { Role::Admin } else { Role::Viewer };
         let alike = users.iter().filter(|(user, _)| is_same_name(user, name));
         Ok(alike.map(|(_, role)| *role).fold(highest, Role::min))
     }

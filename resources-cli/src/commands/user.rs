@@ -28,7 +28,7 @@ const MOUNTED_USERS: &str = "/var/lib/resources-web/users.sqlite";
 
 /// Manage users, access links and API tokens.
 ///
-/// While no user exists, nobody has to sign in. Changes take effect immediately, without a restart.
+/// Once a user exists, everybody has to sign in. Changes take effect immediately, without a restart.
 #[derive(Debug, Args)]
 pub(crate) struct UserArgs {
     /// The web server's users file.
@@ -75,7 +75,7 @@ enum Action {
         #[arg(value_name = "NAME")]
         name: String,
 
-        /// Remove even the last user, so that nobody has to sign in.
+        /// Remove even the last user, so that the server is as it was before the first one.
         #[arg(long)]
         last: bool,
 
@@ -297,8 +297,7 @@ pub(super) fn unusable(error: impl std::fmt::Display) -> Failure {
 /// Formats the accounts as a table.
 fn table(accounts: &[Account]) -> String {
     if accounts.is_empty() {
-        return "there is no user: nobody has to sign in, unless the server had users or requires \
-                sign-in\n"
+        return "there is no user; add the first with `resources user add NAME --role admin`\n"
             .to_owned();
     }
     let width = accounts.iter().map(|one| one.name.chars().count()).max().unwrap_or(0).max(4);
@@ -341,6 +340,6 @@ mod tests {
              ada    user   admin            1  -\n\
              lobby  link   viewer           1  2027-01-15T08:00:00Z\n"
         );
-        assert!(table(&[]).contains("nobody has to sign in"));
+        assert!(table(&[]).contains("there is no user"));
     }
 }

@@ -64,7 +64,7 @@ async fn users_links_and_tokens_are_added_listed_and_removed() {
     }
     assert!(Users::open(&path).expect("it opens").has_user().expect("it is read"));
     done(&["remove", "ada", "--last"], "").await;
-    assert!(done(&["list"], "").await.contains("nobody has to sign in"));
+    assert!(done(&["list"], "").await.contains("there is no user"));
 }
 
 #[tokio::test]

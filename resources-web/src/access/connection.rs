@@ -8,6 +8,7 @@ use url::Url;
 
 use super::AuthError;
 use super::forwarded::{self, FORWARDED, FORWARDED_FOR, FORWARDED_PROTO, REAL_IP};
+use crate::config::NAME_IN_COMPOSE;
 use crate::security::{Network, is_loopback};
 
 /// The other end of a connection.
@@ -16,6 +17,8 @@ pub(crate) struct Peer {
     pub(crate) address: IpAddr,
     /// Whether the connection is encrypted.
     pub(crate) is_tls: bool,
+    /// Whether the other end is known to belong to the server's owner.
+    pub(crate) is_owner: bool,
 }
 
 /// How well a request was protected on its way to this server.
@@ -43,6 +46,11 @@ pub(crate) struct ConnectionInfo {
     pub(crate) is_forwarded: bool,
     /// Whether the request was sent from this host to `localhost`, and has no header of a proxy.
     pub(crate) is_direct: bool,
+    /// Whether the request is for `localhost` or the server's name in Compose, and has no header of
+    /// a proxy. A container cannot tell more, as its host does not connect from a loopback address.
+    pub(crate) is_direct_to_container: bool,
+    /// Whether the request is direct, and its connection belongs to the server's owner.
+    pub(crate) is_owner: bool,
 }
 
 impl ConnectionInfo {
@@ -66,7 +74,8 @@ impl ConnectionInfo {
         let is_for_localhost = is_loopback(host) && is_origin_local && !is_forwarded;
         let names_proxy =
             headers.keys().any(|name| *name == VIA || name.as_str().starts_with("x-forwarded-"));
-        let is_direct = is_for_localhost && address.is_loopback() && !names_proxy;
+        let has_no_proxy = is_origin_local && !is_forwarded && !names_proxy;
+        let is_direct = has_no_proxy && is_loopback(host) && address.is_loopback();
         let transport = if peer.is_tls || (is_trusted && forwarded::is_https(headers)) {
             Transport::Https
         } else if is_for_localhost {
@@ -74,7 +83,16 @@ impl ConnectionInfo {
         } else {
             Transport::Plain
         };
-        Self { transport, peer: address, client, is_trusted, is_forwarded, is_direct }
+        Self {
+            transport,
+            peer: address,
+            client,
+            is_trusted,
+            is_forwarded,
+            is_direct,
+            is_direct_to_container: has_no_proxy && (is_loopback(host) || host == NAME_IN_COMPOSE),
+            is_owner: is_direct && peer.is_owner,
+        }
     }
 
     /// Refuses passwords over plain HTTP from other computers: fails if others on the network could
@@ -118,7 +136,7 @@ mod tests {
         headers: &[(HeaderName, &str)],
     ) -> ConnectionInfo {
         let headers = headers.iter().map(|(name, value)| (name.clone(), value.parse().unwrap()));
-        let peer = Peer { address: peer.parse().unwrap(), is_tls };
+        let peer = Peer { address: peer.parse().unwrap(), is_tls, is_owner: true };
         let trusted = [Network::parse("172.16.0.0/12").unwrap()];
         ConnectionInfo::new(peer, host, &headers.collect(), &trusted)
     }
@@ -175,7 +193,12 @@ mod tests {
             (VIA, "1.1 Caddy"),
             (HeaderName::from_static("x-forwarded-host"), "dashboard.example.com"),
         ] {
-            assert!(!is_direct(LOOPBACK, "localhost", std::slice::from_ref(&header)), "{header:?}");
+            let found =
+                connection_info(LOOPBACK, false, "localhost", std::slice::from_ref(&header));
+            assert!(
+                !(found.is_direct || found.is_direct_to_container || found.is_owner),
+                "{header:?}"
+            );
         }
     }
 

@@ -1,7 +1,8 @@
-//! Decides whether a server without users is open to everybody or to nobody.
+//! Decides whom a server without users serves. Such a visitor is a *guest*, and
+//! [`LoginGate::guest_role`] alone says what a guest may do.
 //!
 //! An empty users file looks the same after a first start and after an accident. So the server
-//! records that it had users, and admits everybody again only when a person removes the last user
+//! records that it had users, and admits guests again only when a person removes the last user
 //! on purpose. It uses two kinds of files for this.
 //!
 //! A *marker* is a file next to the users file: `users.sqlite.login-required` says that the file
@@ -14,14 +15,14 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use resources_accounts::{Account, AccountKind, LoginMarker, Role, Users};
+use resources_service::private;
 
 use super::first_admin::FirstAdminCode;
-use super::{ConnectionInfo, Transport};
-use crate::config::{LoginMode, LoginRecords, Settings, UsersPath};
+use super::{ConnectionInfo, Credential};
+use crate::config::{LoginMode, LoginRecords, RunsAs, Settings, UsersPath};
 
 const ADD_USER: &str = "add a user with `resources user add NAME --role admin`";
 
@@ -33,8 +34,8 @@ const REQUIRE_LOGIN: &str =
 pub(crate) enum Admission {
     /// Users, links and tokens.
     Users,
-    /// Everybody, as there is no user.
-    Everybody,
+    /// Guests, as there is no user.
+    Guests,
     /// Nobody, as there is no user and there should be one.
     Nobody,
 }
@@ -46,20 +47,15 @@ pub(crate) struct LoginGate {
     /// The path of the users file.
     users: Option<PathBuf>,
     records: LoginRecords,
-    /// Whether the settings let other hosts reach the server, directly or through a proxy.
-    serves_others: bool,
+    runs_as: RunsAs,
     /// Whether other hosts can reach the server directly.
     is_exposed: bool,
-    /// Whether a reverse proxy signs people in (`--user-header`).
-    has_user_header: bool,
     /// Whether the server serves only the person who started it, as with `resources up`.
     is_personal: bool,
     /// Whether single sign-on is configured.
     has_provider: bool,
     /// Whether editing in the dashboard is locked.
     is_locked: bool,
-    /// Whether the warning that the server is open to strangers has been logged.
-    has_warned: AtomicBool,
     seen: Mutex<Seen>,
 }
 
@@ -88,9 +84,8 @@ impl LoginGate {
             mode,
             users,
             records: settings.login_records.clone(),
-            serves_others,
+            runs_as: settings.runs_as,
             is_exposed: settings.args.is_exposed(),
-            has_user_header: settings.args.user_header.is_some(),
             is_locked: !settings.args.edit.editing,
             is_personal: settings.is_personal && !settings.is_remote() && !serves_others,
             has_provider: settings.oidc.is_some(),
@@ -98,35 +93,32 @@ impl LoginGate {
         }
     }
 
-    /// The role of a visitor while there is no user. An admin can make the hub connect to any
-    /// address and can add hosts, so a stranger must never be an admin.
-    pub(super) const fn role_without_login(&self, connection: ConnectionInfo) -> Role {
-        if self.is_personal && connection.is_direct { Role::Admin } else { Role::Operator }
-    }
-
-    /// Whether an open server should warn that strangers can reach it, judging by its settings and
-    /// one request. The first time, it also logs the warning. `is_named` says that a reverse proxy
-    /// named the visitor.
-    pub(super) fn warn_if_open(&self, is_named: bool, transport: Transport) -> bool {
-        let is_open = if self.has_user_header {
-            !is_named && (self.is_exposed || transport != Transport::Local)
-        } else {
-            self.serves_others || transport != Transport::Local
-        };
-        let should_warn = is_open && self.mode == LoginMode::Auto;
-        if should_warn && !self.has_warned.swap(true, Ordering::Relaxed) {
-            tracing::warn!(
-                "there is no user, so nobody has to sign in: everyone who reaches this server sees \
-                 every host and can {}; {ADD_USER}, or set --login optional (RESOURCES_LOGIN) if \
-                 that is intended",
-                if self.is_locked {
-                    "silence alerts"
-                } else {
-                    "silence alerts, change thresholds and post notes"
-                }
-            );
+    /// The role of a visitor while there is no user; `None` if the visitor is not served.
+    pub(super) fn guest_role(
+        &self,
+        credential: &Credential,
+        connection: ConnectionInfo,
+    ) -> Option<Role> {
+        // An admin can make the hub connect to any address and can add hosts, so the owner is one
+        // only on a server that is meant for nobody else.
+        if connection.is_owner && self.is_personal {
+            return Some(Role::Admin);
         }
-        should_warn
+        if self.mode == LoginMode::Optional {
+            return Some(Role::Operator);
+        }
+        if matches!(credential, Credential::Proxy(_)) && connection.is_trusted {
+            return Some(Role::Viewer);
+        }
+        match self.runs_as {
+            RunsAs::Person => connection.is_owner.then_some(Role::Operator),
+            RunsAs::Service => connection.is_direct.then_some(Role::Viewer),
+            // The engine may forward remote clients from the same address as local ones, so only a
+            // port that is published on loopback has local visitors.
+            RunsAs::Container => {
+                (connection.is_direct_to_container && !self.is_exposed).then_some(Role::Viewer)
+            }
+        }
     }
 
     /// Logs a warning if no admin could sign in while the single sign-on provider is down. Returns
@@ -152,7 +144,7 @@ impl LoginGate {
         let closed = if has_user { None } else { self.why_closed(seen.had_users) };
         let admission = match (has_user, &closed) {
             (true, _) => Admission::Users,
-            (false, None) => Admission::Everybody,
+            (false, None) => Admission::Guests,
             (false, Some(_)) => Admission::Nobody,
         };
         if seen.last.replace(admission) == Some(admission) {
@@ -214,7 +206,7 @@ impl LoginGate {
         Some(code)
     }
 
-    /// Why a server without a user serves nobody; `None` when it serves everybody.
+    /// Why a server without a user serves nobody; `None` when it serves guests.
     fn why_closed(&self, had_users: bool) -> Option<String> {
         if self.mode == LoginMode::Required {
             return Some("--login is `required`".to_owned());
@@ -274,15 +266,16 @@ impl LoginGate {
             !fs::read_to_string(record).is_ok_and(|text| text == users.to_string_lossy())
         };
         for record in self.records.files.iter().filter(is_missing) {
-            let created = record.parent().map_or(Ok(()), fs::create_dir_all);
-            if let Err(error) = created.and_then(|()| fs::write(record, &*users.to_string_lossy()))
+            let created = record.parent().map_or(Ok(()), private::create_dir);
+            if let Err(error) =
+                created.and_then(|()| private::write(record, users.to_string_lossy().as_bytes()))
             {
                 tracing::warn!("cannot write {}: {error}; {REQUIRE_LOGIN}", record.display());
             }
         }
     }
 
-    /// Deletes the records, and logs that the server is open.
+    /// Deletes the records, and logs that the server has no user.
     fn open(&self) {
         for record in &self.records.files {
             // A record that cannot be deleted does not close the server again. It names the current
@@ -290,12 +283,7 @@ impl LoginGate {
             // record.
             let _removed = fs::remove_file(record);
         }
-        self.has_warned.store(false, Ordering::Relaxed);
-        // There is no request here. Pretend that a local, named visitor sent one, so that only the
-        // settings decide whether to warn.
-        if !self.warn_if_open(true, Transport::Local) {
-            tracing::info!("there is no user, so this server asks nobody to sign in");
-        }
+        tracing::info!("there is no user, so --login (RESOURCES_LOGIN) decides who is served");
     }
 
     fn log_closed(&self, cause: &str) {
@@ -337,7 +325,7 @@ fn require_login_if_lost(path: &Path, users_path: UsersPath, serves_others: bool
     }
     if is_lost {
         // A failure here is reported when the marker is written, and when the file is opened.
-        let _created = path.parent().map(fs::create_dir_all);
+        let _created = path.parent().map(private::create_dir);
         LoginMarker::Required.set(path);
     } else if users_path == UsersPath::New {
         tracing::warn!(

@@ -23,6 +23,8 @@ fn connection_info(transport: Transport, is_trusted: bool) -> ConnectionInfo {
         is_trusted,
         is_forwarded: false,
         is_direct: transport == Transport::Local,
+        is_direct_to_container: transport == Transport::Local,
+        is_owner: false,
     }
 }
 
@@ -63,17 +65,14 @@ async fn a_name_from_an_untrusted_proxy_does_not_override_a_token() {
     let bearer = format!("Bearer {}", token.reveal());
     let headers = headers(&[(user.clone(), "Eve"), (AUTHORIZATION, &bearer)]);
     let connection = connection_info(Transport::Https, false);
-    let name = async || {
-        let authenticated = access.authenticate(&headers, Some(&user), connection).await;
-        authenticated.unwrap().name.unwrap()
-    };
-    assert_eq!(&*name().await, "Eve");
+    let visitor = || access.authenticate(&headers, Some(&user), connection);
+    assert!(matches!(visitor().await, Err(AuthError::NotOwner)));
     let users = Users::open(&path).unwrap();
     let password = HashedPassword::new("correct horse").unwrap();
     assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
     let account = (AccountKind::Token, Role::Viewer);
     assert!(users.add_secret("script", account, &token, 1, None).unwrap());
-    assert_eq!(&*name().await, "script");
+    assert_eq!(visitor().await.unwrap().name.as_deref(), Some("script"));
 }
 
 #[tokio::test]
@@ -105,7 +104,7 @@ async fn a_file_that_cannot_be_read_for_a_moment_signs_nobody_out() {
 }
 
 #[test]
-fn once_there_are_users_only_a_trusted_proxy_names_one() {
+fn only_a_trusted_proxy_names_a_user() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("users.sqlite");
     let users = Users::open(&path).unwrap();
@@ -117,11 +116,11 @@ fn once_there_are_users_only_a_trusted_proxy_names_one() {
         found.map(|visitor| (visitor.name, visitor.role))
     };
     let ada: Option<Box<str>> = Some("ada".into());
-    // Without users, her name is only shown.
-    assert_eq!(role_of_ada(Transport::Plain, false).unwrap(), (ada.clone(), Role::Operator));
+    assert!(matches!(role_of_ada(Transport::Plain, false), Err(AuthError::NotOwner)));
+    assert_eq!(role_of_ada(Transport::Plain, true).unwrap(), (ada.clone(), Role::Viewer));
     let password = HashedPassword::new("correct horse").unwrap();
-    assert!(users.add_user("ada", Role::Viewer, &password, 1).unwrap());
-    assert_eq!(role_of_ada(Transport::Plain, true).unwrap(), (ada, Role::Viewer));
+    assert!(users.add_user("ada", Role::Operator, &password, 1).unwrap());
+    assert_eq!(role_of_ada(Transport::Plain, true).unwrap(), (ada, Role::Operator));
     assert!(matches!(role_of_ada(Transport::Https, false), Err(AuthError::SignIn)));
     assert!(matches!(role_of_ada(Transport::Plain, false), Err(AuthError::NeedsHttps(_))));
 }

@@ -63,12 +63,10 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
         Ok(visitor) => {
             let can_sign_out =
                 matches!(visitor.credential, Credential::Session(_)) && !visitor.is_open;
-            let is_open_to_others = cx.state.access.is_open_to_others(&visitor, cx.connection);
             Login {
                 state: if visitor.is_open { LoginState::Off } else { LoginState::On },
                 can_sign_out,
                 can_sign_out_everywhere: can_sign_out && !visitor.is_link,
-                open_to_others: is_open_to_others.then_some(true),
                 name: visitor.name,
                 role: Some(visitor.role),
                 ends_ms: visitor.ends_ms,
@@ -81,7 +79,9 @@ pub(super) async fn show(cx: PublicContext) -> ApiResult<Json<Login>> {
             ..Login::without_visitor(LoginState::Needed)
         },
         Err(AuthError::NeedsHttps(_)) => Login::without_visitor(LoginState::NeedsHttps),
-        Err(AuthError::NoUsers) => Login::without_visitor(LoginState::NoUsers),
+        Err(AuthError::NoUsers | AuthError::NotOwner) => {
+            Login::without_visitor(LoginState::NoUsers)
+        }
         Err(AuthError::Unknown(error)) => return Err(error),
     };
     let has_own_ca = (login.role.is_none() && ca_certificate::is_needed(&cx)).then_some(true);

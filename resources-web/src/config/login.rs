@@ -1,6 +1,6 @@
 //! Defines the settings of signing in and of HTTPS, and finds the users file.
 //!
-//! A wrong path to that file must not open the server to everybody. So this module also detects
+//! A wrong path to that file must not open the server again. So this module also detects
 //! typos in the path, and locates the *records*: the files in which `access/gate` notes that the
 //! server had users.
 
@@ -22,13 +22,25 @@ const RECORD: &str = "login-required";
 /// What a server does while it has no user.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, ValueEnum)]
 pub enum LoginMode {
-    /// Allow everyone, unless there were users before or the users file is lost.
+    /// Serve the account that runs the server. As a service, let visitors on this host look.
     #[default]
     Auto,
-    /// Allow nobody.
+    /// Serve nobody.
     Required,
-    /// Allow everyone without a warning, unless there were users before.
+    /// Serve everyone as an operator.
     Optional,
+}
+
+/// How the server is run, which decides who its local visitors are.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum RunsAs {
+    /// Under the account of a person, who is its owner.
+    #[default]
+    Person,
+    /// Under an account that no person uses.
+    Service,
+    /// In a container whose published address is known.
+    Container,
 }
 
 /// Settings of signing in as given on the command line or in the environment.
@@ -39,12 +51,12 @@ pub struct LoginArgs {
     /// if it does not exist.
     ///
     /// By default `users.sqlite` in systemd's STATE_DIRECTORY, or otherwise next to the history
-    /// file. Without such a file, nobody has to sign in.
+    /// file. Without such a file, the server cannot have users.
     #[arg(long, value_name = "PATH", env = "RESOURCES_USERS", value_parser = file_parser())]
     pub users: Option<PathBuf>,
 
     /// Who may open the dashboard while no user exists. Once a user exists, everyone has to sign
-    /// in.
+    /// in, and a server that loses its users serves nobody.
     #[arg(
         long,
         value_name = "MODE",
@@ -118,6 +130,12 @@ impl StatePaths {
         let variable = |name: &str| std::env::var_os(name);
         let home = variable("HOME").map(PathBuf::from);
         Self { service: service_dir(variable), history, state: state_dir(variable), home }
+    }
+
+    /// Whether systemd or a container runs the server as a service. A person's own instance of
+    /// systemd also provides a state directory, and is recognised by `MANAGERPID`.
+    pub(super) fn is_service(&self) -> bool {
+        self.service.is_some() && std::env::var_os("MANAGERPID").is_none()
     }
 
     /// The default path of the users file. A service keeps it in its state directory, so that it

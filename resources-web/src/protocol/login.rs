@@ -23,10 +23,6 @@ pub struct Login {
     /// When the visitor's session or token expires.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ends_ms: Option<u64>,
-    /// `true` when visitors from other hosts need not sign in, and no setting says that this is
-    /// intended.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub open_to_others: Option<bool>,
     /// The text of the button that leads to the OpenID Connect provider. Present only if the server
     /// has a provider and the visitor has to sign in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -75,7 +71,7 @@ pub enum Lack {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(test, derive(ts_rs::TS, schemars::JsonSchema))]
 pub enum LoginState {
-    /// There is no user, so nobody has to sign in.
+    /// There is no user, and this visitor is served without one.
     Off,
     /// This visitor is authenticated.
     On,
@@ -83,7 +79,7 @@ pub enum LoginState {
     Needed,
     /// This visitor has to switch to HTTPS, and then sign in.
     NeedsHttps,
-    /// The server requires sign-in but has no user, so it serves nobody.
+    /// There is no user, and this visitor is not served without one.
     NoUsers,
 }
 
@@ -97,7 +93,6 @@ impl Login {
             name: None,
             role: None,
             ends_ms: None,
-            open_to_others: None,
             sso_label: None,
             https_remedy: None,
             has_own_ca: None,

@@ -4,7 +4,6 @@
 //! With a certificate, one port serves both HTTPS and plain HTTP; the first byte of a connection
 //! decides which.
 
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,7 +21,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::tls::Acceptors;
-use crate::access::Peer;
+use crate::access::{Peer, is_from_owner};
 use crate::defaults::{CONNECTION_LIFETIME, HEAD_TIMEOUT, MAX_CONNECTIONS};
 use crate::security::TLS_HANDSHAKE;
 
@@ -39,10 +38,12 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) const FAILURE_PAUSE: Duration = Duration::from_millis(100);
 
 /// Serves until `stop`, then finishes the open responses. Without `tls` it serves only plain HTTP.
+/// `has_owner` says whether it matters which account a connection comes from.
 pub(super) async fn run(
     listener: TcpListener,
     router: Router,
     tls: Option<Acceptors>,
+    has_owner: bool,
     stop: CancellationToken,
 ) {
     let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS));
@@ -55,7 +56,9 @@ pub(super) async fn run(
             Ok((stream, address)) => {
                 let (router, tls, stop) = (router.clone(), tls.clone(), stop.clone());
                 connections.spawn(async move {
-                    accept(stream, address.ip(), router, tls, stop).await;
+                    let is_owner = has_owner && is_from_owner(&stream).await;
+                    let peer = Peer { address: address.ip(), is_tls: false, is_owner };
+                    accept(stream, peer, router, tls, stop).await;
                     drop(permit);
                 });
             }
@@ -79,7 +82,7 @@ fn is_client_fault(error: &std::io::Error) -> bool {
 
 async fn accept(
     stream: TcpStream,
-    address: IpAddr,
+    peer: Peer,
     router: Router,
     tls: Option<Acceptors>,
     stop: CancellationToken,
@@ -90,7 +93,7 @@ async fn accept(
         return;
     }
     let Some(tls) = tls else {
-        return serve(stream, Peer { address, is_tls: false }, router, stop).await;
+        return serve(stream, peer, router, stop).await;
     };
     let mut first = [0];
     let peek = stop.run_until_cancelled(timeout(HEAD_TIMEOUT, stream.peek(&mut first))).await;
@@ -98,11 +101,11 @@ async fn accept(
         return;
     }
     if first[0] != TLS_HANDSHAKE {
-        return serve(stream, Peer { address, is_tls: false }, router, stop).await;
+        return serve(stream, peer, router, stop).await;
     }
     let handshake = timeout(HEAD_TIMEOUT, tls.acceptor().accept(stream));
     match stop.run_until_cancelled(handshake).await {
-        Some(Ok(Ok(stream))) => serve(stream, Peer { address, is_tls: true }, router, stop).await,
+        Some(Ok(Ok(stream))) => serve(stream, Peer { is_tls: true, ..peer }, router, stop).await,
         Some(Ok(Err(error))) => tracing::debug!(%error, "a TLS handshake failed"),
         Some(Err(_)) | None => {}
     }

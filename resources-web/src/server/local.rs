@@ -35,7 +35,7 @@ pub(super) async fn run(path: &Path, router: Router, stop: CancellationToken) {
         }
     };
     let router = router.layer(Extension(LocalSocketOwner));
-    let peer = Peer { address: Ipv4Addr::LOCALHOST.into(), is_tls: false };
+    let peer = Peer { address: Ipv4Addr::LOCALHOST.into(), is_tls: false, is_owner: true };
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {

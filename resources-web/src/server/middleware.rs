@@ -136,9 +136,9 @@ async fn admit(state: &AppState, requirement: Requirement, request: &mut Request
         // Let an unauthenticated WebSocket request through, but without a `Visitor`. A browser does
         // not tell a page why a handshake failed, so `api/socket` accepts the WebSocket and closes
         // it at once, without any data, with a code that means "sign in".
-        Err(AuthError::SignIn | AuthError::NeedsHttps(_) | AuthError::NoUsers)
-            if requirement == Requirement::Socket =>
-        {
+        Err(
+            AuthError::SignIn | AuthError::NeedsHttps(_) | AuthError::NoUsers | AuthError::NotOwner,
+        ) if requirement == Requirement::Socket => {
             return Ok(());
         }
         Err(reason) => return Err(reason.into()),
@@ -154,7 +154,8 @@ async fn admit(state: &AppState, requirement: Requirement, request: &mut Request
 
 fn connection_info(state: &AppState, request: &Request) -> ConnectionInfo {
     // Without a known peer, assume an untrusted one without TLS.
-    let unknown = Peer { address: IpAddr::V4(Ipv4Addr::UNSPECIFIED), is_tls: false };
+    let unknown =
+        Peer { address: IpAddr::V4(Ipv4Addr::UNSPECIFIED), is_tls: false, is_owner: false };
     let peer = request.extensions().get::<Peer>().copied().unwrap_or(unknown);
     let host = authority(request);
     let host = host.as_ref().map_or("", |authority| authority.host());

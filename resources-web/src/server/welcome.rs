@@ -32,7 +32,8 @@ pub(super) async fn print(state: &AppState, mut pipeline: watch::Receiver<Pipeli
         format!("\nThe hub gets no samples; `docker compose logs` says why.\nOpen {url}\n")
     };
     if let Ok(Some(code)) = state.access.first_admin_code().await {
-        let is_open = state.access.audience_at_start == Admission::Everybody;
+        let is_open =
+            state.access.audience_at_start == Admission::Guests && !state.settings.serves_others();
         let form = if is_open { " in Settings > Users," } else { "" };
         text += &format!("Create the first admin{form} with the code {code}\n");
     }

@@ -251,7 +251,8 @@ async fn a_server_without_history_shows_only_the_active_alerts_of_the_past() {
 
 #[tokio::test]
 async fn the_user_that_the_proxy_names_counts() {
-    let dashboard = Dashboard::start(&["--user-header", "X-Forwarded-User"]).await;
+    let dashboard =
+        Dashboard::start(&["--user-header", "X-Forwarded-User", "--login", "optional"]).await;
     raise(&dashboard.bus, "a", "web").await;
     dashboard.connect().await.until_alerts(|alerts| alerts.total == 1).await;
     let path = "/api/v1/alerts/a/acknowledgement";

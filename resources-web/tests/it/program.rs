@@ -1,13 +1,14 @@
 //! Tests the errors, logs and exit codes of the program itself.
 
 use std::io::{BufRead as _, BufReader, Write as _};
+use std::net::SocketAddr;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
 
 use resources_core::test_support::{eventually, free_port};
 use resources_history::{Limits, Location, Recorder};
 
-use crate::dashboard::Dashboard;
+use crate::dashboard::{Dashboard, send_to};
 
 /// A running program, killed when it is dropped.
 pub(crate) struct Program(Child);
@@ -138,7 +139,7 @@ fn the_log_names_the_users_file() {
 }
 
 #[test]
-fn the_log_warns_of_an_open_dashboard_and_of_a_proxy_that_drops_websockets() {
+fn the_log_warns_of_a_proxy_that_drops_websockets() {
     let mut child = Command::new(env!("CARGO_BIN_EXE_resources-web"))
         .args(["--broker-url", "memory:", "--history", "off", "--listen", "127.0.0.1:0"])
         .args(["--log", "info", "--allowed-host", "dashboard.example.com"])
@@ -160,9 +161,25 @@ fn the_log_warns_of_an_open_dashboard_and_of_a_proxy_that_drops_websockets() {
     BufReader::new(stream).read_line(&mut String::new()).unwrap();
     drop(program);
     lines.extend(log);
-    for words in ["nobody has to sign in", "does not pass WebSockets on"] {
-        let is_warned = lines.iter().any(|line| line.contains("WARN") && line.contains(words));
-        assert!(is_warned, "{words}: {lines:?}");
+    let is_warning = |line: &String| line.contains("WARN") && line.contains("pass WebSockets on");
+    assert!(lines.iter().any(is_warning), "{lines:?}");
+}
+
+#[tokio::test]
+async fn a_local_visitor_of_a_service_may_only_look() {
+    for (variables, role) in
+        [(&["STATE_DIRECTORY"][..], "viewer"), (&["STATE_DIRECTORY", "MANAGERPID"], "operator")]
+    {
+        let dir = tempfile::tempdir().unwrap();
+        let address = SocketAddr::from(([127, 0, 0, 1], free_port()));
+        let mut command = Command::new(env!("CARGO_BIN_EXE_resources-web"));
+        command.env_remove("MANAGERPID").envs(variables.iter().map(|name| (name, dir.path())));
+        command.args(["--broker-url", "memory:", "--history", "off", "--log", "error", "--listen"]);
+        let _program = Program(command.arg(address.to_string()).spawn().unwrap());
+        eventually("it serves", async || tokio::net::TcpStream::connect(address).await.is_ok())
+            .await;
+        let session = send_to(address, "GET", "/api/v1/session", &[], "").await;
+        assert_eq!(session.json()["role"], role, "{variables:?}");
     }
 }
 

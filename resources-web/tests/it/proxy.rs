@@ -148,7 +148,7 @@ fn dashboard_dir() -> TempDir {
 async fn under_monitor(dashboard_dir: &TempDir) -> Dashboard {
     let dir = dashboard_dir.path().to_str().unwrap();
     let args = ["--base-path", "/monitor", "--allowed-host", NAME, "--page-dir", dir];
-    let user = ["--user-header", "X-Forwarded-User"];
+    let user = ["--user-header", "X-Forwarded-User", "--login", "optional"];
     let broker = relay::echo().await;
     let relay = ["--relay", &broker, "--relay-installer-port", "1"];
     Dashboard::start(&[&args[..], &user, &relay].concat()).await

@@ -52,7 +52,8 @@ async fn every_kind_of_response_has_the_security_headers() {
 
 #[tokio::test]
 async fn only_the_servers_own_origin_and_allowed_ones_may_connect() {
-    let dashboard = Dashboard::start(&["--allowed-origin", "https://other.example.com"]).await;
+    let args = ["--allowed-origin", "https://other.example.com", "--login", "optional"];
+    let dashboard = Dashboard::start(&args).await;
     let foreign = dashboard.connect_with(&[("origin", "http://evil.example.com")]).await;
     match foreign {
         Err(tungstenite::Error::Http(response)) => assert_eq!(response.status(), 403),

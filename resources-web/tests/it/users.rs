@@ -1,5 +1,6 @@
 //! Tests signing in: what each role may do, which requests are rejected, and what ends a session.
 
+mod guests;
 mod lost;
 mod management;
 mod second_factor;
@@ -117,7 +118,7 @@ async fn close_code(browser: &mut Browser) -> Option<u16> {
 }
 
 #[tokio::test]
-async fn without_a_user_nobody_has_to_sign_in() {
+async fn without_a_user_the_owner_need_not_sign_in() {
     let team = Team::empty();
     let dashboard = team.dashboard(&[]).await;
     assert_eq!(status(&dashboard, "/api/v1/hosts", &[]).await, 200);
@@ -477,12 +478,12 @@ async fn no_password_or_session_is_taken_over_plain_http_from_another_host() {
 }
 
 #[tokio::test]
-async fn a_user_whom_a_proxy_names_has_their_own_role_or_is_an_operator() {
+async fn a_user_whom_a_proxy_names_has_their_own_role_or_is_a_viewer() {
     let team = Team::new();
     let dashboard = team.dashboard(&["--user-header", "X-Forwarded-User"]).await;
     let silence = r#"{"host":"web","for_ms":60000}"#;
     for (name, silenced) in
-        [("vera", 403), ("VERA", 403), ("oscar", 201), ("Grace", 201), ("", 401)]
+        [("vera", 403), ("VERA", 403), ("oscar", 201), ("Grace", 403), ("", 401)]
     {
         let headers = [("x-forwarded-user", name)];
         let response = dashboard.send("POST", "/api/v1/silences", &headers, silence).await;
@@ -491,7 +492,7 @@ async fn a_user_whom_a_proxy_names_has_their_own_role_or_is_an_operator() {
         assert_eq!(status(&dashboard, "/api/v1/hosts", &headers).await, looks, "{name}");
     }
     let role = async |name| login(&dashboard, &[("x-forwarded-user", name)]).await["role"].clone();
-    assert_eq!([role("ada").await, role("Ada").await], ["admin", "operator"]);
+    assert_eq!([role("ada").await, role("Ada").await], ["admin", "viewer"]);
     dashboard.stop().await;
 }
 

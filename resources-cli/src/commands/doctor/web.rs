@@ -167,19 +167,16 @@ fn report_sign_in(login: &Login, findings: &mut Findings) {
     match login.state {
         LoginState::NoUsers => findings.wrong(
             "sign-in",
-            "the server requires sign-in but finds no user, so nobody can open the dashboard",
+            "the server finds no user, and does not serve this visitor without one",
             "on a new hub, create the first admin with the code in its log; otherwise its log \
              names the file: correct RESOURCES_USERS, restore the file, or run `resources user add \
              NAME --role admin`",
         ),
-        LoginState::Off if login.open_to_others == Some(true) => findings.warning(
-            "sign-in",
-            "there is no user, so everyone who reaches the server sees every host and can silence \
-             alerts; unless editing is off, they can also change thresholds and post notes",
-            "run `resources user add NAME --role admin`, or set RESOURCES_LOGIN=optional if that is \
-             intended",
-        ),
-        LoginState::Off => findings.ok("sign-in", "there is no user, so nobody has to sign in"),
+        LoginState::Off => {
+            let role = login.role.map_or("none", |role| role.name());
+            findings
+                .ok("sign-in", format!("there is no user yet, and this visitor's role is {role}"));
+        }
         LoginState::On | LoginState::Needed | LoginState::NeedsHttps => {
             findings.ok("sign-in", "everybody has to sign in");
         }

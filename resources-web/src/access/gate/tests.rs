@@ -1,4 +1,7 @@
+use axum::http::HeaderMap;
+
 use super::*;
+use crate::access::Peer;
 
 #[test]
 fn a_record_keeps_a_server_closed_when_its_users_are_looked_for_elsewhere() {
@@ -11,23 +14,45 @@ fn an_unexpanded_tilde_in_history_does_not_open_the_server() {
     let (users, meant) = (dir.path().join("users"), dir.path().join("meant"));
     let records = LoginRecords { meant_users: Some(meant.clone()), ..LoginRecords::default() };
     let gate = LoginGate { users: Some(users.clone()), records, ..LoginGate::default() };
-    assert_eq!(gate.admission(false), Admission::Everybody);
+    assert_eq!(gate.admission(false), Admission::Guests);
     LoginMarker::Required.set(&meant);
     assert_eq!(gate.admission(false), Admission::Nobody);
     LoginMarker::Off.set(&users);
-    assert_eq!(gate.admission(false), Admission::Everybody);
+    assert_eq!(gate.admission(false), Admission::Guests);
 }
 
 #[test]
-fn the_log_warns_when_the_dashboard_does() {
-    for has_user_header in [false, true] {
-        let gate = LoginGate { serves_others: true, has_user_header, ..LoginGate::default() };
-        gate.admission(false);
-        assert_eq!(gate.has_warned.load(Ordering::Relaxed), !has_user_header);
-        assert_eq!(gate.warn_if_open(has_user_header, Transport::Https), !has_user_header);
-        assert!(
-            gate.warn_if_open(false, Transport::Https) && gate.has_warned.load(Ordering::Relaxed)
-        );
+fn a_guest_gets_a_role_by_the_kind_of_server() {
+    let visit = |address: &str, is_owner, host, header: Option<&'static str>| {
+        let peer = Peer { address: address.parse().unwrap(), is_tls: false, is_owner };
+        let header = header.map(|name| (name.parse().unwrap(), "192.0.2.7".parse().unwrap()));
+        ConnectionInfo::new(peer, host, &HeaderMap::from_iter(header), &[])
+    };
+    let (anonymous, named) = (Credential::None, Credential::Proxy("ada".into()));
+    let proxy = Some("x-forwarded-for");
+    let gate = |runs_as| LoginGate { runs_as, ..LoginGate::default() };
+    let gates = [
+        LoginGate { is_personal: true, ..gate(RunsAs::Person) },
+        gate(RunsAs::Person),
+        gate(RunsAs::Service),
+        gate(RunsAs::Container),
+        LoginGate { is_exposed: true, ..gate(RunsAs::Container) },
+        LoginGate { mode: LoginMode::Optional, is_personal: true, ..gate(RunsAs::Person) },
+    ];
+    // For each of the gates: the role's initial, or a dash.
+    for (who, credential, connection, expected) in [
+        ("the owner", &anonymous, visit("127.0.0.1", true, "localhost", None), "aovv-a"),
+        ("another account", &anonymous, visit("::1", false, "localhost", None), "--vv-o"),
+        ("the owner's proxy", &anonymous, visit("127.0.0.1", true, "localhost", proxy), "-----o"),
+        ("a public name", &anonymous, visit("127.0.0.1", true, "example.com", None), "-----o"),
+        ("Docker's host", &anonymous, visit("172.18.0.1", false, "localhost", None), "---v-o"),
+        ("Prometheus", &anonymous, visit("172.18.0.9", false, "resources-web", None), "---v-o"),
+        ("a proxy's user", &named, visit("127.0.0.1", false, "example.com", proxy), "vvvvvo"),
+        ("a forged name", &named, visit("192.0.2.7", false, "example.com", proxy), "-----o"),
+    ] {
+        let roles = gates.iter().map(|gate| gate.guest_role(credential, connection));
+        let found: String = roles.map(|role| role.map_or("-", |role| &role.name()[..1])).collect();
+        assert_eq!(found, expected, "{who}");
     }
 }
 
@@ -43,15 +68,15 @@ fn stays_closed(mode: LoginMode) {
         },
         ..LoginGate::default()
     };
-    assert_eq!(gate(Some("users")).admission(false), Admission::Everybody);
+    assert_eq!(gate(Some("users")).admission(false), Admission::Guests);
     assert_eq!(gate(Some("users")).admission(true), Admission::Users);
     LoginMarker::Off.set(&path("former"));
     for users in [Some("users"), Some("typo"), Some("former"), None] {
         assert_eq!(gate(users).admission(false), Admission::Nobody, "{users:?}");
     }
     LoginMarker::Off.set(&path("users"));
-    assert_eq!(gate(Some("users")).admission(false), Admission::Everybody);
-    assert_eq!(gate(None).admission(false), Admission::Everybody);
+    assert_eq!(gate(Some("users")).admission(false), Admission::Guests);
+    assert_eq!(gate(None).admission(false), Admission::Guests);
 }
 
 #[test]

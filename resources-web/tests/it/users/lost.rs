@@ -1,4 +1,4 @@
-//! Tests a server without users: when it is open, when it warns, and when it serves nobody.
+//! Tests a server without users: when it serves guests, and when it serves nobody.
 
 use std::fs;
 
@@ -92,33 +92,4 @@ async fn a_lost_file_closes_the_dashboard_until_a_person_opens_it() {
     assert!(!starts_closed(&team, &[]).await);
     assert!(!starts_closed(&team, &["--login", "optional"]).await);
     assert!(starts_closed(&team, &["--login", "required"]).await);
-}
-
-#[tokio::test]
-async fn a_server_for_other_hosts_that_never_had_a_user_works_and_warns() {
-    let team = Team::empty();
-    // An earlier version left an empty users file without a marker.
-    drop(team.users());
-    let in_container = ["--published-on", "127.0.0.1", "--allowed-host", "localhost,resources-web"];
-    let with_name = [&in_container[..], &FOR_OTHERS].concat();
-    let exposed = ["--published-on", "0.0.0.0", "--user-header", "X-User"];
-    let intended = [&FOR_OTHERS[..], &["--login", "optional"]].concat();
-    for (args, headers, warns) in [
-        (&FOR_OTHERS[..], &[][..], true),
-        (&[], &[], false),
-        (&intended, &PROXY, false),
-        (&in_container, &[], false),
-        (&in_container, &PROXY, true),
-        (&with_name, &[], true),
-        (&exposed, &[("x-user", "ada"), PROXY[0]], false),
-        (&exposed, &[], true),
-        (&["--published-on", "0.0.0.0"], &[], true),
-        (&["--user-header", "X-User"], &[("x-user", "ada"), PROXY[0]], false),
-        (&["--user-header", "X-User"], &PROXY, true),
-    ] {
-        let dashboard = team.dashboard(args).await;
-        assert!(!is_closed(&dashboard).await, "{args:?}");
-        assert_eq!(login(&dashboard, headers).await["open_to_others"] == true, warns, "{args:?}");
-        dashboard.stop().await;
-    }
 }

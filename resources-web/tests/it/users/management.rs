@@ -147,8 +147,7 @@ async fn a_personal_server_has_an_admin_only_on_its_own_host() {
     let users = ["--users", team.path.to_str().unwrap()];
     let dashboard = Dashboard::start_personal(&users).await;
     assert_eq!(login(&dashboard, &[]).await["role"], "admin");
-    assert_eq!(login(&dashboard, &PROXY).await["role"], "operator");
-    assert_all_rejected(&dashboard, &PROXY, 403).await;
+    assert_all_rejected(&dashboard, &PROXY, 401).await;
     // The first admin needs the code even here.
     assert_all_rejected(&dashboard, &[], 409).await;
     dashboard.stop().await;

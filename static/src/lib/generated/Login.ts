@@ -34,11 +34,6 @@ role?: Role,
  */
 ends_ms?: number, 
 /**
- * `true` when visitors from other hosts need not sign in, and no setting says that this is
- * intended.
- */
-open_to_others?: boolean, 
-/**
  * The text of the button that leads to the OpenID Connect provider. Present only if the server
  * has a provider and the visitor has to sign in.
  */

@@ -16,11 +16,10 @@ fn the_endpoint_of_the_server_follows_the_settings_of_its_unit() {
 }
 
 #[test]
-fn a_server_that_is_open_to_others_or_lost_its_users_is_reported() {
+fn a_server_that_needs_a_user_and_has_none_is_reported() {
     for (fields, status) in [
         (r#""state":"off""#, Status::Ok),
         (r#""state":"needed""#, Status::Ok),
-        (r#""state":"off","open_to_others":true"#, Status::Warning),
         (r#""state":"no_users""#, Status::Wrong),
     ] {
         let login = format!(r#"{{{fields},"can_sign_out":false,"can_sign_out_everywhere":false}}"#);
