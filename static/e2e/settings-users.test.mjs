@@ -248,6 +248,34 @@ describe('users in the dashboard', () => {
     });
   }
 
+  journey('asks for the first admin at the first change, and then saves it', async (test) => {
+    const page = await stage.useNewPage({ width: 1280 });
+    const dir = mkdtempSync(join(tmpdir(), 'resources-first-'));
+    test.after(() => rmSync(dir, { recursive: true, force: true }));
+    // As in Compose, where a local visitor may only look.
+    const args = ['--history', join(dir, 'history.sqlite'), '--published-on', '127.0.0.1'];
+    const server = stage.use(await startAll({ args: [...args, '--host', 'hub'] }));
+    const code = () => /use the code ([0-9a-f-]+)/.exec(server.log)?.[1];
+    await until(code);
+    stage.expect(/status of 40[13]/);
+    await page.goto(`${server.url}#/alerts?show=silences`);
+    await page.getByRole('button', { name: 'Add silence' }).click();
+    await dialog().getByLabel('Find a host, label, check or group').fill('hub');
+    await dialog()
+      .getByLabel(/^Reason/)
+      .fill('new disks');
+    await dialog().locator('[type=submit]').click();
+    const form = page.getByRole('dialog', { name: 'Create the first admin' });
+    await form.getByLabel('Setup code').fill(code());
+    await form.getByLabel('Name').fill('anna');
+    await form.getByLabel('Password', { exact: true }).fill(PASSWORD);
+    await form.getByLabel('Confirm password').fill(PASSWORD);
+    await stage.isAccessible('first-admin-dialog');
+    await page.keyboard.press('Enter');
+    await page.getByText('new disks').waitFor();
+    await button('Signed in as anna').waitFor();
+  });
+
   journey('leads from a first step to its goal, by way of the first admin', async (test) => {
     const page = await stage.useNewPage({ width: 390, firstSteps: true });
     const dir = mkdtempSync(join(tmpdir(), 'resources-first-'));

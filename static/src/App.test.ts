@@ -107,13 +107,6 @@ describe('the notice', () => {
     expect(text()).not.toContain(LAST_KNOWN);
     expect(document.title).not.toContain('not live');
   });
-
-  it('warns that the dashboard is open to others, also on the wall display', async () => {
-    await open('#/', { login: { ...LOGINS.anybody, open_to_others: true } });
-    expect(text()).toContain('This dashboard requires no sign-in.');
-    await go('#/wall');
-    expect(text(one('.wall'))).toContain('This dashboard requires no sign-in.');
-  });
 });
 
 describe('the dashboard without a host', () => {

@@ -9,7 +9,7 @@ import { socketUrl } from './lib/address';
 import { connection } from './lib/live/connection.svelte';
 import { cleanField } from './lib/bidi';
 import { printing } from './lib/printing.svelte';
-import { whenProxyAsks, whenUnauthorized } from './lib/request';
+import { whenFirstAdminIsNeeded, whenProxyAsks, whenUnauthorized } from './lib/request';
 import { route } from './lib/route.svelte';
 import { theme } from './lib/theme.svelte';
 import { visitor } from './lib/visitor.svelte';
@@ -31,6 +31,12 @@ whenUnauthorized(() => {
   visitor.renewLink();
 });
 whenProxyAsks((isAsking) => (connection.needsProxySignIn = isAsking));
+whenFirstAdminIsNeeded(() =>
+  import('./components/settings/first-admin').then(
+    ({ askForFirstAdmin }) => askForFirstAdmin(),
+    () => false,
+  ),
+);
 route.start();
 window.addEventListener('input', cleanField, { capture: true });
 

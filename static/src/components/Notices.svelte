@@ -1,7 +1,6 @@
 <!--
   These notices appear above every view and report problems of the hub itself: its connections, its
-  storage, alerting, and a dashboard that requires no sign-in. The wall display shows them in its
-  own way.
+  storage and alerting. The wall display shows them in its own way.
 -->
 <script lang="ts">
   import { alerts } from '../lib/alerts/alerts.svelte';
@@ -11,11 +10,10 @@
   import { connection } from '../lib/live/connection.svelte';
   import { manualLink } from '../lib/manual/link';
   import { alertingProblem, DETAILS } from '../lib/messages/alerting';
-  import { CA, OPEN_TO_OTHERS } from '../lib/messages/sign-in';
+  import { CA } from '../lib/messages/sign-in';
   import { LAST_KNOWN, NOTICE_ACTIONS, type Notice } from '../lib/messages/status';
   import { storageNotices } from '../lib/messages/storage';
   import { link, route } from '../lib/route.svelte';
-  import { visitor } from '../lib/visitor.svelte';
   import ManualLink from './ManualLink.svelte';
 
   const { isWall }: { isWall: boolean } = $props();
@@ -70,13 +68,6 @@
       <strong>{problem.summary}</strong>
       <span class={{ 'not-on-phone': !isStatus }}>{problem.why}</span>
       {#if !isStatus}<a href={link('status')}>{DETAILS}</a>{/if}
-    </p>
-  {/if}
-  {#if visitor.isOpenToOthers}
-    <p class="callout" data-warning="open">
-      <strong>{OPEN_TO_OTHERS.summary}</strong>
-      {OPEN_TO_OTHERS.text}
-      <a href={link('settings', { tab: 'people' })}>{OPEN_TO_OTHERS.link}</a>.
     </p>
   {/if}
 {/if}

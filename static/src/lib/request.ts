@@ -58,6 +58,15 @@ export const PROXY_SIGN_IN = 511;
 
 let unauthorized: (() => void) | undefined;
 let proxyAsks: ((isAsking: boolean) => void) | undefined;
+let createFirstAdmin: (() => Promise<boolean>) | undefined;
+
+/**
+ * Calls `create` when the server refuses a change for lack of the first admin. The change is sent
+ * again if that resolves to `true`.
+ */
+export function whenFirstAdminIsNeeded(create: () => Promise<boolean>): void {
+  createFirstAdmin = create;
+}
 
 /** Tells `listener` after each request whether a reverse proxy has asked for a sign-in instead. */
 export function whenProxyAsks(listener: (isAsking: boolean) => void): void {
@@ -84,7 +93,13 @@ export async function request(
   fetch: Fetch,
   timeoutMs = TIMEOUT_MS,
 ): Promise<unknown> {
-  const { text, status } = await fetchText(address, options, timeoutMs, fetch);
+  const attempt = () => fetchText(address, options, timeoutMs, fetch);
+  const { text, status } = await attempt().catch(async (error: unknown) => {
+    const needsAdmin = error instanceof RequestError && error.code === 'needs_first_admin';
+    const isChange = (options.method ?? 'GET') !== 'GET';
+    if (needsAdmin && isChange && (await createFirstAdmin?.())) return attempt();
+    throw error;
+  });
   const body = parsed(text);
   // A body that is not JSON did not come from the server.
   if (body !== undefined || text === '') return body;

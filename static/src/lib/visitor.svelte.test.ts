@@ -3,7 +3,7 @@ import type { Login } from './generated';
 import { Visitor } from './visitor.svelte';
 
 let sent: { address: string; method: string; body: unknown }[];
-let responses: Response[];
+let responses: (Response | Promise<Response>)[];
 let visitor: Visitor;
 
 const ADDRESS = 'https://monitor.example/under/api/v1/session';
@@ -53,6 +53,17 @@ it('nobody may act before the server has responded, and the request is retried u
   await vi.advanceTimersByTimeAsync(10_000);
   expect(await Promise.all(loads)).toEqual([false, false]);
   expect([sent.length, visitor.may('viewer')]).toEqual([3, true]);
+});
+
+it('the sign-in form does not appear between adding the first admin and signing in', async () => {
+  const signIn = Promise.withResolvers<Response>();
+  responses = [Response.json({}), Response.json(NEEDED), signIn.promise];
+  const added = visitor.addFirstAdmin({ code: '1234', name: 'ada', password: 'long enough' });
+  await visitor.load();
+  expect(visitor.mustSignIn).toBe(false);
+  signIn.resolve(Response.json(ADA));
+  await added;
+  expect(visitor.name).toBe('ada');
 });
 
 it('a role may do what those before it may', async () => {

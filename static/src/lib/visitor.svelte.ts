@@ -36,6 +36,7 @@ export class Visitor {
   /** Counts sign-ins, so that `load` can ignore a response that was requested before one. */
   #signIns = 0;
   #isRenewing = false;
+  #isAddingAdmin = false;
   readonly #backoff = new Backoff();
 
   /** The user's name; `undefined` if no sign-in is required and no reverse proxy names the user. */
@@ -65,14 +66,9 @@ export class Visitor {
     return this.#login?.state === 'needed' || this.needsHttps || this.hasNoUsers;
   }
 
-  /** Whether the server requires sign-in but has no users, so that nobody can use it. */
+  /** Whether the server has no users, and does not serve this visitor without one. */
   get hasNoUsers(): boolean {
     return this.#login?.state === 'no_users';
-  }
-
-  /** Whether strangers can use the dashboard, although no setting says that this is intended. */
-  get isOpenToOthers(): boolean {
-    return this.#login?.open_to_others === true;
   }
 
   /** Whether a password would be sent unencrypted over the network. */
@@ -80,9 +76,14 @@ export class Visitor {
     return this.#login?.state === 'needs_https';
   }
 
-  /** Whether the server has no users, so that nobody has to sign in. */
+  /** Whether the server has no users, and serves this visitor without a sign-in. */
   get isOpen(): boolean {
     return this.#login?.state === 'off';
+  }
+
+  /** Whether the visitor has to create the first admin to get that role. */
+  get lacksAdmin(): boolean {
+    return this.isOpen && this.role !== 'admin';
   }
 
   /**
@@ -113,8 +114,13 @@ export class Visitor {
     return this.#login?.lacks?.includes(lack) === true;
   }
 
+  /**
+   * Whether to offer the actions of `role`. Without users, a viewer is offered those of an operator
+   * too, as the first change then asks for the first admin.
+   */
   may(role: Role): boolean {
-    return this.role !== undefined && ROLES.indexOf(this.role) >= ROLES.indexOf(role);
+    const offered = this.lacksAdmin ? 'operator' : this.role;
+    return offered !== undefined && ROLES.indexOf(offered) >= ROLES.indexOf(role);
   }
 
   /**
@@ -149,6 +155,9 @@ export class Visitor {
       return load === this.#loads && (await this.load());
     }
     this.#backoff.reset();
+    // The first admin ends this visitor's access a moment before the sign-in restores it. The
+    // sign-in form would replace the view in between, and the user's input with it.
+    if (this.#isAddingAdmin) return false;
     if (signIns !== this.#signIns && this.#link === undefined) return false;
     const link =
       this.#link ?? (login.state === 'needed' ? loadChoice(linkStorageKey()) : undefined);
@@ -177,6 +186,18 @@ export class Visitor {
   /** Returns whether the user is signed in; `problem` or `needsCode` says why not. */
   signIn(name: string, password: string, code?: string): Promise<boolean> {
     return this.#signIn({ name, password, ...(code !== undefined && { code }) });
+  }
+
+  /** Creates the first admin, and signs in as that user. Throws `RequestError`. */
+  async addFirstAdmin(admin: { code: string; name: string; password: string }): Promise<void> {
+    this.#isAddingAdmin = true;
+    try {
+      await send('POST', 'first-admin', admin);
+      await this.signIn(admin.name, admin.password);
+    } finally {
+      this.#isAddingAdmin = false;
+      if (!this.isSignedIn) void this.load();
+    }
   }
 
   /** Returns an error message, or an empty string on success. */

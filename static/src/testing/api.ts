@@ -163,6 +163,8 @@ export class Api {
     const [, handler] = this.#handlers.find(([pattern]) => pattern.test(request.route)) ?? [];
     const real = ROUTES.find(({ pattern }) => pattern.test(request.route));
     const isAllowed = real && ROLES.indexOf(real.role) <= ROLES.indexOf(this.login.role);
+    if (real && !isAllowed && method !== 'GET' && this.login === LOGINS.local)
+      return failure(403, 'this needs the first admin', 'needs_first_admin');
     if (handler === undefined || !isAllowed) {
       this.unexpected.push(request.route);
       return failure(404, 'there is no such route');

@@ -138,8 +138,10 @@ function user(name: string, role: Role): Login {
 }
 
 export const LOGINS = {
-  /** Any visitor of a hub that has no users. */
+  /** Any visitor of a hub without users that is open on purpose. */
   anybody: { ...SIGNED_OUT, state: 'off', role: 'operator' },
+  /** A local visitor of the package or Compose, before the first admin exists. */
+  local: { ...SIGNED_OUT, state: 'off', role: 'viewer' },
   nobody: { ...SIGNED_OUT, state: 'needed' },
   link: { ...user('lobby', 'viewer'), can_sign_out_everywhere: false },
   viewer: user('vera', 'viewer'),

@@ -12,6 +12,7 @@
   import AddJob from '../components/jobs/AddJob.svelte';
   import OrderNote from '../components/OrderNote.svelte';
   import PartNotice from '../components/settings/PartNotice.svelte';
+  import { ensureAdmin } from '../components/settings/first-admin';
   import {
     ATTENTION,
     CHECK_STATES,
@@ -71,7 +72,8 @@
   const period = $derived(hasHistory ? (barsPeriod ?? '24h') : undefined);
 
   const isAdmin = $derived(visitor.may('admin'));
-  const mayAdd = $derived(isAdmin && part.state?.is_present && !part.isLocked);
+  const canBeAdmin = $derived(isAdmin || visitor.lacksAdmin);
+  const mayAdd = $derived(canBeAdmin && part.state?.is_present && !part.isLocked);
 
   /** A hub without a checker, or with locked settings, is no problem unless it has checks to run. */
   const hasNotice = $derived(
@@ -144,7 +146,8 @@
 
   $effect(() => {
     connection.subscribe({ rows: [], detail: [] });
-    if (isAdmin) for (const one of [part, PARTS.rules]) void one.load();
+    // Load again after the first admin is created, who sees more of the settings.
+    if (isAdmin || visitor.lacksAdmin) for (const one of [part, PARTS.rules]) void one.load();
   });
 
   const ticked = new SvelteSet<string>();
@@ -166,6 +169,7 @@
     openDialog(DownloadDialog, { names: listed.map(({ name }) => name), shownCount, period });
 
   const openImport = async () =>
+    (await ensureAdmin()) &&
     openDialog((await import('../components/checks/ImportDialog.svelte')).default, {});
 
   function added(check: string) {
@@ -195,7 +199,7 @@
     <span class="not-on-phone"><OrderNote isFrozen={orderFreeze.isFrozen} /></span>
     {#if all.length > 0}
       <div class="cluster end">
-        {#if isAdmin}<AddCheck {added} /><AddJob {added} />{/if}
+        {#if canBeAdmin}<AddCheck {added} /><AddJob {added} />{/if}
         <Menu label={messages.ALL.moreActions}>
           {#if visitor.may('operator')}
             <button
@@ -274,13 +278,13 @@
       <EmptyState {...LOADING} quiet />
     {/if}
   {:else if all.length === 0}
-    {#if !isAdmin || part.state !== undefined || part.problem}
+    {#if !canBeAdmin || part.state !== undefined || part.problem}
       <EmptyState
         heading={messages.NO_CHECKS.heading}
         {...mayAdd ? { text: messages.NO_CHECKS.text } : messages.BY_FILE}
       >
         {#if mayAdd}<AddCheck {added} />{/if}
-        {#if isAdmin}<AddJob {added} />{/if}
+        {#if canBeAdmin}<AddJob {added} />{/if}
         {#if mayAdd}{@render importButton()}{/if}
         <a href={manualLink('checks')}>{messages.NO_CHECKS.manual}</a>
       </EmptyState>

@@ -32,17 +32,17 @@
     status: visitor.may('operator'),
     people: visitor.may('admin') || visitor.isOpen,
     account: visitor.canSignOutEverywhere,
-    changes: visitor.may('operator'),
+    // The server shows the log to no viewer, whichever actions are offered.
+    changes: visitor.may('operator') && visitor.role !== 'viewer',
     files: visitor.may('operator'),
   });
   const sections = $derived((Object.keys(SECTIONS) as Section[]).filter((one) => isAvailable[one]));
-  const lacksAdmin = $derived(visitor.isOpen && !visitor.may('admin'));
   /**
    * Whether the URL opens a form that needs an admin, on a hub without one. The form for the first
    * admin then comes first. The URL stays, so that it opens the wanted form afterwards.
    */
   const isDetour = $derived(
-    lacksAdmin &&
+    visitor.lacksAdmin &&
       route.query.show !== undefined &&
       ['notifications', 'machines'].includes(route.query.tab ?? ''),
   );
@@ -70,7 +70,7 @@
   <section class="stack" aria-label={SECTIONS[current]}>
     {#if isDetour}
       <p class="callout">{SETTINGS.firstAdmin} {SETTINGS.continues}</p>
-    {:else if lacksAdmin && current !== 'people'}
+    {:else if visitor.lacksAdmin && current !== 'people'}
       <p class="callout">
         {SETTINGS.firstAdmin}
         <a href={link('settings', { tab: 'people' })}>{SETTINGS.makeAdmin}</a>

@@ -25,15 +25,19 @@ import {
   one,
   open,
   screen,
+  submit,
   text,
+  within,
 } from '../testing/dashboard';
 import {
+  alertOf,
   ALERTING,
   enrollmentOf,
   hostOf,
   HOUR_MS,
   LOGINS,
   NOW_MS,
+  PROBLEMS,
   settingsOf,
 } from '../testing/fixtures';
 
@@ -229,6 +233,45 @@ describe('the first admin', () => {
     await fillIn();
     await click(link(step));
     expect(names('heading', dialog())[0]).toMatch(goal);
+  });
+
+  const refused = { ...options, login: LOGINS.local };
+
+  async function createInDialog() {
+    const form = screen.getByRole('dialog', { name: 'Create the first admin' });
+    const inForm = (label: string) => within(form).getByLabelText(label);
+    await fill(inForm('Setup code'), '1234');
+    await fill(inForm('Name'), 'ada');
+    await fill(inForm('Password'), 'long enough');
+    await fill(inForm('Confirm password'), 'long enough');
+    await click(button('Create and continue'));
+  }
+
+  it('is asked for by the first change, which keeps its input and then goes on', async () => {
+    const offline = alertOf('a', 'own', PROBLEMS.offline);
+    const { api } = await open('#/alerts', { ...refused, alerts: [offline] });
+    api.on('POST alerts/*/acknowledgement', () => ({}));
+    await click(button(/^Acknowledge/));
+    await fill(field('Your name'), 'Ada');
+    await fill(field(/^Note/), 'on it');
+    await submit();
+    await click(button('Cancel', screen.getByRole('dialog', { name: 'Create the first admin' })));
+    expect(text(dialog())).toContain('This needs the first admin.');
+    expect(field(/^Note/).value).toBe('on it');
+
+    await submit();
+    await createInDialog();
+    const sent = api.requests.filter(({ route }) => route.endsWith('/acknowledgement'));
+    expect(sent.map(({ body }) => body)).toMatchObject(Array(3).fill({ note: 'on it' }));
+    expect(screen.queryByRole('dialog')).toBeNull();
+    expect(names('button')).toContain('Signed in as ada');
+  });
+
+  it.each(['Add check', 'Add job'])('is asked for by “%s”, whose form then opens', async (add) => {
+    await open('#/checks', refused);
+    await click(button(add));
+    await createInDialog();
+    expect(names('heading', dialog())[0]).toBe(add);
   });
 
   it('is created on the way from the dialog that adds a host', async () => {

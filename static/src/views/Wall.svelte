@@ -23,12 +23,10 @@
   import { alertingProblem } from '../lib/messages/alerting';
   import { CONNECTING, MORE } from '../lib/messages/app';
   import { hosts as countOfHosts, STATUS_NAMES } from '../lib/messages/common';
-  import { OPEN_TO_OTHERS } from '../lib/messages/sign-in';
   import { alertsLag } from '../lib/messages/status';
   import * as messages from '../lib/messages/wall';
   import { route } from '../lib/route.svelte';
   import { focusNewView } from '../lib/view-focus';
-  import { visitor } from '../lib/visitor.svelte';
   import { layout, worst } from '../lib/wall';
 
   /**
@@ -114,9 +112,6 @@
       {#if !isLive && newestMs > 0}{messages.lastKnown(format.recentTime(newestMs, nowMs))}{/if}
     </p>
   {/if}
-  {#if visitor.isOpenToOthers}
-    <p data-warning="open">{OPEN_TO_OTHERS.summary} {OPEN_TO_OTHERS.brief}</p>
-  {/if}
   {#if fleet.known}
     <div class="counts">
       <span>
@@ -189,12 +184,6 @@
     margin-right: 0.3em;
     font-size: 2.2em;
     text-transform: uppercase;
-  }
-
-  [data-warning] {
-    padding: 0.1em 0.7em;
-    background: var(--medium-soft);
-    border-radius: 0.3em;
   }
 
   /* Outdated values are grey, so that nobody mistakes them for the current state. */

@@ -7,6 +7,7 @@
   import { openDialog } from '../../lib/open-dialog';
   import { PARTS } from '../../lib/settings/part.svelte';
   import Icon from '../../ui/Icon.svelte';
+  import { ensureAdmin } from '../settings/first-admin';
   import CheckDialog from './CheckDialog.svelte';
 
   /** `added` receives the name of the check, unless the user has left the view by then. */
@@ -15,6 +16,7 @@
   /** The dialog outlives this button, which an empty list removes when the first check arrives. */
   async function add() {
     const [done, view] = [added, location.hash];
+    if (!(await ensureAdmin())) return;
     const names: string[] = [];
     await openDialog(CheckDialog, { stored: (name: string) => names.push(name) });
     const [name] = names;

@@ -61,7 +61,7 @@
 </p>
 <p class="callout">
   {why}
-  {#if visitor.isOpen && !visitor.may('admin')}
+  {#if visitor.lacksAdmin}
     <a href={link('settings', afterAdmin)}>{SETTINGS.makeAdmin}</a>
   {/if}
 </p>

@@ -1,8 +1,9 @@
-<!-- This button opens the dialog that adds a job. Parents show it only to admins. -->
+<!-- This button opens the dialog that adds a job. Parents show it only to those who can be admin. -->
 <script lang="ts">
   import { JOB_FORM } from '../../lib/messages/jobs';
   import { settingsOf } from '../../lib/settings/part.svelte';
   import Icon from '../../ui/Icon.svelte';
+  import { ensureAdmin } from '../settings/first-admin';
   import { openNewJob } from './dialogs';
 
   /** `added` receives the name of the job's check, unless the user has left the view by then. */
@@ -12,6 +13,7 @@
 
   async function add() {
     const [done, view] = [added, location.hash];
+    if (!(await ensureAdmin())) return;
     const name = await openNewJob();
     if (name !== undefined && location.hash === view) done?.(name);
   }

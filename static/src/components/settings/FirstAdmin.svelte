@@ -12,13 +12,19 @@
   import { provideForm } from '../../lib/settings/form-context';
   import { visitor } from '../../lib/visitor.svelte';
   import Command from '../../ui/Command.svelte';
+  import Dialog from '../../ui/Dialog.svelte';
   import EmptyState from '../../ui/EmptyState.svelte';
   import Field from '../../ui/Field.svelte';
   import FormFooter from '../../ui/FormFooter.svelte';
   import FormProblem from '../../ui/FormProblem.svelte';
 
-  /** `isAlone` is true when this form is shown instead of the sign-in form. */
-  const { isAlone = false }: { isAlone?: boolean } = $props();
+  interface Props {
+    /** Whether this form is shown instead of the sign-in form. */
+    isAlone?: boolean;
+    /** With this, the form is a dialog that an action waits for. */
+    closed?: (isDone: boolean) => void;
+  }
+  const { isAlone = false, closed }: Props = $props();
 
   const id = $props.id();
   const form = provideForm(new Form());
@@ -34,20 +40,67 @@
     ({ state: availability, command: hubCommand } = await send<FirstAdmin>('GET', 'first-admin'));
   });
 
-  async function submit(event: SubmitEvent) {
+  async function create() {
+    if (password !== repeated) throw validationError(['repeated'], OWN_PASSWORD.differs);
+    await visitor.addFirstAdmin({ code, name: name.trim(), password });
+    connection.retryNow();
+  }
+
+  function submit(event: SubmitEvent) {
     event.preventDefault();
-    // Copy the values first, because this form is unmounted as soon as a user exists.
-    const admin = { code, name: name.trim(), password };
-    await form.run(async () => {
-      if (password !== repeated) throw validationError(['repeated'], OWN_PASSWORD.differs);
-      await send('POST', 'first-admin', admin);
-      if (!(await visitor.signIn(admin.name, admin.password))) await visitor.load();
-      connection.retryNow();
-    });
+    void form.run(create);
   }
 </script>
 
-{#if isAlone && availability === 'users_lost'}
+{#snippet content()}
+  {#if availability === 'possible'}
+    <p>{FIRST_ADMIN.about}</p>
+    <p class="soft">{hubCommand ? FIRST_ADMIN.where : FIRST_ADMIN.terminal}</p>
+    {#if hubCommand}<Command command={hubCommand} />{/if}
+    <Field label={FIRST_ADMIN.code} path={['code']} required bind:value={code} />
+    <Field label={NEW.name} path={['name']} autocomplete="username" required bind:value={name} />
+    <div class="form-row">
+      <Field
+        label={NEW.password}
+        path={['password']}
+        hint={NEW.passwordHint}
+        type="password"
+        autocomplete="new-password"
+        required
+        bind:value={password}
+      />
+      <Field
+        label={FIRST_ADMIN.repeated}
+        path={['repeated']}
+        type="password"
+        autocomplete="new-password"
+        required
+        bind:value={repeated}
+      />
+    </div>
+  {:else if availability !== undefined}
+    {const remedy = $derived(availability === 'needs_https' ? visitor.httpsRemedy : undefined)}
+    {const { text, command } = $derived(remedy ?? OBSTACLES[availability])}
+    <p>{text}</p>
+    {#if command}<Command command={hubCommand ?? command} />{/if}
+  {/if}
+{/snippet}
+
+{#if closed}
+  <!-- The dialog opens with its fields, so that the focus begins in the form. -->
+  {#if availability !== undefined || form.error}
+    <Dialog
+      heading={FIRST_ADMIN.heading}
+      submit={availability === 'possible' ? create : undefined}
+      submitLabel={FIRST_ADMIN.andContinue}
+      {form}
+      {closed}
+    >
+      <p>{FIRST_ADMIN.beforeChange}</p>
+      {@render content()}
+    </Dialog>
+  {/if}
+{:else if isAlone && availability === 'users_lost'}
   <EmptyState {...NO_USERS} command={hubCommand ?? NO_USERS.command} />
 {:else if availability === undefined}
   <FormProblem {form} />
@@ -56,41 +109,14 @@
     <svelte:element this={isAlone ? 'h2' : 'h3'} {id}>
       {FIRST_ADMIN.heading}
     </svelte:element>
+    {#if isAlone && availability !== 'possible'}<p>{FIRST_ADMIN.beforeDashboard}</p>{/if}
+    {@render content()}
     {#if availability === 'possible'}
-      <p>{FIRST_ADMIN.about}</p>
-      <p class="soft">{hubCommand ? FIRST_ADMIN.where : FIRST_ADMIN.terminal}</p>
-      {#if hubCommand}<Command command={hubCommand} />{/if}
-      <Field label={FIRST_ADMIN.code} path={['code']} required bind:value={code} />
-      <Field label={NEW.name} path={['name']} autocomplete="username" required bind:value={name} />
-      <div class="form-row">
-        <Field
-          label={NEW.password}
-          path={['password']}
-          hint={NEW.passwordHint}
-          type="password"
-          autocomplete="new-password"
-          required
-          bind:value={password}
-        />
-        <Field
-          label={FIRST_ADMIN.repeated}
-          path={['repeated']}
-          type="password"
-          autocomplete="new-password"
-          required
-          bind:value={repeated}
-        />
-      </div>
       <FormFooter {form} hasChanges={() => code + name + password !== ''}>
         <button type="submit" class="primary" aria-disabled={form.isBusy}>
           {FIRST_ADMIN.submit}
         </button>
       </FormFooter>
-    {:else}
-      {const remedy = $derived(availability === 'needs_https' ? visitor.httpsRemedy : undefined)}
-      {const { text, command } = $derived(remedy ?? OBSTACLES[availability])}
-      <p>{text}</p>
-      {#if command}<Command command={hubCommand ?? command} />{/if}
     {/if}
   </form>
 {/if}

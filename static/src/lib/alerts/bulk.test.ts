@@ -31,6 +31,13 @@ it('stops when the server keeps failing', async () => {
   expect(send.mock.calls.length).toBeLessThan(12);
 });
 
+it('stops at once when the first admin is declined', async () => {
+  const error = new RequestError('no', 403, 'no', { code: 'needs_first_admin' });
+  const send = vi.fn(() => Promise.reject(error));
+  expect(await sendEach(items, send, vi.fn())).toEqual({ left: items, error });
+  expect(send).toHaveBeenCalledTimes(4);
+});
+
 it('begins no request after it is cancelled', async () => {
   let isCancelled = false;
   const cancel = () => (isCancelled = true);

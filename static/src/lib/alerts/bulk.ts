@@ -46,7 +46,8 @@ export async function sendEach<Item>(
       } catch (thrown) {
         if (!(thrown instanceof RequestError)) throw thrown;
         error = thrown;
-        failures += 1;
+        // The user has declined to create the first admin, so do not ask again for each item.
+        failures += thrown.code === 'needs_first_admin' ? MAX_FAILURES : 1;
       }
     }
   }

@@ -109,6 +109,9 @@ export const FIRST_ADMIN = {
   terminal: 'The server prints a new code in its terminal or log each time it starts.',
   repeated: 'Confirm password',
   submit: 'Create and sign in',
+  andContinue: 'Create and continue',
+  beforeChange: 'This hub has no user yet, and this change needs one.',
+  beforeDashboard: 'This hub has no user yet, and you need one to see its dashboard.',
 } as const;
 
 const ADD_USER = 'resources user add NAME --role admin';

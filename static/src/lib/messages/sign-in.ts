@@ -35,13 +35,6 @@ export const NO_USERS = {
   command: ADD_USER,
 } as const;
 
-export const OPEN_TO_OTHERS = {
-  summary: 'This dashboard requires no sign-in.',
-  brief: 'Anyone who can reach it can use it.',
-  text: 'Anyone who can reach it sees every host and can silence alerts. Unless editing is off, they can also change thresholds and post notes. Set RESOURCES_LOGIN=optional if that is intended, or',
-  link: 'create the first admin',
-} as const;
-
 /**
  * The notice for a WebSocket that fails although the server responds. `problem` is its explanation.
  */
