@@ -113,6 +113,9 @@ pub(crate) async fn package() -> Result<(), Failure> {
                 tracing::warn!("RabbitMQ's size limits are not set: {failure}");
             }
             erlang_threads::prepare(contents.is_shared()).await;
+            if let Err(failure) = rabbitmq::update_tls(&contents).await {
+                tracing::warn!("RabbitMQ's new TLS settings do not apply yet: {failure}");
+            }
             let max_bytes = flash::is_on().then_some(flash::QUEUE_BYTES);
             prepare_queues(VIRTUAL_HOST, max_bytes).await?;
             let config = read_bus_config(BROKER_URL_FILE)?;

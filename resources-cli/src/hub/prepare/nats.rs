@@ -10,7 +10,7 @@ use resources_model::contract::MAX_MESSAGE_BYTES;
 use super::rabbitmq;
 use crate::hub::certificate_authority::BROKER_CERTIFICATE;
 use crate::hub::credentials::nats;
-use crate::hub::files::{create_shared_dir, read, write};
+use crate::hub::files::{create_shared_dir, read, update, write};
 use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::renewal::{Renew, renew};
 use crate::hub::system::{IdTable, has_program};
@@ -73,21 +73,31 @@ pub(crate) fn make(settings: &Path, port: u16, group: &str) -> Result<(), Failur
     )
 }
 
-/// Creates `server.conf` for a server that only Resources uses. An existing file only gains the
-/// limit on the size of messages, if it sets none.
+/// Creates `server.conf` for a server that only Resources uses, or completes an existing file.
 pub(super) fn make_server(settings: &Path, port: u16) -> Result<(), Failure> {
     let file = settings.join("nats/server.conf");
     let Some(text) = read(&file)? else {
         return write(&file, &SERVER.replace("port: 4222\n", &format!("port: {port}\n")), 0o640);
     };
     // Only warn, as a hub that is already set up must start even on a full disk.
-    if !text.contains("max_payload")
-        && let Err(failure) =
-            write(&file, &format!("{text}\nmax_payload: {MAX_MESSAGE_BYTES}\n"), 0o640)
-    {
-        tracing::warn!("the broker's limit on the size of messages is not set: {failure}");
+    if let Err(failure) = update(&file, &with_limits(text), 0o640) {
+        tracing::warn!("the broker's limits on messages and on TLS are not set: {failure}");
     }
     Ok(())
+}
+
+/// Limits the size of messages and the version of TLS, unless the configuration `text` does.
+fn with_limits(mut text: String) -> String {
+    const TLS: &str = "\ntls {\n";
+    if !text.contains("max_payload") {
+        text = format!("{text}\nmax_payload: {MAX_MESSAGE_BYTES}\n");
+    }
+    if !text.contains("cipher_suites") && !text.contains("min_version") {
+        let (_, block) = SERVER.split_once(TLS).unwrap_or_default();
+        let (version, _) = block.split_once("  cert_file").unwrap_or_default();
+        text = text.replacen(TLS, &format!("{TLS}{version}"), 1);
+    }
+    text
 }
 
 /// The text of `accounts.conf`, with the password hashes of the two users.
@@ -129,5 +139,16 @@ mod tests {
         assert_eq!(prepared(None).matches(&limit).count(), 1);
         assert_eq!(prepared(Some("port: 1")), format!("port: 1{limit}"));
         assert_eq!(prepared(Some("max_payload: 1MB")), "max_payload: 1MB");
+    }
+
+    #[test]
+    fn an_older_configuration_gets_only_tls_1_3_unless_the_operator_chooses() {
+        let lines = SERVER.split_inclusive('\n');
+        let older: String =
+            lines.filter(|line| !line.contains("TLS_") && !line.contains("1.3")).collect();
+        assert_ne!(older, SERVER);
+        assert_eq!(with_limits(older.clone()), SERVER);
+        let own = older.replace("tls {", "tls {\n  min_version: \"1.2\"");
+        assert_eq!(with_limits(own.clone()), own);
     }
 }

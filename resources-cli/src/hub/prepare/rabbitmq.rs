@@ -16,9 +16,10 @@ use resources_core::service::Failure;
 
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
-use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, update};
+use crate::hub::files::{create_dir, create_shared_dir, delete, list, name, read, update};
+use crate::hub::paths::RABBITMQ_UNIT;
 use crate::hub::renewal::{Renew, renew};
-use crate::hub::system::{IdTable, run};
+use crate::hub::system::{IdTable, run, systemctl};
 
 /// The name of both the user and the group that RabbitMQ runs as.
 pub(super) const GROUP: &str = "rabbitmq";
@@ -75,8 +76,12 @@ pub(crate) fn is_open() -> bool {
     has_part(TLS)
 }
 
-fn has_part((name, _): Part<'_>) -> bool {
-    Path::new(CONFIGURATION_DIR).join(format!("{PREFIX}{name}")).exists()
+fn path_of((name, _): Part<'_>) -> PathBuf {
+    Path::new(CONFIGURATION_DIR).join(format!("{PREFIX}{name}"))
+}
+
+fn has_part(part: Part<'_>) -> bool {
+    path_of(part).exists()
 }
 
 /// Makes this host's RabbitMQ accept TLS connections from other hosts. This restarts it.
@@ -121,6 +126,20 @@ pub(crate) async fn open(opening: Opening) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Brings the TLS settings of an opened RabbitMQ up to date. A change restarts it, unless other
+/// programs use it.
+pub(super) async fn update_tls(contents: &RabbitMqInventory) -> Result<(), Failure> {
+    if !is_open() || read(&path_of(TLS))?.as_deref() == Some(TLS.1) {
+        return Ok(());
+    }
+    configure(TLS)?;
+    if contents.is_shared() {
+        return Err(failure!("other programs use RabbitMQ, so restart it yourself"));
+    }
+    // Without this mode, systemd would prepare the hub a second time.
+    systemctl("try-restart", &["--job-mode=ignore-requirements", RABBITMQ_UNIT]).await
+}
+
 /// Limits the size of messages from RabbitMQ's next start. Takes the limit back if other programs
 /// have begun to use this RabbitMQ, or if the operator has set one.
 pub(super) fn limit_messages(contents: &RabbitMqInventory) -> Result<(), Failure> {
@@ -142,14 +161,13 @@ pub(super) fn make_certificate() -> Result<(), Failure> {
     renew(tls_dir, Renew::Due).map(drop)
 }
 
-pub(super) fn configure((name, text): Part<'_>) -> Result<(), Failure> {
-    let dir = Path::new(CONFIGURATION_DIR);
-    create_dir(dir)?;
-    update(&dir.join(format!("{PREFIX}{name}")), text, 0o644).map(drop)
+pub(super) fn configure(part @ (_, text): Part<'_>) -> Result<(), Failure> {
+    create_dir(Path::new(CONFIGURATION_DIR))?;
+    update(&path_of(part), text, 0o644).map(drop)
 }
 
-pub(super) fn remove((name, _): Part<'_>) -> Result<(), Failure> {
-    delete(&Path::new(CONFIGURATION_DIR).join(format!("{PREFIX}{name}")))
+pub(super) fn remove(part: Part<'_>) -> Result<(), Failure> {
+    delete(&path_of(part))
 }
 
 /// Deletes the hub's configuration files. This takes effect when RabbitMQ restarts.
