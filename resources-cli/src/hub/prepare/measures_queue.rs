@@ -44,12 +44,13 @@ pub(crate) async fn prepare_new(config: &BusConfig, is_flash: bool) -> bool {
     let (wanted, _) = types(is_flash);
     let creating = async {
         queue.create(wanted).await?;
+        queue.declare_missing().await?;
         queue.is(wanted).await
     };
     let has_type = matches!(timeout(STEP_TIMEOUT, creating).await, Ok(Ok(true)));
     queue.close().await;
     // Changing the type is left for later, as the hosts wait for their credentials.
-    has_type && prepare(config, is_flash).await.is_ok()
+    has_type
 }
 
 /// Gives the queue its type, and finishes a change that was interrupted. Only one process may do

@@ -16,7 +16,7 @@ use lapin::{Channel, Confirmation};
 use resources_model::contract::Kind;
 
 use super::declare::{classic_measures_arguments, declare, quorum_measures_arguments};
-use super::inspect::{BrokerResponse, Inspector, broken};
+use super::inspect::{Inspector, broken};
 use super::publisher::DELIVERY_MODE_PERSISTENT;
 use crate::bus::BusConfig;
 use crate::bus::findings::InspectError;
@@ -72,9 +72,7 @@ impl MeasuresQueue {
         let (channel, name) = (self.0.channel().await?, self.holding_queue());
         let (exchange, key) = (self.0.names.exchange().into(), Kind::Measure.pattern().into());
         let held = async {
-            let durable = QueueDeclareOptions { durable: true, ..Default::default() };
-            let arguments = self.arguments(QueueType::Classic);
-            channel.queue_declare(name.as_str().into(), durable, arguments).await?;
+            self.declare_holding_queue(&channel).await?;
             let (options, arguments) = (QueueBindOptions::default(), FieldTable::default());
             channel.queue_bind(name.as_str().into(), exchange, key, options, arguments).await?;
             // A service that connects binds it again, which only causes duplicates.
@@ -95,18 +93,23 @@ impl MeasuresQueue {
         self.create(kind).await
     }
 
+    /// Declares all exchanges, queues and bindings, as a service does.
+    ///
+    /// # Errors
+    /// When the connection breaks.
+    pub async fn declare_missing(&self) -> Result<(), InspectError> {
+        Ok(declare(&self.0.connection, &self.0.names).await?)
+    }
+
     /// Routes new measures into their queue, and moves the held ones there, if there are any.
     ///
     /// # Errors
     /// When the broker does not accept them, or the connection breaks.
     pub async fn release(&self) -> Result<(), InspectError> {
-        declare(&self.0.connection, &self.0.names).await?;
-        let name = self.holding_queue();
-        let found = self.0.declare(&name, Some(&FieldTable::default()), true).await?;
-        if let BrokerResponse::Refused(..) = found {
-            return Ok(());
-        }
-        let channel = self.0.channel().await?;
+        self.declare_missing().await?;
+        let (channel, name) = (self.0.channel().await?, self.holding_queue());
+        // Asking whether the queue exists would make RabbitMQ log an error at each start.
+        self.declare_holding_queue(&channel).await.map_err(broken)?;
         self.unbind(&channel, &name).await.map_err(broken)?;
         channel.confirm_select(ConfirmSelectOptions::default()).await.map_err(broken)?;
         while self.move_batch(&channel).await? > 0 {}
@@ -143,6 +146,12 @@ impl MeasuresQueue {
     /// Closes the connection, within a time limit.
     pub async fn close(self) {
         self.0.close().await;
+    }
+
+    async fn declare_holding_queue(&self, channel: &Channel) -> lapin::Result<()> {
+        let durable = QueueDeclareOptions { durable: true, ..Default::default() };
+        let arguments = self.arguments(QueueType::Classic);
+        channel.queue_declare(self.holding_queue().into(), durable, arguments).await.map(drop)
     }
 
     async fn unbind(&self, channel: &Channel, queue: &str) -> lapin::Result<()> {
