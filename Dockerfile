@@ -5,11 +5,15 @@
 #
 #   docker build --target tracker --tag resources-tracker .
 
-# The minor version is fixed, because RabbitMQ can take over the data of only some older versions,
-# and only if their feature flags are enabled. docs/internals/brokers.md explains how to upgrade.
-ARG RABBITMQ_IMAGE=rabbitmq:4.2-management
+# Each names another image, in place of the stage below. Dependabot reads versions only after FROM.
+ARG RABBITMQ_IMAGE=default-rabbitmq
+ARG NATS_IMAGE=default-nats
+
+# RabbitMQ can take over the data of only some older versions: docs/internals/brokers.md.
+FROM rabbitmq:4.4.2 AS default-rabbitmq
 # Only the nats-server binary of this image is used.
-ARG NATS_IMAGE=nats:2.15
+FROM nats:2.15.1 AS default-nats
+
 
 FROM node:26-bookworm-slim AS page
 WORKDIR /resources/static
@@ -226,6 +230,8 @@ COPY deploy/trackers /usr/lib/resources/trackers
 # The volume for the dashboard's requests about hosts takes its group and mode from this directory.
 RUN install -d /etc/resources/settings && install -d -g 10004 -m 2770 /etc/resources/settings/machines \
     && groupadd --gid 10011 resources-page
+# This file would leave the optional management UI without its statistics.
+RUN rm -f /etc/rabbitmq/conf.d/*disable_metrics_collector.conf
 ENV RESOURCES_HUB_IN_COMPOSE=true
 EXPOSE 5670
 COPY --from=init /usr/bin/tini /usr/bin/
@@ -249,8 +255,7 @@ USER root
 RUN groupadd --gid 10002 nats \
     && useradd --uid 10002 --gid nats --no-create-home --home-dir /nonexistent \
         --shell /usr/sbin/nologin nats \
-    && install -d -o nats -g nats -m 700 /var/lib/resources-nats \
-    && install -d /etc/resources/broker
+    && install -d -o nats -g nats -m 700 /var/lib/resources-nats
 ENV RESOURCES_HUB_IN_COMPOSE=true \
     RESOURCES_BROKER_URL_FILE=/etc/resources/nats/services-url
 EXPOSE 4222 5670
@@ -273,14 +278,14 @@ COPY --from=init /usr/bin/tini /usr/bin/
 # Users, groups and paths have the same names as in the package, so that a backup can move between
 # the two. The ids are fixed, because volumes store them.
 RUN for group in settings-analyzer:10012 settings-checker:10013 settings-observer:10014 \
-        settings-web:10015; do groupadd --gid "${group#*:}" "resources-${group%:*}" || exit; done \
+        settings-web:10015 rules:10016; do groupadd --gid "${group#*:}" "resources-${group%:*}" || exit; done \
     && add() { groupadd --gid "$2" "$1" && useradd --uid "$2" --gid "$1" --groups "$3" --no-create-home \
         --home-dir /nonexistent --shell /usr/sbin/nologin "$1"; } \
     && shared=resources-settings \
     && add nats 10002 '' \
     && add resources-checker 10003 $shared-checker \
     && add resources-analyzer 10005 $shared-analyzer \
-    && add resources-observer 10006 $shared-observer \
+    && add resources-observer 10006 resources-rules,$shared-observer \
     && add resources-tracker 10007 '' \
     && add resources-web 10008 resources-page,$shared-analyzer,$shared-checker,$shared-observer,$shared-web \
     && for part in analyzer checker nats observer tracker web; do \

@@ -3,17 +3,13 @@
 #   echo COMPOSE_FILE=docker-compose.yml:docker-compose.nats.yml >> .env
 #   docker compose up
 #
-# The broker generates its passwords at its first start. .env.example lists its settings.
+# .env.example lists its settings.
 
 x-started: &started { condition: service_started }
 
 x-image-and-broker: &image-and-broker
   image: *started
   nats: { condition: service_healthy, restart: true }
-
-x-client: &client
-  volumes:
-    - nats-url:/etc/resources/broker:ro
 
 services:
   rabbitmq: !reset null
@@ -28,7 +24,7 @@ services:
     environment:
       RESOURCES_FLASH_STORAGE:
       # For the tracker, which uses the host's network.
-      NATS_PUBLISHED: ${NATS_BIND:-127.0.0.1}:${NATS_PORT:-4222}
+      BROKER_PUBLISHED: ${NATS_BIND:-127.0.0.1}:${NATS_PORT:-4222}
       # For `docker compose exec nats resources …`.
       RESOURCES_HUB_ADDRESS:
       RESOURCES_HUB_BROKER_PORT: ${NATS_PORT:-4222}
@@ -43,7 +39,7 @@ services:
       - nats:/var/lib/resources-nats
       - broker-memory:/run/resources/broker
       - nats-logins:/etc/resources/nats
-      - nats-url:/etc/resources/broker
+      - broker-url:/etc/resources/broker
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
@@ -56,41 +52,22 @@ services:
       options: { max-size: 10m, max-file: "3" }
 
   resources-analyzer:
-    <<: *client
     depends_on: !override { <<: *image-and-broker, resources-observer: *started, resources-web: *started }
-    environment:
-      RESOURCES_BROKER_URL: !reset null
-      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 
   resources-observer:
-    <<: *client
     depends_on: !override { <<: *image-and-broker }
-    environment:
-      RESOURCES_BROKER_URL: !reset null
-      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
 
   resources-web:
-    <<: *client
     depends_on: !override { <<: *image-and-broker }
     environment:
-      RESOURCES_BROKER_URL: !reset null
-      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
       RESOURCES_ADD_HOST_COMMAND: ${RESOURCES_ADD_HOST_COMMAND-docker compose exec nats resources host add}
 
   resources-tracker:
-    <<: *client
     depends_on: !override { <<: *image-and-broker, resources-analyzer: *started }
-    environment:
-      RESOURCES_BROKER_URL: !reset null
-      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url-of-machine
 
   hub:
-    <<: *client
     environment:
-      RABBITMQ_DEFAULT_PASS: !reset null
-      RESOURCES_BROKER_URL: !reset null
-      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
+      BROKER_TLS_ADDRESS: nats:4222
 
 volumes:
   nats:
-  nats-url:

@@ -60,14 +60,17 @@ services:
     restart: unless-stopped
     stop_grace_period: 1m
     environment:
-      RABBITMQ_DEFAULT_USER: ${RABBITMQ_USER:-guest}
-      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_PASSWORD:-guest}
+      # Without these, the hub generates the services' credentials.
+      RABBITMQ_USER:
+      RABBITMQ_PASSWORD:
+      RABBITMQ_ENABLED_PLUGINS: ${RABBITMQ_MANAGEMENT_PORT:+rabbitmq_management}
       RESOURCES_FLASH_STORAGE:
       # Without this limit on open files, RabbitMQ reserves memory for as many as the system allows,
       # which can be a billion.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +Q 65536
+      # For the tracker, which uses the host's network.
+      BROKER_PUBLISHED: ${RABBITMQ_BIND:-127.0.0.1}:${RABBITMQ_PORT:-5672}
       # For `docker compose exec rabbitmq resources …`.
-      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@localhost:5672/%2f
       RESOURCES_HUB_ADDRESS:
       RESOURCES_HUB_BROKER_PORT: ${RABBITMQ_TLS_PORT:-5671}
       RESOURCES_SETTINGS_DIR: /etc/resources/settings
@@ -78,10 +81,11 @@ services:
       - "${RABBITMQ_TLS_BIND:-0.0.0.0}:${RABBITMQ_TLS_PORT:-5671}:5671"
       - "${RABBITMQ_TLS_BIND:-0.0.0.0}:5670:5670"
       - "${RABBITMQ_BIND:-127.0.0.1}:${RABBITMQ_PORT:-5672}:5672"
-      - "127.0.0.1:${RABBITMQ_MANAGEMENT_PORT:-15672}:15672"
+      - "127.0.0.1:${RABBITMQ_MANAGEMENT_PORT:-}:15672"
     volumes:
       - rabbitmq:/var/lib/rabbitmq
       - broker-memory:/run/resources/broker
+      - broker-url:/etc/resources/broker
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       - settings-machines:/etc/resources/settings/machines
@@ -92,22 +96,8 @@ services:
       - ./deploy/trackers:/usr/lib/resources/trackers:ro,z
       # Only to give the directory to the owner of the clone.
       - ./textfile:/run/resources/textfile:z
-    # Both listeners are open and the broker responds. rabbitmq-diagnostics would check the same, but
-    # takes half a second of CPU each time, which the dashboard would show.
-    healthcheck:
-      <<: *healthcheck
-      test:
-        - CMD
-        - sh
-        - -c
-        - *repeat-check
-        - bash
-        - -c
-        - >-
-          exec 3<>/dev/tcp/127.0.0.1/5672 4<>/dev/tcp/127.0.0.1/15672
-          && printf 'HEAD / HTTP/1.0\r\n\r\n' >&4
-          && read -rt 3 answer <&4 && [[ $$answer == *200* ]]
-      start_period: 60s
+    # rabbitmq-diagnostics would take half a second of CPU each time, which the dashboard would show.
+    healthcheck: { <<: *healthcheck, test: [CMD, sh, -c, *repeat-check, resources, hub, health], start_period: 60s }
     logging: *logging
 
   resources-analyzer:
@@ -118,7 +108,7 @@ services:
     # before a broker with the flash storage setting forgets it.
     depends_on: { <<: *image-and-broker, resources-observer: *started, resources-web: *started }
     environment:
-      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       RESOURCES_HEALTH_FILE: /tmp/health
       RESOURCES_BATCH_INTERVAL:
@@ -128,6 +118,7 @@ services:
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
     group_add: [*settings-group]
     volumes:
+      - broker-url:/etc/resources/broker:ro
       - ${RESOURCES_HOSTS_FILE:-./deploy/hosts.toml}:/etc/resources/hosts.toml:ro,z
       - settings-hosts:/etc/resources/settings/hosts
       - settings-levels:/etc/resources/settings/levels
@@ -140,7 +131,7 @@ services:
     healthcheck: { <<: *healthcheck, test: [CMD, sh, -c, *repeat-check, resources-observer, --health-check] }
     depends_on: *image-and-broker
     environment:
-      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
       RESOURCES_RULES: /etc/resources/rules.toml
       RESOURCES_OBSERVER_STATE: /var/lib/resources/alerts.sqlite
       TZ:
@@ -152,6 +143,7 @@ services:
       RESOURCES_METRICS_LISTEN: 0.0.0.0:9464
     group_add: [*settings-group]
     volumes:
+      - broker-url:/etc/resources/broker:ro
       - ${RESOURCES_RULES_FILE:-./deploy/rules.toml}:/etc/resources/rules.toml:ro,z
       - settings-rules:/etc/resources/settings/rules
       - alerts:/var/lib/resources
@@ -164,7 +156,7 @@ services:
     healthcheck: { <<: *healthcheck, test: [CMD, sh, -c, *repeat-check, resources-web, --health-check] }
     depends_on: *image-and-broker
     environment:
-      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
       STATE_DIRECTORY: /var/lib/resources
       RESOURCES_HISTORY: /var/lib/resources/history.sqlite
@@ -215,6 +207,7 @@ services:
     # The second group can read the dashboard's private key, and no other one.
     group_add: [*settings-group, "10011"]
     volumes:
+      - broker-url:/etc/resources/broker:ro
       - certificates:/etc/resources/tls:ro
       - ${RESOURCES_STATUS_FILE:-./deploy/status.toml}:/etc/resources/status.toml:ro,z
       - settings-checks:/etc/resources/settings/checks
@@ -246,7 +239,7 @@ services:
     uts: host
     pid: host
     environment:
-      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@${RABBITMQ_BIND:-127.0.0.1}:${RABBITMQ_PORT:-5672}/%2f
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url-on-host
       RESOURCES_HOST:
       RESOURCES_LABELS:
       RESOURCES_HOST_ROOT: /host
@@ -269,6 +262,7 @@ services:
       RESOURCES_INTERVAL: ${RESOURCES_INTERVAL:-1s}
       RESOURCES_LOG: ${RESOURCES_LOG:-info}
     volumes:
+      - broker-url:/etc/resources/broker:ro
       # Docker also propagates disks that are mounted later, where the system allows it.
       - /:/host:ro
       # The directory for the output of scripts. Docker creates it.
@@ -333,10 +327,10 @@ services:
     # For SELinux, `z` would relabel this whole directory, which may be somebody's home.
     security_opt: ["no-new-privileges:true", "label:disable"]
     environment:
-      RESOURCES_BROKER_URL: amqp://${RABBITMQ_USER:-guest}:${RABBITMQ_PASSWORD:-guest}@rabbitmq:5672/%2f
+      RESOURCES_BROKER_URL_FILE: /etc/resources/broker/url
       RESOURCES_HUB_IN_COMPOSE: "true"
+      BROKER_TLS_ADDRESS: rabbitmq:5671
       # The settings that `setup` keeps or changes.
-      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_PASSWORD:-guest}
       RESOURCES_WEB_BIND:
       RESOURCES_WEB_PORT:
       RESOURCES_ALLOWED_HOST:
@@ -350,6 +344,7 @@ services:
       RESOURCES_STATUS_FILE: ${RESOURCES_STATUS_FILE:-./deploy/status.toml}
     volumes:
       - .:/compose
+      - broker-url:/etc/resources/broker:ro
       - certificates:/etc/resources/tls
       - machines:/etc/resources/hub
       # Also here, as a restore comes before the .env that chooses NATS.
@@ -383,7 +378,7 @@ services:
 
   # Metrics and traces: docs/grafana.md.
   prometheus:
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.5
     profiles: [observability]
     restart: unless-stopped
     # Prometheus cannot scrape the web server without the token file, which is empty while the dashboard
@@ -400,7 +395,7 @@ services:
     logging: *logging
 
   grafana:
-    image: grafana/grafana:12.1.0
+    image: grafana/grafana:13.4.0
     profiles: [observability]
     restart: unless-stopped
     environment:
@@ -421,6 +416,8 @@ volumes:
   # Empty without RESOURCES_FLASH_STORAGE.
   broker-memory:
     driver_opts: { type: tmpfs, device: tmpfs, o: "size=768m,mode=0700" }
+  # The broker's container writes the services' URLs here, with their password.
+  broker-url:
   certificates:
   machines:
   nats-logins:

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Opens the hub of Docker Compose to your network: `./open-hub.sh ADDRESS [OPTION…]`.
 #
-# ADDRESS is the name or IP address at which browsers and hosts reach this one. `resources setup` writes a
-# broker password, HTTPS and required sign-in into .env, and the hub restarts with them.
+# ADDRESS is the name or IP address at which browsers and hosts reach this one. `resources setup` writes
+# HTTPS and required sign-in into .env, and the hub restarts with them.
 set -eu
 cd "$(dirname "$0")"
 
@@ -15,7 +15,7 @@ case ${1:--} in
     ;;
 esac
 
-# The file keeps its owner, and gets a password.
+# The file keeps its owner, and may get secrets later.
 [ -e .env ] || (umask 077 && : >.env)
 summary=$(docker compose run --rm -T hub setup --address "$@" </dev/null) || {
   [ ! -e Dockerfile ] || echo 'If you have updated this clone, first run: docker compose build' >&2

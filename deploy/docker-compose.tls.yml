@@ -4,12 +4,10 @@
 #   docker compose up -d --wait
 #
 # RABBITMQ_TLS_DIR holds ca.pem, cert.pem and key.pem, readable by user 999 of the container.
-# Needs a RABBITMQ_PASSWORD other than the default. See docs/internals/brokers.md#your-own-certificate.
+# See docs/internals/brokers.md#your-own-certificate.
 
 services:
   rabbitmq:
-    environment:
-      RABBITMQ_DEFAULT_PASS: ${RABBITMQ_PASSWORD:?choose one before the broker is opened to other machines}
     volumes:
       - ./deploy/rabbitmq-tls.conf:/etc/rabbitmq/conf.d/20-tls.conf:ro,z
       - ${RABBITMQ_TLS_DIR:?name the folder of ca.pem, cert.pem and key.pem}:/etc/rabbitmq/tls:ro,z

@@ -34,7 +34,9 @@ make_image "$directory/docker-bookworm.ext4" bookworm docker.io git nginx-light
 DOCKER_PLUGINS=$(docker info --format '{{json .ClientInfo.Plugins}}' |
   jq -r '.[] | select(.Name == "compose" or .Name == "buildx") | .Path')
 BASE_IMAGES=$directory/base-images.tar
-mapfile -t images < <(sed -nE 's/^(FROM |ARG \w+_IMAGE=)([a-z]+:[^ ]+).*/\2/p' Dockerfile | sort -u)
+# An older Dockerfile names some of its images in arguments.
+dockerfiles=$(git show HEAD:Dockerfile ${PREVIOUS_COMMIT:+"$PREVIOUS_COMMIT:Dockerfile"} | sed -E 's/^ARG \w+_IMAGE=/FROM /')
+mapfile -t images < <(sed -nE 's/^FROM ([a-z]+:[^ ]+).*/\1/p' <<<"$dockerfiles" | sort -u)
 if [[ ${PROGRAMS-} && ${TRACKERS-} && (-z ${PREVIOUS_COMMIT-} || ${PREVIOUS_PROGRAMS-}) ]]; then
   mapfile -t images < <(printf '%s\n' "${images[@]}" | grep -vE '^(node|rust):')
 fi

@@ -39,9 +39,14 @@ expect 'The hub is ready'
 expect 'Open http://localhost:8888/$'
 expect 'Create the first admin in Settings > Users, with the code'
 wait_until_live hub
-quiet anna 'docker compose logs rabbitmq'
-! printed 'precondition_failed' || fail 'a service created the queue of measures before the hub did'
-quiet on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
+! grep -iE 'rabbitmq-1 .*(error|deprecat|BOOT FAILED|broker ended)' "$log" || fail 'the broker did not start cleanly'
+refused anna 'docker compose exec -T rabbitmq rabbitmqctl authenticate_user guest guest'
+refused anna 'docker compose exec -T rabbitmq bash -c "exec 3<>/dev/tcp/127.0.0.1/15672"'
+quiet on web-01 openssl s_client -tls1_3 -connect 192.0.2.1:5671 </dev/null
+refused on web-01 openssl s_client -tls1_2 -connect 192.0.2.1:5671 </dev/null
+broker_url=$(anna 'docker compose exec -T rabbitmq resources hub url')
+quiet anna "docker compose exec -T resources-tracker env -u RESOURCES_BROKER_URL_FILE resources doctor --broker-url $broker_url || true"
+expect 'accepts the credentials'
 ! reaches web-01 8888 || fail 'the dashboard is open to other hosts by default'
 quiet anna "echo 'waiting 3 jobs' >textfile/queue.txt"
 wait_for 120 answers hosts/hub 'any(.. | strings; . == "waiting")'
@@ -73,8 +78,6 @@ code=$(printed_code)
 fingerprint=$(printed_after 'SHA-256 ')
 [ "$(anna 'stat -c "%U %a" .env')" = 'anna 600' ] || fail '.env has another owner or mode'
 [ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'
-refused on hub curl -fsS --user guest:guest http://localhost:15672/api/whoami
-expect 'error: 401'
 quiet anna 'docker compose exec -T rabbitmq resources doctor || true'
 expect 'is ready and connected'
 refused anna 'docker compose exec -T rabbitmq resources user add eve --role admin' <<<'correct horse'
@@ -157,16 +160,18 @@ anna "docker compose exec -T rabbitmq resources host add db-01 --via $url --prin
 quiet on db-01 sh <"$machines/installer"
 wait_until_live db-01
 download_ca db-01 "$url" "$fingerprint"
-echo "$job" >>"$clone/deploy/rules.toml"
-changes=$(anna 'git status --porcelain')
+quiet anna "$(code_blocks docs/compose.md sh | sed -n '/^install -d/,/^docker compose up/p')"
+echo "$job" >>"$clone/private/rules.toml"
 wait_for 60 pings db-01 "$url"
 
 step 'a backup, the loss of all volumes, and a restore'
 follow docs/backup.md '(umask 077; docker compose run'
-quiet anna 'docker compose down --volumes && docker compose up -d --wait && docker compose down'
+quiet anna 'docker compose down --volumes && docker compose up -d --wait && docker compose down && rm -r private'
 follow docs/backup.md 'docker compose run --rm -T hub restore'
 follow docs/backup.md 'docker compose up'
 wait_until_live hub web-01 db-01
+[ "$(anna 'stat -c "%U %a" private')" = 'anna 700' ] || fail 'the restored settings files are not private'
+[ "$(anna 'docker compose exec -T rabbitmq resources hub url')" = "$broker_url" ] || fail 'the restore changed the password'
 wait_for 60 pings db-01 "$url"
 quiet on_phone curl -fsS --cacert "$machines/authority.pem" "$url"
 [ "$(anna 'git status --porcelain')" = "$changes" ] || fail 'git shows new files'

@@ -34,6 +34,7 @@ quiet anna 'docker compose up --build -d --wait'
 wait_for 120 anna "docker compose exec -T rabbitmq rabbitmqctl list_queues name type | grep 'measures.classic'"
 wait_for_all_samples hub $((runs + 1))
 wait_for_all_samples web-01 1
+wait_for 120 anna "docker compose exec -T rabbitmq rabbitmqctl -q list_feature_flags state stability | awk '/disabled.stable/ { exit 1 }'"
 fail_unit hub nightly-backup
 wait_for 120 alert_id hub nightly-backup
 

@@ -12,6 +12,7 @@ use super::host::serve::{self, ServeArgs};
 use crate::broker;
 use crate::hub::HubLayout;
 use crate::hub::certificate_authority::TLS_DIR;
+use crate::hub::files::read;
 use crate::hub::layout::LocalHub;
 use crate::hub::paths::SETTINGS_DIR;
 use crate::hub::prepare::rabbitmq::{self, Opening};
@@ -37,6 +38,9 @@ pub(crate) struct HubArgs {
 
 #[derive(Debug, Subcommand)]
 enum Action {
+    /// Print the broker's URL, with the services' password, for your own programs on this host.
+    Url,
+
     /// Create the broker users of the services and all hosts, as at every start.
     Prepare,
 
@@ -85,7 +89,7 @@ enum Action {
     #[command(hide = true)]
     Maintain,
 
-    /// The health check of the hub in one container.
+    /// The health check of the hub in one container, or of RabbitMQ's container.
     #[command(hide = true)]
     Health,
 }
@@ -97,6 +101,16 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
         HubLayout::detect() == Some(HubLayout::Package) && tls_dir == Path::new(TLS_DIR);
     let work = async {
         match &args.action {
+            Action::Url => {
+                let file = Path::new(if LocalHub::find()?.layout == HubLayout::Compose {
+                    container::URL_ON_HOST
+                } else {
+                    crate::hub::paths::BROKER_URL_FILE
+                });
+                let url = read(file)?
+                    .ok_or_else(|| failure!("the hub has not started yet; start it first"))?;
+                print(&format!("{}\n", url.trim()))
+            }
             Action::Prepare if is_package => {
                 LocalHub::find()?;
                 prepare::package().await
@@ -136,6 +150,9 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
                     ));
                 }
                 all_in_one::run(stop.clone()).await
+            }
+            Action::Health if HubLayout::detect() == Some(HubLayout::Compose) => {
+                container::health(&config()?).await
             }
             Action::Health => all_in_one::health().await,
             Action::Maintain => {

@@ -92,8 +92,11 @@ fn a_secret_reaches_only_the_services_that_need_it() {
         getting.map(|(name, _)| name.trim_start_matches("resources-")).collect()
     };
     assert_eq!(with("RESOURCES_OIDC_CLIENT_SECRET"), ["web"]);
-    let clients = ["rabbitmq", "analyzer", "observer", "web", "tracker", "hub"];
-    assert_eq!(with("RABBITMQ_PASSWORD"), clients);
+    assert_eq!(with("RABBITMQ_PASSWORD"), ["rabbitmq"]);
+    let mounts_url = |lines: &[String]| lines.iter().any(|it| it.starts_with("- broker-url:"));
+    let clients = services.iter().filter(|(_, lines)| mounts_url(lines));
+    let clients: Vec<_> = clients.map(|(name, _)| name.trim_start_matches("resources-")).collect();
+    assert_eq!(clients, ["rabbitmq", "analyzer", "observer", "web", "tracker", "hub", "nats"]);
     // That key would give a service all of `.env`.
     assert!(services.iter().flat_map(|(_, lines)| lines).all(|line| !line.contains("env_file")));
 }

@@ -3,12 +3,13 @@
 const DOCUMENT: &str = include_str!("../../../docs/internals/brokers.md");
 
 #[test]
-fn the_image_of_the_broker_has_a_fixed_minor_version() {
+fn the_image_of_the_broker_has_the_documented_version_with_its_patch_number() {
     let dockerfile = include_str!("../../../Dockerfile");
-    let image =
-        dockerfile.lines().find_map(|line| line.strip_prefix("ARG RABBITMQ_IMAGE=rabbitmq:"));
-    let (version, _) = image.unwrap().split_once('-').unwrap();
-    assert_eq!(version.split('.').count(), 2, "{version}");
+    let image = dockerfile.lines().find_map(|line| line.strip_prefix("FROM rabbitmq:"));
+    let (tag, _) = image.unwrap().split_once(' ').unwrap();
+    // Dependabot proposes patches only for a tag that has all three numbers.
+    assert_eq!(tag.split('.').count(), 3, "{tag}");
+    let (version, _) = tag.rsplit_once('.').unwrap();
     let sentence = format!("The broker's image has RabbitMQ {version},");
     assert!(DOCUMENT.contains(&sentence), "docs/internals/brokers.md lacks: {sentence}");
 }

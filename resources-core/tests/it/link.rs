@@ -107,6 +107,7 @@ async fn wrong_credentials_are_refused_without_showing_the_password(broker: &Rab
     let _publisher = bus.publisher();
     let reason = in_time("the refusal", bus.refused()).await;
     assert!(reason.contains("ACCESS_REFUSED"), "{reason}");
+    assert!(reason.contains("`resources hub url`"), "{reason}");
     assert!(!reason.contains("hunter2"), "{reason}");
     bus.close().await;
 }

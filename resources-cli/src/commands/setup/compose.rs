@@ -1,12 +1,10 @@
 //! Implements `resources setup` for Docker Compose. It writes the settings to `.env`, and
 //! `open-hub.sh` then applies them.
 
-use std::fs::{self, Permissions};
 use std::net::{IpAddr, SocketAddr};
-use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
+use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::Path;
 
-use resources_accounts::Secret;
 use resources_core::service::Failure;
 use resources_web::Network;
 
@@ -15,14 +13,11 @@ use super::questions::DEFAULT_LISTEN;
 use super::{HUB_URL, SetupArgs, Source, hosts, provide_certificate, warn_of_bare_address};
 use crate::hub::address::for_url;
 use crate::hub::certificate_authority::TLS_DIR;
-use crate::hub::credentials::rabbitmq::services::GUEST;
 use crate::hub::files::{cannot_write, read, write};
 use crate::hub::paths::COMPOSE_DIR;
 use crate::hub::record::{Record, RecordEditor};
 use crate::hub::variables::{set_variables, value_in, variable};
 use crate::output::{print, say};
-
-const PASSWORD: &str = "RABBITMQ_PASSWORD";
 
 /// For each kind of broker, the address to which the web server's relay forwards the connections of
 /// hosts.
@@ -54,14 +49,13 @@ pub(super) fn run(args: &SetupArgs) -> Result<(), Failure> {
     let mut editor = RecordEditor::open(tls_dir)?;
     editor.record.address = Some(dashboard.address.clone());
     editor.store()?;
-    let has_new_password = variables.iter().any(|(name, _)| *name == PASSWORD);
     let file = project.join(".env");
-    prepare_file(&file, project, has_new_password)?;
+    prepare_file(&file, project)?;
     let before = read(&file)?.unwrap_or_default();
     let advice = hosts::advice(&record, value_in(&before, HUB_URL), &dashboard);
     set_variables(&file, &variables)?;
     say("Saved the settings in .env. They apply from the next `docker compose up -d`.\n");
-    print(&(advice + &summary(&dashboard, &trust, has_new_password)))
+    print(&(advice + &summary(&dashboard, &trust)))
 }
 
 /// Takes each setting from its flag, or else keeps its current value.
@@ -117,15 +111,12 @@ fn variables(
     dashboard: &DashboardAccess,
     settings: Settings<'_>,
 ) -> Result<Variables, Failure> {
-    // This variable also tells which broker is used. It is unset with NATS, whose passwords are
-    // generated.
-    let password = settings("RABBITMQ_DEFAULT_PASS");
-    let broker = if password.is_some() { RABBITMQ } else { NATS };
+    let broker = settings("BROKER_TLS_ADDRESS").unwrap_or_else(|| RABBITMQ.to_owned());
     // `RESOURCES_RELAY` is the broker's address for the relay. Keep its present value only if the
     // operator has chosen a custom one. A standard value is chosen anew, because the hub may have
     // switched between RabbitMQ and NATS since it was set.
     let own = settings("RESOURCES_RELAY").filter(|it| ![RABBITMQ, NATS].contains(&it.as_str()));
-    let relay = dashboard.relay.then(|| own.unwrap_or_else(|| broker.to_owned()));
+    let relay = dashboard.relay.then(|| own.unwrap_or(broker));
     let proxy = match &dashboard.https {
         Https::Proxy { trusted } => trusted.clone().or(Some(Network::LOCAL_SUBNETS.to_owned())),
         // The dashboard is to be used without a reverse proxy. If its port was published only on
@@ -146,34 +137,22 @@ fn variables(
     if args.flash_storage || args.no_flash_storage {
         variables.push(("RESOURCES_FLASH_STORAGE", Some(args.flash_storage.to_string())));
     }
-    if password.as_deref() == Some(GUEST) {
-        let password = Secret::random().map_err(Failure::failed)?;
-        variables.push((PASSWORD, Some(password.reveal().to_owned())));
-    }
     Ok(variables)
 }
 
 /// Creates `file` for the project's owner, because Compose reads it as the operator, who is usually
-/// not root. A file that gets a password is made private.
-fn prepare_file(file: &Path, project: &Path, gets_password: bool) -> Result<(), Failure> {
+/// not root.
+fn prepare_file(file: &Path, project: &Path) -> Result<(), Failure> {
     let unwritable = |error| cannot_write(file, &error);
     if !file.exists() {
         write(file, "", 0o600)?;
         let project = project.metadata().map_err(unwritable)?;
         chown(file, Some(project.uid()), Some(project.gid())).map_err(unwritable)?;
     }
-    if gets_password {
-        fs::set_permissions(file, Permissions::from_mode(0o600)).map_err(unwritable)?;
-    }
     Ok(())
 }
 
-fn summary(dashboard: &DashboardAccess, trust: &str, has_new_password: bool) -> String {
-    let password = if has_new_password {
-        format!("The broker has a new password: {PASSWORD} in .env.\n")
-    } else {
-        String::new()
-    };
+fn summary(dashboard: &DashboardAccess, trust: &str) -> String {
     let port = dashboard.port;
     let https = match dashboard.https {
         Https::Proxy { .. } if dashboard.is_local() => format!(
@@ -185,7 +164,7 @@ fn summary(dashboard: &DashboardAccess, trust: &str, has_new_password: bool) -> 
         }
         _ => trust.trim_end().to_owned(),
     };
-    format!("{password}Hosts that you add from now on connect to {}.\n{https}\n", dashboard.address)
+    format!("Hosts that you add from now on connect to {}.\n{https}\n", dashboard.address)
 }
 
 #[cfg(test)]

@@ -213,7 +213,7 @@ fn by_user(connections: Vec<Connection>) -> Connections {
 }
 
 /// Percent-encodes `text` so that it is safe both in a URL and inside shell quotes.
-fn encoded(text: &str) -> String {
+pub(in crate::hub) fn encoded(text: &str) -> String {
     let mut encoded = String::new();
     for byte in text.bytes() {
         if byte.is_ascii_alphanumeric() || b"-_.".contains(&byte) {

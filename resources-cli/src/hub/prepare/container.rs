@@ -1,24 +1,32 @@
 //! Starts and maintains the broker's container in Docker Compose.
 
-use std::fs::{self, Permissions};
+mod login;
+
+use std::fs;
 use std::io;
-use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
+use std::os::unix::fs::{MetadataExt as _, chown};
 use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
+use resources_accounts::Secret;
+use resources_core::bus::inspect::Inspector;
 use resources_core::bus::{BusConfig, Protocol};
 use resources_core::service::Failure;
 use tokio::net::TcpStream;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
+use self::login::Login;
+pub(crate) use self::login::URL_ON_HOST;
 use super::{flash, measures_queue, nats, rabbitmq, synchronize};
 use crate::hub::address;
 use crate::hub::certificate_authority::{BROKER_CERTIFICATE, TLS_DIR};
-use crate::hub::credentials::rabbitmq::services::{GUEST, administrator, prepare_queues};
-use crate::hub::files::{cannot_write, read, update};
+use crate::hub::credentials::rabbitmq::services::{
+    delete_default_users, enable_feature_flags, prepare_queues,
+};
+use crate::hub::files::read;
 use crate::hub::paths::{RABBITMQ_DATA, SETTINGS_DIR, TRACKER_SPOOL_DIR, read_bus_config};
 use crate::hub::platform::TRACKERS;
 use crate::hub::record::Record;
@@ -31,11 +39,6 @@ use crate::hub::watchdog::{OwnBroker, disk_of_broker, watch};
 
 const NATS_PORT: u16 = 4222;
 
-/// A volume through which the services' containers get the NATS URL. `SERVICES_GROUP` can read its
-/// files.
-const SHARED: &str = "/etc/resources/broker";
-const SERVICES_GROUP: &str = "resources";
-
 /// The tracker's user id in `docker-compose.yml`.
 const TRACKER_USER: u32 = 2;
 
@@ -43,7 +46,8 @@ const TRACKER_USER: u32 = 2;
 /// with the clone at `TRACKERS`.
 const TEXTFILE: &str = "/run/resources/textfile";
 
-const DEFINITIONS: &str = "/etc/rabbitmq/resources-login.json";
+/// The secret with which `rabbitmqctl` signs in to the broker.
+const COOKIE: &str = "/var/lib/rabbitmq/.erlang.cookie";
 
 /// RabbitMQ accepts connections at this address once it has started.
 const RABBITMQ: &str = "127.0.0.1:5672";
@@ -51,6 +55,9 @@ const RABBITMQ: &str = "127.0.0.1:5672";
 /// How often to check whether RabbitMQ has started, which it does not signal. The interval is
 /// short, so that the hub creates the queue of measures before Compose starts the services.
 const RETRY: Duration = Duration::from_millis(100);
+
+/// A start that takes longer is reported. Compose gives up half a minute later.
+const SLOW_START: Duration = Duration::from_secs(60);
 
 /// The delay before another attempt to give RabbitMQ the hosts' credentials.
 const RETRY_AFTER_FAILURE: Duration = Duration::from_secs(30);
@@ -65,26 +72,17 @@ const RUNTIME_DIR: &str = "/dev/shm";
 /// How long the broker may take to stop, as `stop_grace_period` in `docker-compose.yml`.
 const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Explains why the RabbitMQ of Compose is closed to other hosts, and what to do.
 pub(in crate::hub) fn why_closed() -> &'static str {
-    if !has_default_password() {
-        return "the broker runs without TLS; its log says why: docker compose logs rabbitmq";
-    }
-    "the broker still has the default password, so it is closed to other hosts; in the directory \
-     of docker-compose.yml, run `./open-hub.sh ADDRESS` with the hub's name or address"
-}
-
-fn has_default_password() -> bool {
-    variable("RABBITMQ_DEFAULT_PASS", GUEST) == GUEST
+    "the broker runs without TLS; its log says why: docker compose logs rabbitmq"
 }
 
 /// Fails if `record` is that of a hub that was opened to other hosts. With the default settings,
-/// its services would have the wrong password, or the wrong broker.
+/// it would lose its address, its ports and its retention, and might have the wrong broker.
 fn check_unopened(record: &Record) -> Result<(), Failure> {
-    if record.address.is_none() && record.credentials.is_empty() {
+    let is_nats = record.credentials.values().any(|it| matches!(it, StoredCredential::Nats(_)));
+    if record.address.is_none() && !is_nats {
         return Ok(());
     }
-    let is_nats = record.credentials.values().any(|it| matches!(it, StoredCredential::Nats(_)));
     Err(settings_failure!(
         "the volumes belong to a hub that was opened to other hosts, but its .env is missing; put \
          that file next to docker-compose.yml, or {}run `./open-hub.sh {}` with your former options",
@@ -116,7 +114,7 @@ pub(crate) async fn start(
         true
     } else if is("rabbitmq-server") && is_root {
         // A damaged record must not keep the broker from starting.
-        if has_default_password()
+        if !login::is_configured()
             && variable("RESOURCES_HUB_ADDRESS", "").is_empty()
             && let Err(failure) =
                 check_unopened(&Record::read(Path::new(TLS_DIR)).unwrap_or_default())
@@ -210,51 +208,68 @@ async fn prepare_nats() -> Result<(), Failure> {
     let own = settings.join("nats/services-url");
     synchronize(Path::new(TLS_DIR), &read_bus_config(&own)?).await?;
     let url = read(&own)?.unwrap_or_default();
-    let credential = url.rsplit_once('@').map_or("", |(credential, _)| credential);
-    // Write two URLs. Most services reach NATS by its container's name. The tracker uses the host's
-    // network, so it needs the address at which Docker publishes the port.
-    let published = variable("NATS_PUBLISHED", "127.0.0.1:4222");
-    for (name, address) in [("url", "nats:4222"), ("url-of-machine", &published)] {
-        let file = Path::new(SHARED).join(name);
-        update(&file, &format!("{credential}@{address}\n"), 0o440)?;
-        // Set the group even if the text is unchanged, because an older version gave the file to a
-        // single user.
-        chown(&file, None, Some(IdTable::groups().id(SERVICES_GROUP)?))
-            .and_then(|()| fs::set_permissions(&file, Permissions::from_mode(0o440)))
-            .map_err(|error| cannot_write(&file, &error))?;
-    }
-    Ok(())
+    let start = url.rsplit_once('@').map_or("", |(start, _)| start);
+    login::share_urls(|address| format!("{start}@{address}\n"), "nats:4222")
 }
 
-/// Writes RabbitMQ's configuration. TLS for other hosts is enabled only if the password is not the
-/// default.
+/// Writes RabbitMQ's configuration.
 fn prepare_rabbitmq() -> Result<(), Failure> {
+    // Erlang creates a missing cookie for whoever runs first. If that were `rabbitmqctl`, which
+    // runs as root, the broker could not read it.
+    if !Path::new(COOKIE).exists() {
+        let cookie = Secret::random().map_err(Failure::failed)?;
+        write_for(rabbitmq::GROUP, Path::new(COOKIE), cookie.reveal())?;
+    }
     rabbitmq::unconfigure()?;
-    rabbitmq::configure(rabbitmq::DISK)?;
-    rabbitmq::configure(rabbitmq::SIZE)?;
-    rabbitmq::configure(rabbitmq::LOG)?;
+    [rabbitmq::DISK, rabbitmq::SIZE, rabbitmq::LOG]
+        .into_iter()
+        .try_for_each(rabbitmq::configure)?;
     rabbitmq::limit_wal()?;
+    Login::open()?.configure()?;
     if let Err(failure) = rabbitmq::make_certificate() {
         tracing::warn!("the certificate of the broker was not renewed: {failure}");
     }
-    let user = variable("RABBITMQ_DEFAULT_USER", GUEST);
-    let password = variable("RABBITMQ_DEFAULT_PASS", GUEST);
-    if password == GUEST {
-        tracing::warn!("other hosts cannot connect until ./open-hub.sh sets RABBITMQ_PASSWORD");
-        return Ok(());
-    }
-    // Make RabbitMQ load the password at each start. By itself it reads `RABBITMQ_DEFAULT_PASS`
-    // only when its volume is new, so it would go on accepting an earlier password, such as the
-    // default.
-    write_for(rabbitmq::GROUP, Path::new(DEFINITIONS), &administrator(&user, &password)?)?;
-    let guest = if user == GUEST { "" } else { "loopback_users.guest = true\n" };
-    rabbitmq::configure(("login.conf", &format!("load_definitions = {DEFINITIONS}\n{guest}")))?;
     let dir = Path::new(TLS_DIR).join(BROKER_CERTIFICATE);
     if ["certificate.pem", "key.pem"].iter().all(|name| dir.join(name).is_file()) {
         rabbitmq::configure(rabbitmq::TLS)?;
     } else {
         tracing::warn!("the broker starts without TLS, as it has no certificate");
     }
+    Ok(())
+}
+
+/// Waits until RabbitMQ accepts connections, and says why it may not if that takes long.
+async fn wait_for_rabbitmq(is_new: bool) {
+    let opened = async || {
+        while TcpStream::connect(RABBITMQ).await.is_err() {
+            sleep(RETRY).await;
+        }
+    };
+    if timeout(SLOW_START, opened()).await.is_err() {
+        let is_full = disk_of_broker(false, 0).is_some_and(|disk| disk.is_full());
+        let cause = likely_cause(is_full, is_new);
+        tracing::error!("RabbitMQ has not opened its port within {SLOW_START:?}. {cause}");
+        opened().await;
+        tracing::info!("RabbitMQ has started after all");
+    }
+}
+
+/// Why RabbitMQ does not start. It hangs without a message on the data of a newer version.
+const fn likely_cause(is_disk_full: bool, is_new: bool) -> &'static str {
+    if is_disk_full {
+        "Its disk is full; it starts once you free some space"
+    } else if is_new {
+        "Unless its own messages name an invalid setting, this host lacks memory or CPU time"
+    } else {
+        "Unless this host is overloaded, its data is probably from a newer version, as after a \
+         downgrade, or from one that is too old; start the version that last ran, or delete that \
+         data: see docs/internals/brokers.md#upgrade-rabbitmq"
+    }
+}
+
+/// The container's health check: the broker accepts the services' credentials.
+pub(crate) async fn health(config: &BusConfig) -> Result<(), Failure> {
+    Inspector::connect(config).await.map_err(Failure::failed)?.close().await;
     Ok(())
 }
 
@@ -266,23 +281,14 @@ pub(crate) async fn maintain(config: &BusConfig, is_new: bool) {
     let is_flash = flash::is_on_in_container().unwrap_or(false);
     let mut is_queue_prepared = false;
     if is_rabbitmq {
-        // Wait until RabbitMQ has started. If `rabbitmqctl` ran earlier, it would create an Erlang
-        // cookie that only root can read.
-        while TcpStream::connect(RABBITMQ).await.is_err() {
-            sleep(RETRY).await;
-        }
+        wait_for_rabbitmq(is_new).await;
         is_queue_prepared = is_new && measures_queue::prepare_new(config, is_flash).await;
         let max_bytes = is_flash.then_some(flash::QUEUE_BYTES);
         while let Err(failure) = prepare_queues("/", max_bytes).await {
             tracing::warn!("the broker's queues are not prepared: {failure}");
             sleep(RESTART).await;
         }
-        // Skip synchronizing while the broker has the default password, as it is closed to other
-        // hosts then. `resources hub serve` still starts below, so that the dashboard can remove
-        // hosts and explain why it cannot add one.
-        while !has_default_password()
-            && let Err(failure) = synchronize(Path::new(TLS_DIR), config).await
-        {
+        while let Err(failure) = synchronize(Path::new(TLS_DIR), config).await {
             tracing::warn!("the broker may lack the credentials of hosts: {failure}");
             sleep(RETRY_AFTER_FAILURE).await;
         }
@@ -292,7 +298,22 @@ pub(crate) async fn maintain(config: &BusConfig, is_new: bool) {
             measures_queue::retry(async || measures_queue::prepare(config, is_flash).await).await;
         }
     };
-    tokio::join!(preparing_queue, keep_serving(), keep_renewing());
+    let upgrading = async {
+        // A new broker has no former users, and all its stable feature flags are enabled.
+        if is_rabbitmq && !is_new {
+            while let Err(failure) = finish_upgrade(config).await {
+                tracing::warn!("RabbitMQ's users or feature flags are not updated: {failure}");
+                sleep(RETRY_AFTER_FAILURE).await;
+            }
+        }
+    };
+    tokio::join!(upgrading, preparing_queue, keep_serving(), keep_renewing());
+}
+
+/// Deletes the users that the services had before, and prepares the data for the next version.
+async fn finish_upgrade(config: &BusConfig) -> Result<(), Failure> {
+    delete_default_users(config.url.user()).await?;
+    enable_feature_flags().await
 }
 
 /// Runs `resources hub serve`, and restarts it when it exits, as the container has no systemd.
@@ -328,5 +349,13 @@ mod tests {
         let login = json!({"broker": "nats", "password_hash": "", "subject": ""});
         let by_hand = check(json!({"logins": {"db": login}})).unwrap_err().to_string();
         assert!(by_hand.contains("choose NATS again") && by_hand.contains("ADDRESS"), "{by_hand}");
+    }
+
+    #[test]
+    fn a_hub_with_hosts_on_rabbitmq_needs_no_settings() {
+        let rights = json!({"configure": "", "write": "", "read": ""});
+        let login =
+            json!({"broker": "rabbitmq", "password_hash": "", "rights": rights, "topics": []});
+        check_unopened(&serde_json::from_value(json!({"logins": {"db": login}})).unwrap()).unwrap();
     }
 }

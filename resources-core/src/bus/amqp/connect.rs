@@ -44,6 +44,10 @@ const MAX_GREETING_BYTES: u32 = 65_536;
 const NO_AMQP: &str = "the server does not speak AMQP 0-9-1; check the port (RabbitMQ has 5672, \
                        its management UI 15672), and write amqps:// for TLS or nats:// for NATS";
 
+/// The remedy when the broker refuses the user of the default URL.
+const NO_GUEST: &str =
+    "set RESOURCES_BROKER_URL to the URL that `resources hub url` prints on the hub";
+
 impl From<lapin::Error> for SessionError {
     /// Classifies an error by whether waiting may help.
     fn from(error: lapin::Error) -> Self {
@@ -230,6 +234,11 @@ pub(super) async fn connect(
             // lapin reads the greeting of another protocol as the header of a huge frame.
             Some(AMQPErrorKind::Hard(AMQPHardError::FRAMEERROR)) => {
                 SessionError::unreachable(NO_AMQP)
+            }
+            Some(AMQPErrorKind::Soft(AMQPSoftError::ACCESSREFUSED))
+                if access.url.username == "guest" =>
+            {
+                SessionError::Refused(remedy::join(reason(&error).trim_end_matches('.'), NO_GUEST))
             }
             _ => error.into(),
         }),

@@ -11,10 +11,7 @@ struct CommandLine {
 
 /// The `.env` of a hub with RabbitMQ after running setup with these `flags`.
 fn set_up(before: &str, flags: &[&str]) -> Result<String, Failure> {
-    let settings = |name: &str| match name {
-        "RABBITMQ_DEFAULT_PASS" => Some(value_in(before, PASSWORD).unwrap_or(GUEST).to_owned()),
-        _ => value_in(before, name).map(str::to_owned),
-    };
+    let settings = |name: &str| value_in(before, name).map(str::to_owned);
     let args = CommandLine::parse_from([&["setup"], flags].concat()).args;
     let dashboard = dashboard(&args, "hub.example.com".to_owned(), &settings)?;
     Ok(with_variables(before, &variables(&args, &dashboard, &settings)?))
@@ -27,11 +24,10 @@ fn sorted(text: &str) -> Vec<&str> {
 }
 
 #[test]
-fn a_new_hub_gets_a_password_https_and_sign_in_and_keeps_them() {
+fn a_new_hub_gets_https_and_sign_in_and_keeps_them() {
     let first = set_up("RESOURCES_HOST=nas\n", &[]).unwrap();
-    let (settings, password) = first.split_once("RABBITMQ_PASSWORD=").unwrap();
     assert_eq!(
-        settings,
+        first,
         "RESOURCES_HOST=nas\n\
          RESOURCES_HUB_ADDRESS=hub.example.com\n\
          RESOURCES_HUB_URL=https://hub.example.com:8888/\n\
@@ -42,7 +38,6 @@ fn a_new_hub_gets_a_password_https_and_sign_in_and_keeps_them() {
          RESOURCES_TLS_CERTIFICATE=/etc/resources/tls/page/certificate.pem\n\
          RESOURCES_TLS_KEY=/etc/resources/tls/page/key.pem\n"
     );
-    assert!(password.trim().len() >= 32, "{password}");
     assert_eq!(sorted(&set_up(&first, &[]).unwrap()), sorted(&first));
 }
 
@@ -85,6 +80,8 @@ fn the_operators_address_port_and_relay_stay() {
     assert!(!set_up(before, &["--no-relay"]).unwrap().contains("RELAY"));
     assert!(set_up("", &["--relay"]).unwrap().contains("RESOURCES_RELAY=rabbitmq:5671\n"));
     assert!(set_up("RESOURCES_RELAY=nats:4222", &[]).unwrap().contains("RELAY=rabbitmq:5671\n"));
+    let with_nats = set_up("BROKER_TLS_ADDRESS=nats:4222", &["--relay"]).unwrap();
+    assert!(with_nats.contains("RELAY=nats:4222\n"));
 }
 
 #[test]

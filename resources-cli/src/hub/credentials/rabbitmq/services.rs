@@ -212,6 +212,21 @@ pub(crate) async fn is_in_cluster() -> Result<bool, Failure> {
     Ok(disk_nodes.len() + ram_nodes.len() > 1)
 }
 
+/// Enables all stable feature flags, without which the next version cannot take over the data. In a
+/// cluster that is left to the operator, as older nodes could no longer join.
+pub(crate) async fn enable_feature_flags() -> Result<(), Failure> {
+    if !is_in_cluster().await? {
+        run(&["enable_feature_flag", "all"]).await?;
+    }
+    Ok(())
+}
+
+/// Deletes the users that the services of Compose have by default, except for their `current` one.
+pub(crate) async fn delete_default_users(current: Option<&str>) -> Result<(), Failure> {
+    let former = [GUEST, USER].into_iter().filter(|user| Some(*user) != current);
+    delete(&former.map(str::to_owned).collect::<Vec<_>>()).await
+}
+
 /// Whether RabbitMQ is the only Erlang node: it is not in a cluster, and no other Erlang program is
 /// registered with this host's port mapper (`epmd`).
 pub(crate) async fn is_only_node() -> Result<bool, Failure> {

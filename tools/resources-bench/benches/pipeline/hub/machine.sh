@@ -33,7 +33,7 @@ PATH=${RESOURCES_TEST_RABBITMQ:-/usr/lib/rabbitmq/bin}:$PATH
 unset "${!RESOURCES_@}"
 
 # What RabbitMQ's image and docker-compose.yml set.
-echo '[rabbitmq_management,rabbitmq_prometheus].' >/etc/rabbitmq/enabled_plugins
+echo '[].' >/etc/rabbitmq/enabled_plugins
 printf 'loopback_users.guest = false\nlog.console = true\n' >/etc/rabbitmq/conf.d/10-defaults.conf
 export HOME=/var/lib/rabbitmq LANG=C.UTF-8
 export RABBITMQ_CONFIG_FILES=/etc/rabbitmq/conf.d RABBITMQ_ENABLED_PLUGINS_FILE=/etc/rabbitmq/enabled_plugins

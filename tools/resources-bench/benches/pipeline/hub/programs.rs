@@ -130,6 +130,8 @@ impl Hub<'_> {
             ("RESOURCES_HUB_IN_COMPOSE", "true"),
             ("RESOURCES_HUB_ADDRESS", "hub"),
             ("RESOURCES_LOG", "error"),
+            // The release that `BEFORE` names reads the second of these.
+            ("RABBITMQ_PASSWORD", "benchmark"),
             ("RABBITMQ_DEFAULT_PASS", "benchmark"),
             match self.transport {
                 Transport::RabbitMq => ("RESOURCES_BROKER_URL", "amqp://guest:benchmark@hub/%2f"),
