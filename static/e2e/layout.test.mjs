@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { startDemo } from './demo/hub.mjs';
-import { it, resize, until, useStage } from './harness.mjs';
+import { it, resize, startAll, until, useStage } from './harness.mjs';
 import { HUBS } from './layout-hubs.mjs';
 import { layoutBugs } from './layout.mjs';
 
@@ -147,6 +147,18 @@ describe('the layout', () => {
       await stage.page.setContent(`<!doctype html>${html}`);
       assert.deepEqual(await stage.page.evaluate(layoutBugs), expected);
     }
+  });
+
+  it('has no bug in the dialog for the first admin', async () => {
+    const dir = mkdtempSync(join(tmpdir(), 'resources-layout-'));
+    const args = ['--history', join(dir, 'history.sqlite'), '--published-on', '127.0.0.1'];
+    const server = await startAll({ args });
+    stage.use({ stop: () => server.stop().then(() => rmSync(dir, { recursive: true })) });
+    const page = await stage.useNewPage({ reducedMotion: 'reduce' });
+    await page.goto(`${server.url}#/checks`);
+    await page.getByRole('button', { name: 'Add check' }).click();
+    await page.getByLabel('Setup code').waitFor();
+    assert.deepEqual(await bugsInAllSizes(page), []);
   });
 
   for (const [name, { options, alerts = 0, ...things }] of Object.entries(HUBS)) {
