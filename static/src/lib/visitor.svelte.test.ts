@@ -56,12 +56,13 @@ it('nobody may act before the server has responded, and the request is retried u
 });
 
 it('the sign-in form does not appear between adding the first admin and signing in', async () => {
-  const signIn = Promise.withResolvers<Response>();
-  responses = [Response.json({}), Response.json(NEEDED), signIn.promise];
+  let respond: ((response: Response) => void) | undefined;
+  const signIn = new Promise<Response>((resolve) => (respond = resolve));
+  responses = [Response.json({}), Response.json(NEEDED), signIn];
   const added = visitor.addFirstAdmin({ code: '1234', name: 'ada', password: 'long enough' });
   await visitor.load();
   expect(visitor.mustSignIn).toBe(false);
-  signIn.resolve(Response.json(ADA));
+  respond?.(Response.json(ADA));
   await added;
   expect(visitor.name).toBe('ada');
 });
