@@ -204,8 +204,7 @@ ENV STATE_DIRECTORY=/var/lib/resources \
     RESOURCES_HISTORY=/var/lib/resources/history.sqlite \
     RESOURCES_USERS=/var/lib/resources/users.sqlite
 VOLUME /var/lib/resources
-# Loopback is unreachable from outside a container, so listen on all addresses. Nobody has to sign
-# in until there is a user, so serving other hosts remains an explicit setting: set
+# Loopback is unreachable from outside a container, so listen on all addresses. Set
 # RESOURCES_ALLOW_REMOTE=true where the port is published.
 ENV RESOURCES_LISTEN=0.0.0.0:8888
 EXPOSE 8888

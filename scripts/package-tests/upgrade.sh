@@ -58,6 +58,10 @@ for expected in 'rules.toml resources-rules 640' 'status.toml resources-settings
 done
 ! reaches web-01 4369 && ! reaches web-01 25672 || fail "Erlang's ports are open to other machines"
 wait_for 120 has_queue classic
+if [ "$BROKER" = rabbitmq ]; then
+  quiet on hub openssl s_client -tls1_3 -connect localhost:5671 </dev/null
+  ! on hub openssl s_client -tls1_2 -connect localhost:5671 </dev/null &>/dev/null || fail 'the broker still accepts TLS 1.2'
+fi
 wait_for_all_samples hub 2
 wait_for_all_samples web-01 1
 wait_for_all_samples shop-01 2

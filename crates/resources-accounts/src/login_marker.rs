@@ -1,6 +1,6 @@
 //! Manages login markers, which are empty files beside the users file that say whether it is meant
 //! to have users. A marker survives when the users file is emptied, deleted or replaced. The web
-//! server can therefore tell such an accident from a first start, when nobody has to sign in.
+//! server can therefore tell such an accident from a first start.
 
 use std::fs;
 use std::io::{self, ErrorKind};

@@ -102,11 +102,7 @@ pub(crate) async fn run(args: HubArgs, stop: CancellationToken) -> Result<(), Fa
     let work = async {
         match &args.action {
             Action::Url => {
-                let file = Path::new(if LocalHub::find()?.layout == HubLayout::Compose {
-                    container::URL_ON_HOST
-                } else {
-                    crate::hub::paths::BROKER_URL_FILE
-                });
+                let file = LocalHub::find()?.broker_url_file();
                 let url = read(file)?
                     .ok_or_else(|| failure!("the hub has not started yet; start it first"))?;
                 print(&format!("{}\n", url.trim()))

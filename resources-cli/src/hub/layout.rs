@@ -89,6 +89,14 @@ impl LocalHub {
         Ok(configured.unwrap_or_else(|| Path::new(WEB_STATE_DIR).join("history.sqlite")))
     }
 
+    /// The file with the broker URL for the operator's own programs on this host.
+    pub(crate) fn broker_url_file(self) -> &'static Path {
+        Path::new(match self.layout {
+            HubLayout::Package | HubLayout::Container => BROKER_URL_FILE,
+            HubLayout::Compose => container::URL_ON_HOST,
+        })
+    }
+
     /// Whether this program can stop and start the services. With Compose, only the operator can.
     pub(crate) fn controls_services(self) -> bool {
         self.layout != HubLayout::Compose
@@ -344,7 +352,9 @@ pub(crate) async fn open_rabbitmq(tls_dir: &Path) -> Result<(), Failure> {
             let _lock = prepare::lock_preparation()?;
             rabbitmq::open(Opening::IfUnshared).await
         }
-        Some(HubLayout::Compose) => Err(Failure::failed(container::why_closed())),
+        Some(HubLayout::Compose) => Err(failure!(
+            "the broker runs without TLS; its log says why: docker compose logs rabbitmq"
+        )),
         Some(HubLayout::Container) | None => Ok(()),
     }
 }

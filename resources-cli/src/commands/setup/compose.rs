@@ -1,8 +1,9 @@
 //! Implements `resources setup` for Docker Compose. It writes the settings to `.env`, and
 //! `open-hub.sh` then applies them.
 
+use std::fs::{self, Permissions};
 use std::net::{IpAddr, SocketAddr};
-use std::os::unix::fs::{MetadataExt as _, chown};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
 use std::path::Path;
 
 use resources_core::service::Failure;
@@ -141,7 +142,7 @@ fn variables(
 }
 
 /// Creates `file` for the project's owner, because Compose reads it as the operator, who is usually
-/// not root.
+/// not root. Makes it private, as it may have secrets.
 fn prepare_file(file: &Path, project: &Path) -> Result<(), Failure> {
     let unwritable = |error| cannot_write(file, &error);
     if !file.exists() {
@@ -149,7 +150,7 @@ fn prepare_file(file: &Path, project: &Path) -> Result<(), Failure> {
         let project = project.metadata().map_err(unwritable)?;
         chown(file, Some(project.uid()), Some(project.gid())).map_err(unwritable)?;
     }
-    Ok(())
+    fs::set_permissions(file, Permissions::from_mode(0o600)).map_err(unwritable)
 }
 
 fn summary(dashboard: &DashboardAccess, trust: &str) -> String {

@@ -72,10 +72,6 @@ const RUNTIME_DIR: &str = "/dev/shm";
 /// How long the broker may take to stop, as `stop_grace_period` in `docker-compose.yml`.
 const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(in crate::hub) fn why_closed() -> &'static str {
-    "the broker runs without TLS; its log says why: docker compose logs rabbitmq"
-}
-
 /// Fails if `record` is that of a hub that was opened to other hosts. With the default settings,
 /// it would lose its address, its ports and its retention, and might have the wrong broker.
 fn check_unopened(record: &Record) -> Result<(), Failure> {
