@@ -70,15 +70,11 @@ pub(crate) fn complete(
     Ok(edits)
 }
 
-/// A warning for each page that is at risk through the operator's file, which only a person edits.
-pub(crate) fn warnings(operator: &Value, dashboard: &Value) -> impl Iterator<Item = String> {
+/// The pages that are at risk through the operator's file. Only a person edits that file, so these
+/// pages are refused until then.
+pub(crate) fn refused_pages<'a>(operator: &Value, dashboard: &'a Value) -> Vec<&'a str> {
     let pages = pages_at_risk(operator, dashboard).into_iter();
-    pages.filter(|(_, risk)| *risk == AtRisk::Operator).map(|(name, _)| {
-        format!(
-            "the private status page {name:?} becomes public if the dashboard's settings are lost; add \
-             `private = true` to the page in its file"
-        )
-    })
+    pages.filter(|(_, risk)| *risk == AtRisk::Operator).map(|(name, _)| name).collect()
 }
 
 /// What decides where TOML puts a page's entries.

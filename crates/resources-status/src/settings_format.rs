@@ -76,7 +76,13 @@ impl Editable for StatusFormat {
     }
 
     fn risks(operator: &JsonValue, dashboard: &JsonValue) -> Vec<String> {
-        privacy::warnings(operator, dashboard).collect()
+        let refusal = |name| {
+            format!(
+                "the private status page {name:?} is off, as its file has entries that only the \
+                 dashboard keeps private; add `private = true` to the page in that file"
+            )
+        };
+        privacy::refused_pages(operator, dashboard).into_iter().map(refusal).collect()
     }
 
     fn complete(
@@ -100,7 +106,16 @@ impl Editable for StatusFormat {
                     && value.as_array().is_some_and(Vec::is_empty))
             });
         });
+        let tables = [&operator, &dashboard].map(|it| serde_json::to_value(it).unwrap_or_default());
+        let refused = privacy::refused_pages(&tables[0], &tables[1]);
         overlay(&mut operator, dashboard);
+        // A private page without a link is served to nobody, and keeps its past.
+        each_page(&mut operator, |name, page| {
+            if refused.contains(&name) {
+                page.remove("secret");
+                page.insert("private".to_owned(), true.into());
+            }
+        });
         Ok(operator)
     }
 

@@ -24,7 +24,7 @@ fn a_change_that_puts_a_page_at_risk_is_completed_or_refused() {
         for (operator, after) in [(further(&operator), further(&after)), (operator, after)] {
             let edits = complete(&operator, &json!({}), &after).ok();
             assert_eq!(edits.map(|it| !it.is_empty()), expected, "{operator} {after}");
-            assert_eq!(warnings(&operator, &after).count(), usize::from(expected.is_none()));
+            assert_eq!(refused_pages(&operator, &after).len(), usize::from(expected.is_none()));
         }
     }
 }

@@ -105,7 +105,7 @@ pub(super) fn document(routes: &[Route]) -> Value {
                     "name": "resources_session_8888",
                     "description": "For browsers, from POST /api/v1/session. The cookie's name \
                         ends with the port in the URL. If the URL has no port, the name is \
-                        resources_session. Nobody has to sign in as long as there is no user.",
+                        resources_session.",
                 },
                 "token": {
                     "type": "http",

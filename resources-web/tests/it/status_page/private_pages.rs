@@ -89,6 +89,23 @@ async fn entries_are_marked_private_when_the_file_makes_their_page_private() {
 }
 
 #[tokio::test]
+async fn a_page_is_off_while_only_the_dashboard_keeps_the_files_entries_private() {
+    let file = StatusPageFile::new("");
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["secret"], SECRET.into()).await, 200);
+    dashboard.stop().await;
+    for (text, status) in [(SHOP.to_owned(), 404), (format!("private = true\n{SHOP}"), 200)] {
+        file.write(&text);
+        let dashboard = start(&file).await;
+        assert_eq!(dashboard.get("/status/").await.status, 404);
+        assert_eq!(dashboard.get(&format!("/status/p/{SECRET}/")).await.status, status);
+        let settings = dashboard.get("/api/v1/settings/status").await;
+        assert_eq!(settings.text().contains("add `private = true`"), status == 404);
+        dashboard.stop().await;
+    }
+}
+
+#[tokio::test]
 async fn a_mistyped_secret_in_the_dashboards_file_publishes_nothing() {
     for text in [
         format!("secert = '{SECRET}'\n{SHOP}"),

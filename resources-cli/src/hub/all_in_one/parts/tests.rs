@@ -19,10 +19,12 @@ const SERVICES: [&str; 6] = ["analyzer", "checker", "inspector", "observer", "tr
 
 /// The intended differences. Each has a service, or `*` for all, a variable, and the sources that
 /// agree with each other but not with the remaining ones.
-const DIFFERENCES: [(&str, &str, &[Source]); 14] = [
+const DIFFERENCES: [(&str, &str, &[Source]); 15] = [
     // systemd passes the URL as a credential, and the supervisor gives each part a private copy.
     ("*", "RESOURCES_BROKER_URL_FILE", &[Systemd]),
     ("tracker", "RESOURCES_BROKER_URL_FILE", &[AllInOne]),
+    // With Compose, the broker's container writes it into a volume.
+    ("*", "RESOURCES_BROKER_URL_FILE", &[Compose]),
     // Containers have no `RuntimeDirectory`, and use the tmpfs that they have.
     ("*", "RESOURCES_HEALTH_FILE", &[Dockerfile, Compose]),
     ("*", "RESOURCES_HEALTH_FILE", &[AllInOne]),
