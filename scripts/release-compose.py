@@ -35,7 +35,7 @@ def for_release(text: str, repository: str, version: str) -> str:
                 f"${{{variable}:-/dev/null}}:/etc/resources/own-{file}:ro${{{variable}:+,z}}",
             ),
             (f": {default}", ":"),
-            (f"{variable}=./deploy/", f"{variable}=./"),
+            (f"{variable}=./deploy/", f"{variable}=./private/"),
         ]
     for pattern, replacement in replacements:
         text = re.sub(pattern, replacement, text)

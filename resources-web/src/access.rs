@@ -388,8 +388,8 @@ impl From<AuthError> for ApiError {
             ),
             AuthError::NotOwner => Self::new(
                 StatusCode::UNAUTHORIZED,
-                "this server has no user yet, so it serves only its owner, at localhost; create the \
-                 first admin in the dashboard, or open it to everybody with --login optional \
+                "this server has no user yet, and does not serve this visitor without one; create \
+                 the first admin in the dashboard, or open it to everybody with --login optional \
                  (RESOURCES_LOGIN)",
             ),
             AuthError::Unknown(error) => error,

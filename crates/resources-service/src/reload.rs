@@ -195,7 +195,8 @@ const fn remedy(hub: HubLayout, error: io::ErrorKind) -> Option<&'static str> {
         }
         (HubLayout::Compose, io::ErrorKind::PermissionDenied) => Some(
             "; the container has its own user, so on the host run `chmod a+r deploy/*.toml`, or \
-             the same for the file that .env names",
+             the same for the file that .env names. A file with secrets belongs in the directory \
+             `private`: docs/compose.md",
         ),
         (HubLayout::Compose, io::ErrorKind::IsADirectory) => Some(
             "; Docker creates a directory where .env names a missing file, so replace it with the \

@@ -88,7 +88,8 @@ struct Outline {
 }
 
 /// Refuses an entry of a public page that stands below a private page's table in the operator's
-/// file `text`. That entry's heading probably lacks the page's name, or has a typo in it.
+/// file `text`. That entry's heading probably lacks the page's name, or has a typo in it. A page
+/// without entries in this file counts as private, because the dashboard may make it so.
 pub(crate) fn check_entries(text: &str) -> Result<(), SpannedError> {
     let main: Outline = toml::from_str(text).unwrap_or_default();
     let line_start = |at: usize| text[..at].rsplit('\n').next().unwrap_or_default().trim();
@@ -98,16 +99,20 @@ pub(crate) fn check_entries(text: &str) -> Result<(), SpannedError> {
         start.starts_with('[') && !start.starts_with("[[")
     };
     let headed = main.page.iter().filter(|(name, _)| has_heading(name));
-    let sections: BTreeMap<_, _> = headed.map(|it| (it.0.span().start, it)).collect();
+    let mut sections: BTreeMap<_, _> = headed.map(|it| (it.0.span().start, it)).collect();
+    for named @ (_, page) in main.page.iter().filter(|(_, page)| is_private(page)) {
+        sections.extend(page.show.iter().map(|entry| (entry.span().start, named)));
+    }
+    let may_be_private = |page: &Outline| is_private(page) || page.show.is_empty();
     let further = main.page.iter().map(|(name, page)| (&**name.get_ref(), page));
     for (public, page) in further.chain([(MAIN_PAGE, &main)]).filter(|(_, it)| !is_private(it)) {
         let starts = page.show.iter().map(|entry| entry.span().start);
         for start in starts.filter(|start| text[*start..].starts_with("[[")) {
-            let above = sections.range(..start).next_back().filter(|(_, it)| is_private(it.1));
+            let above = sections.range(..start).next_back().filter(|(_, it)| may_be_private(it.1));
             let Some(name) = above.map(|(_, it)| it.0.get_ref()) else { continue };
             let reason = format!(
-                "this entry stands below the private page {name:?}, but would be public on the page \
-                 {public:?}; write [[page.{name}.show]], or move the entry above [page.{name}]"
+                "this entry stands below the page {name:?}, but would be public on the page \
+                 {public:?}; write [[page.{name}.show]], or move the entry above that page"
             );
             return Err(SpannedError::at(start, reason));
         }

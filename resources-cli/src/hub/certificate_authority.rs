@@ -143,6 +143,9 @@ impl CertificateAuthority {
         write(&dir.join(NAMES_FILE), &names, 0o644)?;
         certificate.validity_ms = validity_of(&chain);
         certificate.pem = chain;
+        if is_dashboard {
+            self.discard_former_key()?;
+        }
         self.list_issued()
     }
 

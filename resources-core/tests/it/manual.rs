@@ -8,7 +8,8 @@ const NOT_OURS: [&str; 8] =
     [".git", "target", "node_modules", "dist", "corpus", "artifacts", "coverage", "screenshots"];
 
 /// Markdown in these directories becomes part of generated pages, where its links are checked.
-const TEMPLATES: [&str; 2] = ["tools/resources-bench/benches", "resources-cli/src"];
+const TEMPLATES: [&str; 3] =
+    ["resources-web/src/api/reference", "tools/resources-bench/benches", "resources-cli/src"];
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap()

@@ -86,11 +86,15 @@ async fn connecting_does_not_wait_for_a_hubs_classic_queue_and_logs_no_error_abo
     publish(&bus, 0).await;
     bus.close().await;
 
-    // This looks for the holding queue, whose name in the log shows that all before it is written.
     queue.release().await.unwrap();
+    // A refused user's name in the log shows that all before it is written.
+    let stranger = format!("stranger-{}", unique_exchange());
+    let bus = Bus::open(bus_config(&node.url_of(&stranger, "none"), "resources"));
+    let _publisher = bus.publisher();
     let file = node.dir().join(format!("log/{}.log", node.node()));
     let has_logged = |name: &str| std::fs::read_to_string(&file).unwrap().contains(name);
     let holding_queue = format!("{}.held", config.names.exchange());
-    eventually("the log", || async { has_logged(&holding_queue) }).await;
-    assert!(!has_logged(&config.names.measures()));
+    eventually("the log", || async { has_logged(&stranger) }).await;
+    assert!(!has_logged(&config.names.measures()) && !has_logged(&holding_queue));
+    bus.close().await;
 }

@@ -48,8 +48,8 @@ pub(super) fn file_text(part: Part, dashboard: &Value) -> Result<String, EditErr
     ))
 }
 
-/// Formats a table of `part` as TOML. Private status pages come last, because an operator's file
-/// must have no public entry below them.
+/// Formats a table of `part` as TOML. Private and empty status pages come last, because an
+/// operator's file must have no public entry below them.
 ///
 /// # Errors
 /// If the table has a value that TOML cannot represent, such as `null`.
@@ -59,10 +59,12 @@ pub fn text_of(part: Part, table: &Value) -> Result<String, EditError> {
     };
     let (mut table, mut last) = (tree::to_toml(table)?, toml::Table::new());
     if let (Part::Status, Some(toml::Value::Table(pages))) = (part, table.get_mut("page")) {
-        let is_private = |(_, page): &(String, toml::Value)| {
-            page.get("secret").is_some() || page.get("private") == Some(&true.into())
+        let is_last = |(_, page): &(String, toml::Value)| {
+            page.get("show").and_then(toml::Value::as_array).is_none_or(Vec::is_empty)
+                || page.get("secret").is_some()
+                || page.get("private") == Some(&true.into())
         };
-        (last, *pages) = std::mem::take(pages).into_iter().partition(is_private);
+        (last, *pages) = std::mem::take(pages).into_iter().partition(is_last);
     }
     if last.is_empty() {
         return text(&table);

@@ -84,11 +84,11 @@ pub(super) fn start<F: Editable>(
     Ok(settings)
 }
 
-/// The table in the operator's file, even if its format refuses it. A pipe can be read only once.
+/// As much of the operator's table as can be read, even if the file is refused or has a syntax
+/// error. A pipe can be read only once.
 fn written_table(source: &Source) -> Option<Value> {
     let text = read_text(Some(&source.path).filter(|path| path.is_file())?).ok()?;
-    let table = settings_file::parse("", &text, |text| Ok(text.parse::<toml::Table>()?));
-    Some(tree::from_toml(table.ok()?.into()))
+    settings_file::parse("", &text, |text| Ok(tree::outline(text))).ok()
 }
 
 /// What replaces a dashboard file that has an error.

@@ -52,6 +52,7 @@ fn a_generated_file_has_no_public_entry_below_a_private_page() {
     for table in [
         json!({"show": show, "page": {"a": private, "b": public, "c": {"secret": "s"}}}),
         json!({"page": {"a": private}}),
+        json!({"show": show, "page": {"a": {"title": "Empty"}, "b": public}}),
     ] {
         let text = text_of(Part::Status, &table).unwrap();
         assert!(check_entries(&text).is_ok(), "{text}");
@@ -68,6 +69,9 @@ fn a_public_entry_below_a_private_page_is_refused() {
         (format!("{private}[[page.clients.show]]\n{SHOW}[[show]]\n{SHOW}"), Some(6)),
         (format!("[[page.clients.show]]\n{SHOW}{private}[[show]]\n{SHOW}"), Some(6)),
         (format!("[page.clients.phrases]\n{private}[[show]]\n{SHOW}"), Some(4)),
+        (format!("[[page.clients.show]]\n{SHOW}[[show]]\n{SHOW}{private}"), Some(4)),
+        (format!("[page.clients]\ntitle = 'Private by the dashboard'\n[[show]]\n{SHOW}"), Some(3)),
+        (format!("[page.all]\n[[page.all.show]]\n{SHOW}[[show]]\n{SHOW}"), None),
         (format!("[[show]]\n{SHOW}{private}[[page.clients.show]]\n{SHOW}"), None),
         (format!("{private}[page.all]\n[[page.all.show]]\n{SHOW}"), None),
         (format!("private = true\n{private}[[show]]\n{SHOW}"), None),

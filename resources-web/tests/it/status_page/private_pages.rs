@@ -55,7 +55,8 @@ fn store_old_entry(file: &StatusPageFile) {
 async fn stored_entries_are_marked_private_once_even_if_the_file_is_refused() {
     let private = format!("[page.b]\nsecret = '{SECRET}'\n");
     let refused = format!("{private}[[show]]\ncheck = 'pay'\nname = 'Pay'");
-    for (text, status) in [(&private, 200), (&refused, 404)] {
+    let [broken, unquoted] = [format!("title = \n{private}"), private.replace('\'', "")];
+    for (text, status) in [(&private, 200), (&refused, 404), (&broken, 404), (&unquoted, 404)] {
         let file = StatusPageFile::new(text);
         store_old_entry(&file);
         for (text, status) in [(&**text, status), ("", 404), (&private, 200)] {
