@@ -210,7 +210,7 @@ async fn prepare_nats() -> Result<(), Failure> {
 
 /// Writes RabbitMQ's configuration.
 fn prepare_rabbitmq() -> Result<(), Failure> {
-    // Erlang creates a missing cookie for whoever runs first. If that were `rabbitmqctl`, which
+    // The first Erlang program to run creates a missing cookie. If that were `rabbitmqctl`, which
     // runs as root, the broker could not read it.
     if !Path::new(COOKIE).exists() {
         let cookie = Secret::random().map_err(Failure::failed)?;
