@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use crate::broker;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::{BrokerKind, Manifest, archive, contents, standalone};
-use crate::hub::certificate_authority::{CA_FILE, TLS_DIR};
+use crate::hub::certificate_authority::{CA_FILE, CertificateAuthority, TLS_DIR};
 use crate::hub::closure;
 use crate::hub::files::{cannot_write, list, read};
 use crate::hub::layout::LocalHub;
@@ -62,6 +62,10 @@ pub(crate) async fn run(args: BackupArgs, stop: CancellationToken) -> Result<(),
     }
     let hub = LocalHub::find()?;
     let target = Target::new(&args.file, hub.backup_work_dir())?;
+    // Only warn, as a hub with a full disk needs its backup most.
+    if let Err(failure) = CertificateAuthority::prepare_backup(Path::new(TLS_DIR)) {
+        tracing::warn!("after a restore, devices must trust a new CA certificate: {failure}");
+    }
     let work = async {
         if args.moves {
             // Check the free space now too, before the hub stops accepting hosts, so that a full

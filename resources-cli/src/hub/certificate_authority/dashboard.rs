@@ -84,6 +84,24 @@ impl CertificateAuthority {
     /// Provides a dashboard CA that fits the dashboard's `certificate`, and returns the
     /// cross-certificates that lead to it.
     pub(super) fn cross_certificates(&self, certificate: &Certificate) -> Result<String, Failure> {
+        let chain = self.store_chain(certificate)?;
+        let (cross, root) = split_last(&chain);
+        update(&self.dir.join(DASHBOARD_CA_FILE), root, 0o644)?;
+        Ok(cross.to_owned())
+    }
+
+    /// Signs all that needs the key that version 0.6.0 stored, so that a backup can leave it out
+    /// before the hub has changed over. That version may still be running, so its files stay.
+    pub(crate) fn prepare_backup(dir: &Path) -> Result<(), Failure> {
+        if dir.join(FORMER_CA_KEY_FILE).exists() {
+            let authority = Self::open(dir)?;
+            authority.store_chain(&authority.certificate(DASHBOARD_CERTIFICATE)?)?;
+        }
+        Ok(())
+    }
+
+    /// Makes [`CHAIN_FILE`] fit the dashboard's `certificate`, and returns its content.
+    fn store_chain(&self, certificate: &Certificate) -> Result<String, Failure> {
         let is_upgrade = self.dir.join(FORMER_CA_KEY_FILE).exists()
             || (certificate.dir.join(KEY_FILE).exists() && !self.dir.join(CHAIN_FILE).exists());
         if is_upgrade {
@@ -95,10 +113,8 @@ impl CertificateAuthority {
             self.present_and_replaced_dirs().map(|dir| self.current_chain(&dir, certificate));
         let chain = stored.into_iter().find_map(Result::transpose);
         let chain = chain.unwrap_or_else(|| self.new_chain(certificate))?;
-        let (cross, root) = split_last(&chain);
         update(&self.dir.join(CHAIN_FILE), &chain, 0o644)?;
-        update(&self.dir.join(DASHBOARD_CA_FILE), root, 0o644)?;
-        Ok(cross.to_owned())
+        Ok(chain)
     }
 
     /// Deletes the key that version 0.6.0 stored. Renew the dashboard's certificate first.
@@ -167,32 +183,25 @@ impl CertificateAuthority {
         Ok(cross + &root)
     }
 
-    /// The CA of the certificate `root`, if version 0.6.0 made it for `certificate`'s present names.
+    /// The CA of the certificate `root`, if version 0.6.0 made it for `certificate`'s present names,
+    /// and its key is still there.
     fn former_ca(
         &self,
         root: &str,
         certificate: &Certificate,
     ) -> Result<Option<FormerCa>, Failure> {
-        let point = public_key(root).and_then(|info| Some(info.last_chunk::<65>()?.to_vec()));
-        let public_key = point.unwrap_or_default();
+        let key = read_lossy(&self.dir.join(FORMER_CA_KEY_FILE))?;
+        let Some(key) = key.and_then(|pem| KeyPair::from_pem(&pem).ok()) else { return Ok(None) };
+        let public_key = key.public_key_raw().to_vec();
         let name = ca_name(&public_key, &certificate.names);
         if !is_named_in(root, &name) {
             return Ok(None);
         }
-        let key = read_lossy(&self.dir.join(FORMER_CA_KEY_FILE))?;
-        let key = key.and_then(|pem| KeyPair::from_pem(&pem).ok());
-        // Its cross-certificate has constraints that Java cannot evaluate, so sign another. A backup
-        // that this version made before the hub changed over has no key for that.
-        let (cross, last) = match key.filter(|key| key.public_key_raw() == public_key) {
-            Some(key) => {
-                let issuer = Issuer::new(ca_params(&name, 1, None)?, key);
-                let (constraints, _) = constraints(&certificate.names);
-                let sign = || cross_sign(CA_NAME, 0, self.issuer.key(), &constraints, &issuer);
-                (sign()?, sign()?)
-            }
-            None => (split_last(&certificate.pem).1.to_owned(), String::new()),
-        };
-        Ok(is_named_in(&cross, &name).then_some(FormerCa { name, public_key, cross, last }))
+        // Its cross-certificate has constraints that Java cannot evaluate, so sign others.
+        let issuer = Issuer::new(ca_params(&name, 1, None)?, key);
+        let (constraints, _) = constraints(&certificate.names);
+        let sign = || cross_sign(CA_NAME, 0, self.issuer.key(), &constraints, &issuer);
+        Ok(Some(FormerCa { cross: sign()?, last: sign()?, name, public_key }))
     }
 }
 

@@ -292,13 +292,20 @@ fn a_hub_that_stored_the_key_gets_another_ca_and_devices_with_the_former_keep_wo
 }
 
 #[test]
-fn devices_with_the_former_ca_keep_working_without_its_key() {
-    let hub = Hub::of_0_6(&["hub.lan"]);
-    let former = hub.root();
-    fs::remove_file(hub.path(FORMER_CA_KEY_FILE)).unwrap();
-    let chain = hub.certify(&[]);
-    assert!(hub.root() != former && hub.path(EARLIER_CA_MARKER).exists());
-    assert!(is_accepted(&former, &chain, "hub.lan") && is_accepted(&hub.root(), &chain, "hub.lan"));
+fn a_backup_made_before_the_change_needs_no_former_key() {
+    let mut clients = Clients::default();
+    for own in KINDS_OF_NAMES {
+        let hub = Hub::of_0_6(own);
+        let (former, served) = (hub.root(), hub.text(LEAF_FILE));
+        CertificateAuthority::prepare_backup(&hub.dir()).unwrap();
+        assert!(hub.root() == former && hub.text(LEAF_FILE) == served);
+        fs::remove_file(hub.path(FORMER_CA_KEY_FILE)).unwrap();
+        let chain = hub.certify(&[]);
+        assert!(hub.root() != former && hub.path(EARLIER_CA_MARKER).exists());
+        clients.expect_only(&hub, own);
+        clients.expect(&former, &chain, own[0], true);
+    }
+    clients.finish();
 }
 
 #[test]
