@@ -94,7 +94,7 @@ fn act(args: &CertificateArgs) -> Result<(), Failure> {
         Action::Add { names, name } => {
             let authority = CertificateAuthority::open(&args.tls_dir)?;
             let mut certificate = authority.certificate(name)?;
-            certificate.names.extend(names.iter().cloned());
+            names.iter().try_for_each(|name| certificate.add(name.clone()))?;
             authority.renew(&mut certificate)?;
             print(&table(&[certificate]))
         }

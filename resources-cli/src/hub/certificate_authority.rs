@@ -185,6 +185,22 @@ impl Certificate {
         name(&self.dir).into_owned()
     }
 
+    /// Adds `name` for the next renewal, unless that would let the dashboard CA sign for the sites of
+    /// others.
+    pub(crate) fn add(&mut self, name: String) -> Result<(), Failure> {
+        if self.name() == DASHBOARD_CERTIFICATE
+            && !self.names.contains(&name)
+            && dashboard::is_public_suffix(&name)
+        {
+            return Err(settings_failure!(
+                "the dashboard's certificate cannot have the name {name}, as its CA could then sign \
+                 for public sites that end in .{name}; use the hub's full name or its IP address"
+            ));
+        }
+        self.names.insert(name);
+        Ok(())
+    }
+
     /// Whether it needs renewal because it is missing, is not yet valid, expires soon or lacks one
     /// of its names. One that was issued for longer than usual is renewed at the usual age.
     fn is_due(&self) -> bool {

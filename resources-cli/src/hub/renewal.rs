@@ -45,7 +45,8 @@ pub(crate) fn renew(tls_dir: &Path, which: Renew) -> Result<Vec<Certificate>, Fa
     let mut renewed = Vec::new();
     for mut certificate in certificates {
         if certificate.names.is_empty() {
-            certificate.names.extend(local_names());
+            // Nobody has asked for these names, so one that is refused is just left out.
+            local_names().into_iter().for_each(|name| drop(certificate.add(name)));
         }
         if certificate.name() == BROKER_CERTIFICATE {
             certificate.names.extend(addresses(&record));
@@ -111,7 +112,7 @@ pub(crate) fn certify_dashboard(
         IdTable::groups().id(DASHBOARD_GROUP)?,
     )?;
     let mut certificate = authority.certificate(DASHBOARD_CERTIFICATE)?;
-    certificate.names.extend(names);
+    names.into_iter().try_for_each(|name| certificate.add(name))?;
     if !authority.is_due(&certificate)? {
         return Ok(false);
     }

@@ -172,11 +172,11 @@ impl CertificateAuthority {
         if previous.is_some() && former.is_none() {
             tracing::warn!("{TRUST_AGAIN}");
         }
-        for name in parents {
+        for name in parents.iter().chain(certificate.names.iter().filter(|it| is_public_suffix(it)))
+        {
             tracing::warn!(
-                "the CA for browsers can sign for all names below {name}, as the hub has one of \
-                 them; to avoid that, remove either name from {}, and run `resources certificate \
-                 renew`",
+                "the CA for browsers can sign for names below {name}; to avoid that, remove that \
+                 name from {}, and run `resources certificate renew`",
                 certificate.dir.join(NAMES_FILE).display()
             );
         }
@@ -259,9 +259,17 @@ pub(super) fn with_hostname(mut names: Vec<String>) -> Vec<String> {
     names
 }
 
+/// Whether anybody can register domains below `name`, as below `dev` or `co.uk`. Java 11 cannot be
+/// told to permit a name without those below it, so the dashboard must not get such a name.
+pub(super) fn is_public_suffix(name: &str) -> bool {
+    let name = name.trim_end_matches('.').to_ascii_lowercase();
+    psl::suffix(format!("x.{name}").as_bytes()).is_some_and(|suffix| {
+        suffix.typ() == Some(psl::Type::Icann) && suffix.as_bytes().len() >= name.len()
+    })
+}
+
 /// Permits exactly `names`. Constraints restrict only the types of names that they mention, and a
-/// permitted hostname includes all below it, which for a hub called `dev` is a whole top-level domain.
-/// Also returns the names for which that cannot be prevented.
+/// permitted hostname includes all below it. Also returns the names for which that cannot be prevented.
 fn constraints(names: &BTreeSet<String>) -> (NameConstraints, Vec<String>) {
     let mut hosts = with_hostname(names.iter().map(|it| it.trim_end_matches('.').into()).collect());
     let mut addresses: Vec<IpAddr> = hosts.iter().filter_map(|name| name.parse().ok()).collect();

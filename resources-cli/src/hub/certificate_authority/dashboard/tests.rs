@@ -202,7 +202,21 @@ fn clients_accept_the_dashboard_and_nothing_else_that_the_hub_can_sign() {
 fn the_hub_cannot_sign_for_a_name_below_its_own() {
     for (own, below) in [("hub.example.com", "www.hub.example.com"), ("dev", "web.dev")] {
         let hub = Hub::new(&[own]);
-        assert!(!is_accepted(&hub.root(), &hub.forge(below), below), "{below}");
+        // Java is not asked, as its verdict depends on its version.
+        Clients::default().expect(&hub.root(), &hub.forge(below), below, false);
+    }
+}
+
+#[test]
+fn only_the_dashboard_gets_no_new_name_below_which_others_have_sites() {
+    let refused = ["dev", "Cloud.", "co.uk", "np", "xn--p1ai"];
+    let allowed = ["app", "nas", "localhost", "hub.dev", "a.compute-1.amazonaws.com", "192.0.2.1"];
+    let hub = Hub::of_0_6(&["app"]);
+    let authority = hub.authority();
+    for name in refused.iter().chain(&allowed) {
+        let add = |to| authority.certificate(to).unwrap().add(name.to_string()).is_ok();
+        assert_eq!(add(DASHBOARD_CERTIFICATE), allowed.contains(name), "{name}");
+        assert!(add("broker"), "{name}");
     }
 }
 
