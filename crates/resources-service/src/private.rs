@@ -41,6 +41,14 @@ pub fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     atomic_file::write(path, bytes, MODE)
 }
 
+/// Like [`write()`], but first [creates](create_dir) the directory.
+///
+/// # Errors
+/// If either step fails.
+pub fn write_with_dir(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    path.parent().map_or(Ok(()), create_dir).and_then(|()| write(path, bytes))
+}
+
 /// Reads a file that [`write()`] has stored, and [restricts](restrict) it.
 ///
 /// # Errors

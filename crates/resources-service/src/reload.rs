@@ -4,7 +4,7 @@
 //! the error. A copy of the last good file keeps those settings available after a restart.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use resources_model::contract::ConfigError;
@@ -103,6 +103,15 @@ impl Source {
         self.is_optional && error.is_some_and(|error| error.kind() == io::ErrorKind::NotFound)
     }
 
+    /// Whether the file or its copy can be read, and neither has a setting.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_known_empty(&self) -> bool {
+        // A pipe can be read only once.
+        let text = self.path.is_file().then(|| read_text(&self.path).ok()).flatten();
+        text.into_iter().chain(self.read_copy()).map(|it| has_content(&it)).max() == Some(false)
+    }
+
     /// Reads the file once.
     ///
     /// # Errors
@@ -173,7 +182,7 @@ impl Source {
     fn write_copy(&self, text: &str) {
         let Some(copy) = &self.copy else { return };
         if self.read_copy().as_deref() != Some(text)
-            && let Err(error) = replace_privately(copy, &(self.heading() + text))
+            && let Err(error) = private::write_with_dir(copy, (self.heading() + text).as_bytes())
         {
             // Remove the older copy, which would bring back settings that were replaced.
             std::fs::remove_file(copy).ok();
@@ -204,13 +213,6 @@ const fn remedy(hub: HubLayout, error: io::ErrorKind) -> Option<&'static str> {
         ),
         _ => None,
     }
-}
-
-/// Replaces `path` atomically with a file that only its owner can read, because settings contain
-/// secrets.
-fn replace_privately(path: &Path, text: &str) -> io::Result<()> {
-    path.parent().map_or(Ok(()), private::create_dir)?;
-    private::write(path, text.as_bytes())
 }
 
 /// A file that was loaded without an error.
@@ -367,7 +369,10 @@ fn previous_stay<F: Format>() -> String {
     format!("The previous {} stay active", F::NAME)
 }
 
-fn has_content(text: &str) -> bool {
+/// Whether `text` has more than comments and blank lines.
+#[doc(hidden)]
+#[must_use]
+pub fn has_content(text: &str) -> bool {
     text.lines().map(str::trim).any(|line| !line.is_empty() && !line.starts_with('#'))
 }
 

@@ -121,8 +121,7 @@ pub(super) struct RawFile {
     time_zone: Option<Text>,
     frame_sites: Option<Spanned<Value>>,
     domains: Option<Spanned<Value>>,
-    #[serde(default)]
-    private: bool,
+    private: Option<bool>,
     secret: Option<Spanned<Value>>,
     language: Option<Text>,
     #[serde(default)]
@@ -190,6 +189,7 @@ impl RawFile {
         name: &str,
         directory: &Path,
         domains: &mut BTreeMap<String, String>,
+        is_closed: bool,
     ) -> Result<StatusFile, SpannedError> {
         if let Some(inner) = self.page.keys().next() {
             return Err(SpannedError::of(inner, "a page cannot have pages; write [page.NAME]"));
@@ -241,10 +241,12 @@ impl RawFile {
                 "viewers can read `url`, and a private page needs none; remove it",
             ));
         }
+        let is_private =
+            secret.is_some() || self.private.unwrap_or(is_closed && !entries.is_empty());
         Ok(StatusFile {
             name: name.to_owned(),
-            key: secret.or((!self.private).then_some(name)).map(Key::of),
-            is_private: self.private || secret.is_some(),
+            key: secret.or((!is_private).then_some(name)).map(Key::of),
+            is_private,
             has_domains: !own_domains.is_empty(),
             language: values::language(self.language.as_ref(), &self.phrases)?,
             target: self.target.as_ref().map(values::target).transpose()?,

@@ -52,6 +52,15 @@ pub fn page_path(key: &str) -> String {
 impl Pages {
     /// Parses the `text` of the file at `path`.
     pub fn parse(path: &str, text: &str) -> Result<Self, SettingsFileError> {
+        Self::parse_closing(path, text, |_| false)
+    }
+
+    /// Like [`parse`](Self::parse), but a page that `is_closed` is private unless `text` says otherwise.
+    pub(crate) fn parse_closing(
+        path: &str,
+        text: &str,
+        is_closed: impl Fn(&str) -> bool,
+    ) -> Result<Self, SettingsFileError> {
         let directory = Path::new(path).parent().unwrap_or(Path::new(""));
         settings_file::parse(path, text, |text| {
             let (mut main, mut pages) = (toml::from_str::<RawFile>(text)?, Self::default());
@@ -60,11 +69,17 @@ impl Pages {
                 let reason = format!("there can be at most {MAX_PAGES} further pages; remove some");
                 return Err(SpannedError::of(extra, reason));
             }
-            let main = main.check(MAIN_PAGE, directory, &mut pages.domains)?;
+            let main =
+                main.check(MAIN_PAGE, directory, &mut pages.domains, is_closed(MAIN_PAGE))?;
             pages.add(main);
             for (name, raw) in others {
                 check_name(name.get_ref()).map_err(|reason| SpannedError::of(&name, reason))?;
-                let page = raw.check(name.get_ref(), directory, &mut pages.domains)?;
+                let page = raw.check(
+                    name.get_ref(),
+                    directory,
+                    &mut pages.domains,
+                    is_closed(name.get_ref()),
+                )?;
                 if page.key.is_some_and(|key| pages.by_key.contains_key(&key)) {
                     return Err(SpannedError::of(
                         &name,

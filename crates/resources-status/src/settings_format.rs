@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use resources_service::editing::{
     self, Edit, EditError, Editable, ParseError, Part, SettingsDir, overlay,
@@ -17,13 +17,20 @@ use toml::{Table, Value};
 use crate::defaults::MAIN_PAGE;
 use crate::file::{domain_name, logo_files, slug};
 use crate::pages::Pages;
-use crate::privacy;
+use crate::privacy::{self, ClosedPages};
 
 /// Receives the active settings.
 pub type StatusSettingsReceiver = watch::Receiver<Arc<Pages>>;
 
 /// Tells `resources-service` how to parse, reload and edit the status page's settings.
-pub(super) struct StatusFormat;
+#[derive(Default)]
+pub(super) struct StatusFormat(Mutex<ClosedPages>);
+
+impl StatusFormat {
+    fn closed(&self) -> MutexGuard<'_, ClosedPages> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
 
 impl Format for StatusFormat {
     type Settings = Arc<Pages>;
@@ -33,6 +40,7 @@ impl Format for StatusFormat {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
+        self.closed().read_operator_file(path, text);
         self.parse_located(path, text).map_err(Failure::settings)
     }
 
@@ -60,29 +68,17 @@ impl Editable for StatusFormat {
     const PART: Part = Part::Status;
 
     fn parse_located(&self, path: &str, text: &str) -> Result<Self::Settings, ParseError> {
-        Ok(Arc::new(Pages::parse(path, text)?))
+        Ok(Arc::new(Pages::parse_closing(path, text, |name| self.closed().contains(name))?))
     }
 
-    fn warnings(pages: &Self::Settings) -> Vec<String> {
-        let unreachable = pages.all().iter().filter(|page| page.key.is_none());
-        unreachable
-            .map(|page| {
-                format!(
-                    "the private status page {:?} has no link; create one, or set its `secret`",
-                    page.title
-                )
-            })
-            .collect()
-    }
-
-    fn risks(operator: &JsonValue, dashboard: &JsonValue) -> Vec<String> {
-        let refusal = |name| {
-            format!(
-                "the private status page {name:?} is off, as its file has entries that only the \
-                 dashboard keeps private; add `private = true` to the page in that file"
-            )
-        };
-        privacy::refused_pages(operator, dashboard).into_iter().map(refusal).collect()
+    fn activated(
+        &self,
+        pages: &Self::Settings,
+        operator: &JsonValue,
+        dashboard: &JsonValue,
+    ) -> Vec<String> {
+        self.closed().update(pages, operator, dashboard);
+        self.closed().reasons_for_off(pages, &privacy::refused_pages(operator, dashboard))
     }
 
     fn complete(
@@ -184,11 +180,24 @@ fn slugs(file: &Table) -> Vec<String> {
 /// An operator's file that is missing or invalid at startup does not stop the web server. The
 /// file's last valid copy, in systemd's `STATE_DIRECTORY`, is used instead. Without such a copy the
 /// file counts as empty.
+///
+/// `closed_file` is where to remember the pages that must not become public if settings are lost.
 pub fn watch_settings(
     path: Option<&Path>,
     dir: &SettingsDir,
+    closed_file: Option<PathBuf>,
 ) -> Result<StatusSettingsReceiver, Failure> {
-    editing::watch_settings(StatusFormat, path.map(source), dir)
+    let source = path.map(source);
+    let closed = ClosedPages::load(closed_file, source.as_ref());
+    let settings = editing::watch_settings(StatusFormat(closed.clone().into()), source, dir)?;
+    // With a settings directory, `activated` reports these.
+    if dir.settings_dir.is_none() {
+        closed
+            .reasons_for_off(&settings.borrow(), &[])
+            .iter()
+            .for_each(|it| tracing::warn!("{it}"));
+    }
+    Ok(settings)
 }
 
 fn source(path: &Path) -> Source {
@@ -211,8 +220,8 @@ mod tests {
                        note = [{ at = 2026-01-31 18:05:00, text = 'of the file' }]";
 
     fn joined(dashboard: Table) -> Arc<crate::StatusFile> {
-        let both = StatusFormat.join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
-        Arc::clone(&StatusFormat.parse("s.toml", &both.to_string()).unwrap().all()[0])
+        let both = StatusFormat::default().join(OPERATOR_FILE.parse().unwrap(), dashboard).unwrap();
+        Arc::clone(&Pages::parse("s.toml", &both.to_string()).unwrap().all()[0])
     }
 
     #[test]

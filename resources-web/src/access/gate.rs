@@ -266,9 +266,7 @@ impl LoginGate {
             !fs::read_to_string(record).is_ok_and(|text| text == users.to_string_lossy())
         };
         for record in self.records.files.iter().filter(is_missing) {
-            let created = record.parent().map_or(Ok(()), private::create_dir);
-            if let Err(error) =
-                created.and_then(|()| private::write(record, users.to_string_lossy().as_bytes()))
+            if let Err(error) = private::write_with_dir(record, users.to_string_lossy().as_bytes())
             {
                 tracing::warn!("cannot write {}: {error}; {REQUIRE_LOGIN}", record.display());
             }

@@ -81,9 +81,14 @@ pub trait Editable: Format + Sync {
         Vec::new()
     }
 
-    /// Like [`warnings`](Self::warnings), for harm that only shows in the two files apart. These are
-    /// logged too.
-    fn risks(_operator: &serde_json::Value, _dashboard: &serde_json::Value) -> Vec<String> {
+    /// Is told of each version of the settings that becomes active, and of the two tables behind it.
+    /// Returns further [`warnings`](Self::warnings), which are logged too.
+    fn activated(
+        &self,
+        _settings: &Self::Settings,
+        _operator: &serde_json::Value,
+        _dashboard: &serde_json::Value,
+    ) -> Vec<String> {
         Vec::new()
     }
 

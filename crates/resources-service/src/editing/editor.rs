@@ -2,7 +2,6 @@
 //! requests to change it. The active settings are joined from two files: the operator's file, which
 //! is written by hand, and the dashboard's file, which this task writes.
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::fs::File;
@@ -25,7 +24,7 @@ use super::messages::{
 };
 use super::{draft, secrets, tree};
 use crate::reload::Source;
-use crate::{Failure, FileChanges, ListedError, read_text, settings_file};
+use crate::{Failure, FileChanges, ListedError};
 
 /// The maximum number of concurrent trials, such as test notifications. Further requests fail.
 const TRIALS_AT_A_TIME: usize = 4;
@@ -42,7 +41,6 @@ pub(super) fn start<F: Editable>(
 ) -> Result<watch::Receiver<F::Settings>, Failure> {
     let format = Arc::new(format);
     let operator_path = source.as_ref().map(|source| source.path.display().to_string());
-    let written = source.as_ref().and_then(written_table).unwrap_or_else(tree::empty);
     let mut operator = match source {
         Some(source) => source.watch(OperatorFormat(Arc::clone(&format)))?,
         None => watch::channel(OperatorFile::read(&*format, None)?).1,
@@ -62,7 +60,6 @@ pub(super) fn start<F: Editable>(
         dir: dir.clone(),
         operator_path,
         operator: operator.borrow_and_update().clone(),
-        written,
         active: tree::empty(),
         changes: FileChanges::default(),
         listed_error: ListedError::default(),
@@ -84,13 +81,6 @@ pub(super) fn start<F: Editable>(
     Ok(settings)
 }
 
-/// As much of the operator's table as can be read, even if the file is refused or has a syntax
-/// error. A pipe can be read only once.
-fn written_table(source: &Source) -> Option<Value> {
-    let text = read_text(Some(&source.path).filter(|path| path.is_file())?).ok()?;
-    settings_file::parse("", &text, |text| Ok(tree::outline(text))).ok()
-}
-
 /// What replaces a dashboard file that has an error.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fallback {
@@ -109,9 +99,6 @@ struct Editor<F> {
     /// The path of the operator's file; `None` if the service has none.
     operator_path: Option<String>,
     operator: OperatorFile,
-    /// The table that the operator's file had at the start, until that file changes. If the file was
-    /// refused, `operator` lacks what it says, such as that a status page is private.
-    written: Value,
     /// The active version of the dashboard's table. It differs from the file while the file has an
     /// error.
     active: Value,
@@ -142,7 +129,6 @@ impl<F: Editable> Editor<F> {
                 () = settings.closed() => return,
                 Ok(()) = operator.changed() => {
                     self.operator = operator.borrow_and_update().clone();
-                    self.written = tree::empty();
                     self.complete_file();
                     self.load().map(|loaded| settings.send_replace(loaded));
                     self.publish();
@@ -163,9 +149,8 @@ impl<F: Editable> Editor<F> {
     /// upgrade or a manual edit. The service is their author in the log of changes.
     fn complete_file(&mut self) {
         let Ok(stored) = draft::read(&self.file) else { return };
-        let edits = [&self.written, &self.operator.table(&*self.format)]
-            .map(|operator| F::complete(operator, &stored, &stored).unwrap_or_default())
-            .concat();
+        let operator = self.operator.table(&*self.format);
+        let edits = F::complete(&operator, &stored, &stored).unwrap_or_default();
         if !edits.is_empty()
             && let Err(error) = self.change(F::PART.service().into(), None, None, |_, _| Ok(edits))
         {
@@ -254,11 +239,12 @@ impl<F: Editable> Editor<F> {
                 );
             }
         }
-        let risks = F::risks(&self.operator.table(&*self.format), &dashboard);
-        for risk in risks.iter().filter(|risk| !self.warnings.contains(risk)) {
-            tracing::warn!("{risk}");
+        let logged =
+            self.format.activated(settings, &self.operator.table(&*self.format), &dashboard);
+        for warning in logged.iter().filter(|it| !self.warnings.contains(it)) {
+            tracing::warn!("{warning}");
         }
-        self.warnings = [risks, find_warnings::<F>(settings, &dashboard)].concat();
+        self.warnings = [logged, find_warnings::<F>(settings, &dashboard)].concat();
         self.active = dashboard;
     }
 
@@ -293,12 +279,7 @@ impl<F: Editable> Editor<F> {
     }
 
     fn join(&self, dashboard: &Value) -> Result<F::Settings, EditError> {
-        // An earlier table lacks these edits, and so does a file that cannot be written.
-        let mut dashboard = Cow::Borrowed(dashboard);
-        for edit in F::complete(&self.written, &dashboard, &dashboard)? {
-            edit.apply(dashboard.to_mut())?;
-        }
-        self.operator.join(&*self.format, &dashboard)
+        self.operator.join(&*self.format, dashboard)
     }
 
     fn publish(&self) {

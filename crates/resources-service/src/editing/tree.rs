@@ -7,7 +7,6 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
-use toml::de::{DeTable, DeValue};
 
 use super::messages::{Changed, EditError};
 
@@ -162,22 +161,6 @@ pub(super) fn is_same(one: &Value, other: &Value) -> bool {
         }
         _ => one == other,
     }
-}
-
-/// The tables, lists and switches in the TOML `text`, despite any syntax errors. Other values may be
-/// malformed, and become empty strings.
-pub(super) fn outline(text: &str) -> Value {
-    fn of(value: &DeValue<'_>) -> Value {
-        match value {
-            DeValue::Table(table) => {
-                table.iter().map(|(key, value)| (&**key.get_ref(), of(value.get_ref()))).collect()
-            }
-            DeValue::Array(items) => items.iter().map(|item| of(item.get_ref())).collect(),
-            DeValue::Boolean(switch) => (*switch).into(),
-            _ => "".into(),
-        }
-    }
-    of(&DeValue::Table(DeTable::parse_recoverable(text).0.into_inner()))
 }
 
 #[cfg(test)]

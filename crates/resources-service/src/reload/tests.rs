@@ -1,6 +1,7 @@
 use std::fs;
 use std::io::Write as _;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
+use std::path::Path;
 
 use super::*;
 use crate::config_errors;
@@ -67,6 +68,22 @@ async fn a_refused_layout_is_used_neither_from_the_file_nor_from_its_copy() {
         assert_eq!(*settings.borrow(), expected);
         error_of(&file, Some("a sign")).await;
     }
+}
+
+#[test]
+fn a_file_is_not_known_to_be_empty_if_it_was_emptied_or_left_no_trace() {
+    let texts = [None, Some("# 1"), Some("1")];
+    let found = texts.map(|file| {
+        texts.map(|copy| {
+            let dir = tempfile::tempdir().unwrap();
+            let path = |name| dir.path().join(name);
+            let source = Source { path: path("file"), is_optional: true, copy: Some(path("copy")) };
+            file.inspect(|text| fs::write(&source.path, text).unwrap());
+            copy.inspect(|text| source.write_copy(text));
+            source.is_known_empty()
+        })
+    });
+    assert_eq!(found, [[false, true, false], [true, true, false], [false; 3]]);
 }
 
 #[tokio::test]

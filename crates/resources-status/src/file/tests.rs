@@ -44,7 +44,7 @@ fn line_endings_quotes_and_spaces_do_not_change_the_settings() {
         plain.replace("\"shop\"", "\"shop \""),
     ] {
         std::fs::write(&path, &saved).unwrap();
-        let file = Source::new(&path).read(&StatusFormat).unwrap();
+        let file = Source::new(&path).read(&StatusFormat::default()).unwrap();
         assert_eq!(file.all()[0], read(&plain), "{saved:?}");
     }
 }
@@ -197,7 +197,7 @@ fn a_value_over_its_limit_is_refused_and_stops_no_start() {
         let text = format!("{setting}\n{SHOP}");
         let reason = Pages::parse("s.toml", &text).unwrap_err().reason();
         assert!(reason.contains("over the limit") || reason.contains("`secret`"), "{reason}");
-        let rest = StatusFormat.parse_within_limits("s.toml", &text);
+        let rest = StatusFormat::default().parse_within_limits("s.toml", &text);
         assert_eq!(rest.is_some_and(|pages| pages.all().len() == 1), is_left_out, "{setting:.30}");
     }
 }

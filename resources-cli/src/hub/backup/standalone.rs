@@ -27,8 +27,10 @@ pub(crate) fn manifest(history: &Path) -> Result<Manifest, Failure> {
         (beside("observer.reactions"), observer.join("alerts.sqlite.reactions"), 0o600),
         (history.to_owned(), web.join("history.sqlite"), 0o600),
     ];
-    for extension in
-        ["results.json", "pages.json"].map(str::to_owned).into_iter().chain(page_records(history))
+    for extension in ["results.json", "pages.json", "closed-pages"]
+        .map(str::to_owned)
+        .into_iter()
+        .chain(page_records(history))
     {
         files.push((
             history.with_extension(&extension),

@@ -161,7 +161,7 @@ fn the_data_of_up_replaces_only_its_own_files_of_a_hub() {
     for name in ["h.db", "h.db.login-required", "settings/rules/rules.toml"] {
         fs::write(up.path().join(name), "of up").unwrap();
     }
-    let records = ["pages.json", "status.json", "status.acme.json"];
+    let records = ["pages.json", "closed-pages", "status.json", "status.acme.json"];
     for name in records {
         fs::write(up.path().join(format!("h.{name}")), name).unwrap();
     }

@@ -52,26 +52,88 @@ fn store_old_entry(file: &StatusPageFile) {
 }
 
 #[tokio::test]
-async fn stored_entries_are_marked_private_once_even_if_the_file_is_refused() {
+async fn stored_entries_are_marked_private_once() {
     let private = format!("[page.b]\nsecret = '{SECRET}'\n");
-    let refused = format!("{private}[[show]]\ncheck = 'pay'\nname = 'Pay'");
-    let [broken, unquoted] = [format!("title = \n{private}"), private.replace('\'', "")];
-    for (text, status) in [(&private, 200), (&refused, 404), (&broken, 404), (&unquoted, 404)] {
-        let file = StatusPageFile::new(text);
-        store_old_entry(&file);
-        for (text, status) in [(&**text, status), ("", 404), (&private, 200)] {
-            file.write(text);
-            let dashboard = start(&file).await;
-            for public in ["/status/", "/status/p/b/"] {
-                assert_eq!(dashboard.get(public).await.status, 404, "{public} with {text}");
+    let file = StatusPageFile::new(&private);
+    store_old_entry(&file);
+    for (text, status) in [(&*private, 200), ("", 404), (&private, 200)] {
+        file.write(text);
+        let dashboard = start(&file).await;
+        assert_eq!(dashboard.get("/status/p/b/").await.status, 404, "{text}");
+        assert_eq!(dashboard.get(&format!("/status/p/{SECRET}/")).await.status, status);
+        let log = dashboard.get("/api/v1/settings/status/changes").await.json();
+        let changes = log["changes"].as_array().unwrap().iter();
+        assert_eq!(changes.filter(|it| it["by"] == "resources-web").count(), 1, "{log}");
+        dashboard.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn stored_entries_are_off_after_the_upgrade_until_the_file_tells_whether_they_are_private() {
+    let private = format!("[page.b]\nsecret = '{SECRET}'\n");
+    let unusable = [
+        format!("{private}[[show]]\ncheck = 'pay'\nname = 'Pay'"),
+        format!("title = \n{private}"),
+        private.replace('\'', ""),
+        private.replace("ret", "rte"),
+    ];
+    for (corrected, expected) in [(&*private, [404, 200]), (SHOP, [200, 404])] {
+        let files = unusable.iter().map(|text| StatusPageFile::new(text));
+        for file in files.chain([StatusPageFile::absent()]) {
+            store_old_entry(&file);
+            let off = [404, 404];
+            for (text, expected) in [(None, off), (Some(""), off), (Some(corrected), expected)] {
+                text.inspect(|text| file.write(text));
+                let dashboard = start(&file).await;
+                for (key, status) in ["b", SECRET].into_iter().zip(expected) {
+                    let found = dashboard.get(&format!("/status/p/{key}/")).await.status;
+                    assert_eq!(found, status, "{key} with {text:?}");
+                }
+                dashboard.stop().await;
             }
-            assert_eq!(dashboard.get(&format!("/status/p/{SECRET}/")).await.status, status);
-            let log = dashboard.get("/api/v1/settings/status/changes").await.json();
-            let changes = log["changes"].as_array().unwrap().iter();
-            assert_eq!(changes.filter(|it| it["by"] == "resources-web").count(), 1, "{log}");
-            dashboard.stop().await;
         }
     }
+}
+
+#[tokio::test]
+async fn a_page_that_is_published_beside_a_missing_file_stays_public() {
+    let file = StatusPageFile::absent();
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["show"], show()).await, 200);
+    dashboard.stop().await;
+    let dashboard = start(&file).await;
+    assert_eq!(dashboard.get("/status/").await.status, 200);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn the_files_entries_stay_private_without_the_dashboards_settings_until_they_are_published() {
+    let file = StatusPageFile::new("");
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["secret"], SECRET.into()).await, 200);
+    file.write(SHOP);
+    let warnings = async |dashboard: &Dashboard| {
+        dashboard.get("/api/v1/settings/status").await.json()["warnings"].to_string()
+    };
+    eventually("it is refused", async || warnings(&dashboard).await.contains("is off")).await;
+    assert!(!warnings(&dashboard).await.contains("no link"));
+    dashboard.stop().await;
+
+    std::fs::remove_dir_all(file.dir.path().join("settings")).unwrap();
+    let history = file.dir.path().join("history.sqlite");
+    let args = ["--status-page", file.path(), "--history", history.to_str().unwrap()];
+    let without_settings = Dashboard::start(&args).await;
+    assert_eq!(without_settings.get("/status/").await.status, 404);
+    without_settings.stop().await;
+
+    let dashboard = start(&file).await;
+    assert_eq!(dashboard.get("/status/").await.status, 404);
+    assert!(warnings(&dashboard).await.contains("unticking Private"));
+    for (private, status) in [(false.into(), 200), (Value::Null, 404)] {
+        assert_eq!(set(&dashboard, &["private"], private).await, 200);
+        assert_eq!(dashboard.get("/status/").await.status, status);
+    }
+    dashboard.stop().await;
 }
 
 #[tokio::test]

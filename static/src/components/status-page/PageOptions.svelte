@@ -30,6 +30,11 @@
 
   const fromNowOn = $derived(page.entries.length > 0 ? OPTIONS.fromNowOn : undefined);
 
+  // A page whose settings were lost can be private although no file says so.
+  const isTicked = $derived(
+    (effective('private') || String(page.isPrivate)) === 'true' || effective('secret') !== '',
+  );
+
   function setPrivate(isPrivate: boolean) {
     texts.private = String(isPrivate);
     texts.secret = isPrivate ? (page.text('secret') ?? randomHex()) : '';
@@ -61,9 +66,7 @@
     <AudienceFields
       isFixed={inFile('secret') !== ''}
       bind:language={() => effective('language') || 'en', (code: string) => (texts.language = code)}
-      bind:isPrivate={
-        () => effective('private') === 'true' || effective('secret') !== '', setPrivate
-      }
+      bind:isPrivate={() => isTicked, setPrivate}
     />
     <div class="form-row">
       {@render text('time_zone', fromNowOn)}
