@@ -28,7 +28,9 @@ use super::user::password::PasswordArgs;
 use super::user::{edit, hash, parse_name, unusable};
 use crate::hub::HubLayout;
 use crate::hub::address;
-use crate::hub::certificate_authority::{CertificateAuthority, TLS_DIR, TRUST_AGAIN, is_valid_for};
+use crate::hub::certificate_authority::{
+    CertificateAuthority, DASHBOARD_CERTIFICATE, TLS_DIR, TRUST_AGAIN, is_valid_for,
+};
 use crate::hub::credentials::CredentialStore;
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
 use crate::hub::files::{create_dir, create_shared_dir, delete, read, read_lossy, update};
@@ -217,6 +219,10 @@ async fn check(dashboard: &DashboardAccess, args: &SetupArgs) -> Result<(), Fail
             "outside of a container, local-subnets would trust your whole network; give \
              --trusted-proxy the proxy's address",
         ));
+    }
+    if dashboard.https == Https::Hub {
+        let authority = CertificateAuthority::open(Path::new(TLS_DIR))?;
+        authority.certificate(DASHBOARD_CERTIFICATE)?.add(dashboard.address.clone())?;
     }
     if let Https::Files(files) = &dashboard.https {
         resources_web::check_certificate(&files.certificate, &files.key)?;

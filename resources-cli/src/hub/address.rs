@@ -76,7 +76,7 @@ pub(crate) fn for_url(address: &str) -> String {
 /// Parses a hostname or an IP address without a port, and converts it to lowercase.
 pub(crate) fn parse(text: &str) -> Result<String, &'static str> {
     let text = text.trim_start_matches('[').trim_end_matches(']');
-    let is_name = !text.is_empty()
+    let is_name = !text.strip_suffix('.').unwrap_or(text).split('.').any(str::is_empty)
         && text.len() <= 253
         && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte));
     if is_name || text.parse::<IpAddr>().is_ok() {
@@ -140,10 +140,13 @@ mod tests {
     #[test]
     fn an_address_has_no_port_and_no_shell_characters() {
         assert_eq!(parse("Hub.example.com").unwrap(), "hub.example.com");
+        assert_eq!(parse("hub.lan.").unwrap(), "hub.lan.");
         assert_eq!(parse("[2001:db8::1]").unwrap(), "2001:db8::1");
         assert_eq!(for_url("2001:db8::1"), "[2001:db8::1]");
         assert_eq!(for_url("192.0.2.1"), "192.0.2.1");
-        for text in ["", "hub:5671", "https://hub", "a b", "$(id)", "ä"] {
+        for text in
+            ["", "hub:5671", "https://hub", "a b", "$(id)", "ä", ".dev", "a..b", ".", "dev.."]
+        {
             assert!(parse(text).is_err(), "{text:?}");
         }
     }

@@ -28,7 +28,7 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
-pub(crate) use self::dashboard::{DASHBOARD_CERTIFICATE, TRUST_AGAIN};
+pub(crate) use self::dashboard::{DASHBOARD_CERTIFICATE, TRUST_AGAIN, is_public_suffix};
 use super::files::{cannot_read, cannot_write, lock, name, read, read_lossy, update, write};
 
 /// The directory with the hub's CA and certificates. Other hub directories are found relative to
@@ -190,7 +190,7 @@ impl Certificate {
     pub(crate) fn add(&mut self, name: String) -> Result<(), Failure> {
         if self.name() == DASHBOARD_CERTIFICATE
             && !self.names.contains(&name)
-            && dashboard::is_public_suffix(&name)
+            && is_public_suffix(&name)
         {
             return Err(settings_failure!(
                 "the dashboard's certificate cannot have the name {name}, as its CA could then sign \

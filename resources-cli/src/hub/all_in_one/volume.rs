@@ -10,7 +10,7 @@ use resources_model::contract::HostName;
 use resources_service::private;
 
 use super::parts::{PARTS, RUNTIME_DIR};
-use crate::hub::certificate_authority::TLS_DIR;
+use crate::hub::certificate_authority::{TLS_DIR, is_public_suffix};
 use crate::hub::files::{
     cannot_write, create_dir, create_shared_dir, delete, list, name, read, write,
 };
@@ -125,7 +125,7 @@ pub(super) async fn prepare(address: Option<&str>) -> Result<(), Failure> {
     // new container would change the certificate that browsers have accepted. Include the address
     // from `hub.json`, which hosts still use after a hub was moved here from a package
     // installation.
-    let former = Record::read(tls_dir)?.address;
+    let former = Record::read(tls_dir)?.address.filter(|name| !is_public_suffix(name));
     let names = LOCAL_NAMES.into_iter().chain(address).map(str::to_owned).chain(former);
     match certify_dashboard(tls_dir, names) {
         // A hub that is already set up must start even on a full disk.

@@ -261,8 +261,8 @@ pub(super) fn with_hostname(mut names: Vec<String>) -> Vec<String> {
 
 /// Whether anybody can register domains below `name`, as below `dev` or `co.uk`. Java 11 cannot be
 /// told to permit a name without those below it, so the dashboard must not get such a name.
-pub(super) fn is_public_suffix(name: &str) -> bool {
-    let name = name.trim_end_matches('.').to_ascii_lowercase();
+pub(crate) fn is_public_suffix(name: &str) -> bool {
+    let name = name.trim_matches('.').to_ascii_lowercase();
     psl::suffix(format!("x.{name}").as_bytes()).is_some_and(|suffix| {
         suffix.typ() == Some(psl::Type::Icann) && suffix.as_bytes().len() >= name.len()
     })
