@@ -133,7 +133,7 @@ impl Server {
             let status_file = resources_status::watch_settings(
                 settings.args.status.status_page.as_deref(),
                 &settings.args.edit.dir,
-                settings.args.history.file()?.map(|file| file.with_extension("closed-pages")),
+                settings.args.history.file()?,
             )?;
             Self::bind_with(settings, bus, status_file).await
         })

@@ -77,7 +77,7 @@ impl Editable for StatusFormat {
         operator: &JsonValue,
         dashboard: &JsonValue,
     ) -> Vec<String> {
-        self.closed().update(pages, operator, dashboard);
+        self.closed().update(operator, dashboard);
         self.closed().reasons_for_off(pages, &privacy::refused_pages(operator, dashboard))
     }
 
@@ -181,30 +181,33 @@ fn slugs(file: &Table) -> Vec<String> {
 /// file's last valid copy, in systemd's `STATE_DIRECTORY`, is used instead. Without such a copy the
 /// file counts as empty.
 ///
-/// `closed_file` is where to remember the pages that must not become public if settings are lost.
+/// Pages that must stay private if settings are lost are recorded beside the `history` file, or else
+/// beside that copy, or else in the settings directory.
 pub fn watch_settings(
     path: Option<&Path>,
     dir: &SettingsDir,
-    closed_file: Option<PathBuf>,
+    history: Option<PathBuf>,
 ) -> Result<StatusSettingsReceiver, Failure> {
-    let source = path.map(source);
-    let closed = ClosedPages::load(closed_file, source.as_ref());
+    let dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
+    let state = dirs.and_then(|list| std::env::split_paths(&list).next());
+    let (source, own) = (path.map(|it| source(it, state.as_deref())), dir.of(Part::Status.name()));
+    let is_unknown = own.as_ref().is_some_and(|own| own.join(Part::Status.file_name()).exists())
+        && source.as_ref().is_some_and(|source| !source.is_known_empty());
+    let beside = history.or_else(|| Some(state.or(own)?.join("status")));
+    let closed = ClosedPages::load(beside.map(|it| it.with_extension("closed-pages")), is_unknown);
     let settings = editing::watch_settings(StatusFormat(closed.clone().into()), source, dir)?;
     // With a settings directory, `activated` reports these.
     if dir.settings_dir.is_none() {
-        closed
-            .reasons_for_off(&settings.borrow(), &[])
-            .iter()
-            .for_each(|it| tracing::warn!("{it}"));
+        for reason in closed.reasons_for_off(&settings.borrow(), &[]) {
+            tracing::warn!("{reason}");
+        }
     }
     Ok(settings)
 }
 
-fn source(path: &Path) -> Source {
-    let dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
-    let dir = dirs.and_then(|list| std::env::split_paths(&list).next());
+fn source(path: &Path, state: Option<&Path>) -> Source {
     let mut source = Source::new(path);
-    source.copy = dir.map(|dir| dir.join("last-good-status.toml"));
+    source.copy = state.map(|dir| dir.join("last-good-status.toml"));
     source.is_optional = true;
     if source.is_absent() {
         tracing::warn!("--status-page {} does not exist; it is read when it does", path.display());

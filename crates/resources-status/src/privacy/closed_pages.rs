@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use resources_service::private;
-use resources_service::reload::{Source, has_content};
-use serde_json::Value;
+use resources_service::reload::has_content;
+use serde_json::{Value, json};
 
 use super::{page, refused_pages};
 use crate::pages::Pages;
@@ -17,17 +17,16 @@ const ALL: &str = "*";
 
 #[derive(Clone, Default)]
 pub(crate) struct ClosedPages {
-    /// Has a name on each line. It lies outside the settings directory, so as to survive its loss.
+    /// Has a name on each line. It exists once the dashboard has settings.
     file: Option<PathBuf>,
     names: BTreeSet<String>,
 }
 
 impl ClosedPages {
-    /// Without a `file` from an earlier start, all pages are closed until the `operator`'s file is read.
-    pub(crate) fn load(file: Option<PathBuf>, operator: Option<&Source>) -> Self {
+    /// Without a `file` from an earlier start, all pages are closed if their privacy `is_unknown`.
+    pub(crate) fn load(file: Option<PathBuf>, is_unknown: bool) -> Self {
         let stored = file.as_ref().and_then(|file| private::read(file).ok());
-        let first = || operator.filter(|it| !it.is_known_empty()).map(|_| ALL.into());
-        let text = stored.or_else(first).unwrap_or_default();
+        let text = stored.or_else(|| is_unknown.then(|| ALL.into())).unwrap_or_default();
         Self { file, names: String::from_utf8_lossy(&text).lines().map(Into::into).collect() }
     }
 
@@ -35,24 +34,22 @@ impl ClosedPages {
         self.names.contains(name) || self.names.contains(ALL)
     }
 
-    /// Takes note of the `text` of the operator's file.
+    /// Opens the pages that were closed for want of the operator's file, if its `text` can be used.
     pub(crate) fn read_operator_file(&mut self, path: &str, text: &str) {
         let tells = || has_content(text) && Pages::parse(path, text).is_ok();
         self.names.retain(|name| name != ALL || !tells());
     }
 
-    /// Adds the refused ones of the active `pages`, and forgets those that the operator's file has
-    /// settled. What the dashboard says can be undone, or lost again.
-    pub(crate) fn update(&mut self, pages: &Pages, operator: &Value, dashboard: &Value) {
-        if pages.all().iter().all(|page| page.key.is_some()) && self.names.remove(ALL) {
-            self.names.extend(pages.all().iter().map(|page| page.name.clone()));
-        }
+    /// Adds the refused pages, and forgets those that the operator's file has settled. What the
+    /// dashboard says can be undone, or lost again.
+    pub(crate) fn update(&mut self, operator: &Value, dashboard: &Value) {
         let is_silent = |page: &Value| page["private"].is_null() && page["secret"].is_null();
         self.names.retain(|name| is_silent(page(operator, name)));
         self.names.extend(refused_pages(operator, dashboard).into_iter().map(str::to_owned));
         let text: String = self.names.iter().flat_map(|name| [name, "\n"]).collect();
+        let is_needed = !text.is_empty() || *dashboard != json!({});
         if let Some(file) = &self.file
-            && !private::read(file).is_ok_and(|stored| stored == text.as_bytes())
+            && private::read(file).map_or(is_needed, |stored| stored != text.as_bytes())
             && let Err(error) = private::write_with_dir(file, text.as_bytes())
         {
             tracing::warn!("cannot write {}: {error}", file.display());
@@ -66,8 +63,8 @@ impl ClosedPages {
                 "its file has entries that only the dashboard keeps private; add `private = true` \
                  to the page in that file"
             } else if self.contains(name) {
-                "settings that are lost or unusable may make it private; restore them, or publish \
-                 it with `private = false` or by unticking Private"
+                "it was private, or settings that are lost or unusable may make it so; restore \
+                 those, or publish it: set `private = false`, or untick Private in its Options"
             } else {
                 "it is private and has no link; create one, or set its `secret`"
             }

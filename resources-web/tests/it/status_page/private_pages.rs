@@ -96,12 +96,33 @@ async fn stored_entries_are_off_after_the_upgrade_until_the_file_tells_whether_t
 }
 
 #[tokio::test]
+async fn stored_entries_stay_off_when_they_return_while_the_file_is_missing() {
+    for at_first in [None, Some("[[page")] {
+        let file = StatusPageFile::absent();
+        if let Some(broken) = at_first {
+            store_old_entry(&file);
+            std::fs::write(file.dir.path().join("settings/status/status.toml"), broken).unwrap();
+        }
+        start(&file).await.stop().await;
+        store_old_entry(&file);
+        let dashboard = start(&file).await;
+        for page in [json!({"show": show()}), Value::Null, json!({"show": show()})] {
+            assert_eq!(set(&dashboard, &["page", "b"], page).await, 200);
+            assert_eq!(dashboard.get("/status/p/b/").await.status, 404, "{at_first:?}");
+        }
+        dashboard.stop().await;
+    }
+}
+
+#[tokio::test]
 async fn a_page_that_is_published_beside_a_missing_file_stays_public() {
     let file = StatusPageFile::absent();
-    let dashboard = start(&file).await;
+    let settings = file.dir.path().join("settings");
+    let args = ["--status-page", file.path(), "--settings-dir", settings.to_str().unwrap()];
+    let dashboard = Dashboard::start_personal(&args).await;
     assert_eq!(set(&dashboard, &["show"], show()).await, 200);
     dashboard.stop().await;
-    let dashboard = start(&file).await;
+    let dashboard = Dashboard::start_personal(&args).await;
     assert_eq!(dashboard.get("/status/").await.status, 200);
     dashboard.stop().await;
 }
@@ -128,12 +149,19 @@ async fn the_files_entries_stay_private_without_the_dashboards_settings_until_th
 
     let dashboard = start(&file).await;
     assert_eq!(dashboard.get("/status/").await.status, 404);
-    assert!(warnings(&dashboard).await.contains("unticking Private"));
+    assert!(warnings(&dashboard).await.contains("untick Private"));
     for (private, status) in [(false.into(), 200), (Value::Null, 404)] {
         assert_eq!(set(&dashboard, &["private"], private).await, 200);
         assert_eq!(dashboard.get("/status/").await.status, status);
     }
     dashboard.stop().await;
+
+    for text in [&format!("private = false\n{SHOP}"), SHOP] {
+        file.write(text);
+        let dashboard = start(&file).await;
+        assert_eq!(dashboard.get("/status/").await.status, 200, "{text}");
+        dashboard.stop().await;
+    }
 }
 
 #[tokio::test]

@@ -11,9 +11,13 @@
   let isReplacing = $state(false);
   const urls = $derived(page.url ? [...page.domainUrls, page.url] : []);
   const action = $derived(page.url ? MESSAGES.replaceLink : MESSAGES.createLink);
+  // The page is then off for a reason that a warning names, and that another link would not remove.
+  const hasUnusedLink = $derived(!page.url && page.text('secret') !== undefined);
 </script>
 
-{#if page.isPrivate}
+{#if hasUnusedLink}
+  <p class="soft">{MESSAGES.closed}</p>
+{:else if page.isPrivate}
   <p class="soft">{page.url ? MESSAGES.private : MESSAGES.noLink}</p>
   {#each urls as url, index (index)}<Command command={url} />{/each}
   <div class="cluster">

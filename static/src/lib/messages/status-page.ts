@@ -9,6 +9,7 @@ export const STATUS_PAGE = {
   on: 'It is public at',
   off: 'The status page is off. It turns on when you publish its first entry.',
   private: 'It is private. Anyone with this link can open it:',
+  closed: 'It is private.',
   noLink: 'It is private, and has no link yet.',
   open: 'Open',
   replaceLink: 'Replace link',
