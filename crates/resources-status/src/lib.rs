@@ -12,6 +12,7 @@
 #![expect(missing_docs, reason = "an internal crate documents only what a name does not say")]
 
 mod cache;
+mod closed_pages;
 pub mod defaults;
 pub mod etag;
 mod file;

@@ -4,8 +4,6 @@
 //! A page may be defined in both the operator's file and the dashboard's. It is safe if each file that
 //! has entries of it also makes it private.
 
-mod closed_pages;
-
 use std::collections::BTreeMap;
 
 use resources_service::editing::{Edit, EditError};
@@ -15,7 +13,6 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 use toml::Spanned;
 
-pub(crate) use self::closed_pages::ClosedPages;
 use crate::defaults::MAIN_PAGE;
 
 /// The file whose entries of a private page would be public without the other file.

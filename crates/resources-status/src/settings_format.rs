@@ -14,10 +14,11 @@ use serde_json::Value as JsonValue;
 use tokio::sync::watch;
 use toml::{Table, Value};
 
+use crate::closed_pages::ClosedPages;
 use crate::defaults::MAIN_PAGE;
 use crate::file::{domain_name, logo_files, slug};
 use crate::pages::Pages;
-use crate::privacy::{self, ClosedPages};
+use crate::privacy;
 
 /// Receives the active settings.
 pub type StatusSettingsReceiver = watch::Receiver<Arc<Pages>>;

@@ -8,8 +8,8 @@ use resources_service::private;
 use resources_service::reload::has_content;
 use serde_json::{Value, json};
 
-use super::{page, refused_pages};
 use crate::pages::Pages;
+use crate::privacy::{page, refused_pages};
 
 /// Stands for all pages. Before 0.6.0 the dashboard did not mark its private entries, so only the
 /// operator's file can tell which they are.
