@@ -5,14 +5,13 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use resources_service::private;
-use resources_service::reload::has_content;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::pages::Pages;
-use crate::privacy::{page, refused_pages};
+use crate::privacy::{page, page_names, refused_pages};
 
-/// Stands for all pages. Before 0.6.0 the dashboard did not mark its private entries, so only the
-/// operator's file can tell which they are.
+/// Stands for all pages until both files have been read together. Earlier versions let one file make
+/// the other's entries private, and kept no record of that.
 const ALL: &str = "*";
 
 #[derive(Clone, Default)]
@@ -34,26 +33,37 @@ impl ClosedPages {
         self.names.contains(name) || self.names.contains(ALL)
     }
 
-    /// Opens the pages that were closed for want of the operator's file, if its `text` can be used.
-    pub(crate) fn read_operator_file(&mut self, path: &str, text: &str) {
-        let tells = || has_content(text) && Pages::parse(path, text).is_ok();
-        self.names.retain(|name| name != ALL || !tells());
-    }
-
     /// Adds the refused pages, and forgets those that the operator's file has settled. What the
-    /// dashboard says can be undone, or lost again.
-    pub(crate) fn update(&mut self, operator: &Value, dashboard: &Value) {
+    /// dashboard says can be undone, or lost again. Returns whether [`ALL`] has been lifted.
+    pub(crate) fn update(
+        &mut self,
+        operator: &Value,
+        dashboard: &Value,
+        stored: Option<&Value>,
+    ) -> bool {
+        let has_settings = |page: &Value| page.as_object().is_some_and(|it| !it.is_empty());
+        let has_each_page = stored.is_some_and(|stored| {
+            page_names(stored).all(|name| {
+                has_settings(page(dashboard, name)) || !has_settings(page(stored, name))
+            })
+        });
+        let is_lifted = has_settings(operator) && has_each_page && self.names.remove(ALL);
+        if is_lifted && !has_settings(dashboard) {
+            // The dashboard's file was lost before it could be read.
+            self.names.extend(page_names(operator).map(str::to_owned));
+        }
         let is_silent = |page: &Value| page["private"].is_null() && page["secret"].is_null();
         self.names.retain(|name| is_silent(page(operator, name)));
         self.names.extend(refused_pages(operator, dashboard).into_iter().map(str::to_owned));
         let text: String = self.names.iter().flat_map(|name| [name, "\n"]).collect();
-        let is_needed = !text.is_empty() || *dashboard != json!({});
+        let is_needed = !text.is_empty() || has_settings(dashboard);
         if let Some(file) = &self.file
             && private::read(file).map_or(is_needed, |stored| stored != text.as_bytes())
             && let Err(error) = private::write_with_dir(file, text.as_bytes())
         {
             tracing::warn!("cannot write {}: {error}", file.display());
         }
+        is_lifted
     }
 
     /// Says of each page that nobody can open why that is, with the remedy.

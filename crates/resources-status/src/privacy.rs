@@ -26,6 +26,11 @@ pub(crate) fn page<'a>(file: &'a Value, name: &str) -> &'a Value {
     if name == MAIN_PAGE { file } else { &file["page"][name] }
 }
 
+pub(crate) fn page_names(file: &Value) -> impl Iterator<Item = &str> {
+    let further = file["page"].as_object().into_iter().flat_map(|pages| pages.keys());
+    [MAIN_PAGE].into_iter().chain(further.map(String::as_str))
+}
+
 fn path(name: &str, key: &str) -> Vec<String> {
     let keys: &[&str] = if name == MAIN_PAGE { &[key] } else { &["page", name, key] };
     keys.iter().map(|&key| key.to_owned()).collect()
@@ -46,8 +51,7 @@ fn pages_at_risk<'a>(operator: &Value, dashboard: &'a Value) -> BTreeMap<&'a str
             _ => None,
         }
     };
-    let further = dashboard["page"].as_object().into_iter().flat_map(|pages| pages.keys());
-    [MAIN_PAGE].into_iter().chain(further.map(String::as_str)).filter_map(risk).collect()
+    page_names(dashboard).filter_map(risk).collect()
 }
 
 /// The edits that keep the dashboard's table `after` from putting a page at risk.

@@ -41,7 +41,6 @@ impl Format for StatusFormat {
     const PATHS_BEGIN_AT_FILE: bool = true;
 
     fn parse(&self, path: &str, text: &str) -> Result<Self::Settings, Failure> {
-        self.closed().read_operator_file(path, text);
         self.parse_located(path, text).map_err(Failure::settings)
     }
 
@@ -72,13 +71,21 @@ impl Editable for StatusFormat {
         Ok(Arc::new(Pages::parse_closing(path, text, |name| self.closed().contains(name))?))
     }
 
-    fn activated(
+    fn chosen(
+        &self,
+        operator: &JsonValue,
+        dashboard: &JsonValue,
+        stored: Option<&JsonValue>,
+    ) -> bool {
+        self.closed().update(operator, dashboard, stored)
+    }
+
+    fn logged_warnings(
         &self,
         pages: &Self::Settings,
         operator: &JsonValue,
         dashboard: &JsonValue,
     ) -> Vec<String> {
-        self.closed().update(operator, dashboard);
         self.closed().reasons_for_off(pages, &privacy::refused_pages(operator, dashboard))
     }
 
@@ -192,12 +199,14 @@ pub fn watch_settings(
     let dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
     let state = dirs.and_then(|list| std::env::split_paths(&list).next());
     let (source, own) = (path.map(|it| source(it, state.as_deref())), dir.of(Part::Status.name()));
-    let is_unknown = own.as_ref().is_some_and(|own| own.join(Part::Status.file_name()).exists())
-        && source.as_ref().is_some_and(|source| !source.is_known_empty());
+    let stored = own.as_ref().map(|own| Source::new(own.join(Part::Status.file_name())));
+    let is_unknown = [stored.filter(|it| it.path.exists()).as_ref(), source.as_ref()]
+        .into_iter()
+        .all(|file| file.is_some_and(|file| !file.is_known_empty()));
     let beside = history.or_else(|| Some(state.or(own)?.join("status")));
     let closed = ClosedPages::load(beside.map(|it| it.with_extension("closed-pages")), is_unknown);
     let settings = editing::watch_settings(StatusFormat(closed.clone().into()), source, dir)?;
-    // With a settings directory, `activated` reports these.
+    // With a settings directory, `logged_warnings` reports these.
     if dir.settings_dir.is_none() {
         for reason in closed.reasons_for_off(&settings.borrow(), &[]) {
             tracing::warn!("{reason}");

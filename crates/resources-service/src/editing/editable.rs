@@ -81,9 +81,20 @@ pub trait Editable: Format + Sync {
         Vec::new()
     }
 
-    /// Is told of each version of the settings that becomes active, and of the two tables behind it.
-    /// Returns further [`warnings`](Self::warnings), which are logged too.
-    fn activated(
+    /// Is told of the two tables that become active. While the dashboard's file has an error, its
+    /// table differs from the `stored` one, which may be unreadable. Returns whether the tables must
+    /// be parsed again.
+    fn chosen(
+        &self,
+        _operator: &serde_json::Value,
+        _dashboard: &serde_json::Value,
+        _stored: Option<&serde_json::Value>,
+    ) -> bool {
+        false
+    }
+
+    /// Further [`warnings`](Self::warnings) about the active settings, which are logged too.
+    fn logged_warnings(
         &self,
         _settings: &Self::Settings,
         _operator: &serde_json::Value,

@@ -134,9 +134,10 @@ impl<F: Editable> Editor<F> {
                     self.publish();
                 }
                 () = self.changes.settled() => {
-                    let before = self.active.clone();
+                    let state = |it: &Self| (it.active.clone(), it.listed_error.get().is_some());
+                    let before = state(&self);
                     self.complete_file();
-                    let loaded = self.load().filter(|_| self.active != before);
+                    let loaded = self.load().filter(|_| state(&self) != before);
                     loaded.map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
@@ -171,9 +172,8 @@ impl<F: Editable> Editor<F> {
         });
         match loaded {
             Ok((dashboard, settings)) => {
-                self.adopt(dashboard, &settings);
                 self.listed_error.set(None);
-                Some(settings)
+                Some(self.adopt(dashboard.clone(), Some(&dashboard), settings))
             }
             Err(error) => self.load_fallback(&error),
         }
@@ -182,12 +182,11 @@ impl<F: Editable> Editor<F> {
     /// Activates the best substitute for a dashboard file that has this `error`. Reports the error,
     /// and which settings are active instead.
     fn load_fallback(&mut self, error: &str) -> Option<F::Settings> {
-        let found = self.find_fallback();
+        let stored = draft::read(&self.file).ok();
+        let found = self.find_fallback(stored.as_ref());
         let fallback = found.as_ref().map(|(fallback, ..)| *fallback);
-        let settings = found.map(|(_, dashboard, settings)| {
-            self.adopt(dashboard, &settings);
-            settings
-        });
+        let settings =
+            found.map(|(_, dashboard, settings)| self.adopt(dashboard, stored.as_ref(), settings));
         let effect = if self.active == tree::empty() {
             format!("The {} from the dashboard are not active", F::NAME)
         } else if fallback == Some(Fallback::ValidEntries) {
@@ -207,10 +206,8 @@ impl<F: Editable> Editor<F> {
     /// 2. the active table, and the tables before the latest manual edits;
     /// 3. the file without its invalid entries;
     /// 4. an empty table.
-    fn find_fallback(&self) -> Option<(Fallback, Value, F::Settings)> {
-        let without_conflicts = draft::read(&self.file)
-            .ok()
-            .and_then(|dashboard| self.operator.without_conflicts::<F>(&dashboard));
+    fn find_fallback(&self, stored: Option<&Value>) -> Option<(Fallback, Value, F::Settings)> {
+        let without_conflicts = stored.and_then(|it| self.operator.without_conflicts::<F>(it));
         let log = Log::read(&self.dir).unwrap_or_default();
         let is_set = |dashboard: &Value| *dashboard != tree::empty();
         let active = Some(self.active.clone()).filter(is_set);
@@ -229,7 +226,12 @@ impl<F: Editable> Editor<F> {
             })
     }
 
-    fn adopt(&mut self, dashboard: Value, settings: &F::Settings) {
+    fn adopt(
+        &mut self,
+        dashboard: Value,
+        stored: Option<&Value>,
+        mut settings: F::Settings,
+    ) -> F::Settings {
         if dashboard != self.active {
             for path in secrets::missing::<F>(&dashboard) {
                 tracing::warn!(
@@ -239,13 +241,17 @@ impl<F: Editable> Editor<F> {
                 );
             }
         }
-        let logged =
-            self.format.activated(settings, &self.operator.table(&*self.format), &dashboard);
+        let operator = self.operator.table(&*self.format);
+        if self.format.chosen(&operator, &dashboard, stored) {
+            settings = self.join(&dashboard).unwrap_or(settings);
+        }
+        let logged = self.format.logged_warnings(&settings, &operator, &dashboard);
         for warning in logged.iter().filter(|it| !self.warnings.contains(it)) {
             tracing::warn!("{warning}");
         }
-        self.warnings = [logged, find_warnings::<F>(settings, &dashboard)].concat();
+        self.warnings = [logged, find_warnings::<F>(&settings, &dashboard)].concat();
         self.active = dashboard;
+        settings
     }
 
     /// Removes invalid entries from `dashboard` one by one until it is valid; `None` if that fails.

@@ -43,12 +43,17 @@ async fn entries_stay_private_without_either_file() {
     dashboard.stop().await;
 }
 
-/// Stores an entry of the page `b` as the dashboard did before 0.6.0, without `private`.
-fn store_old_entry(file: &StatusPageFile) {
+/// Replaces the dashboard's file with `text`.
+fn store(file: &StatusPageFile, text: &str) {
     let dir = file.dir.path().join("settings/status");
     std::fs::create_dir_all(&dir).unwrap();
-    std::fs::write(dir.join("status.toml"), "[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'")
-        .unwrap();
+    std::fs::write(dir.join("new"), text).unwrap();
+    std::fs::rename(dir.join("new"), dir.join("status.toml")).unwrap();
+}
+
+/// Stores an entry of the page `b` as the dashboard did before 0.6.0, without `private`.
+fn store_old_entry(file: &StatusPageFile) {
+    store(file, "[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'");
 }
 
 #[tokio::test]
@@ -99,10 +104,7 @@ async fn stored_entries_are_off_after_the_upgrade_until_the_file_tells_whether_t
 async fn stored_entries_stay_off_when_they_return_while_the_file_is_missing() {
     for at_first in [None, Some("[[page")] {
         let file = StatusPageFile::absent();
-        if let Some(broken) = at_first {
-            store_old_entry(&file);
-            std::fs::write(file.dir.path().join("settings/status/status.toml"), broken).unwrap();
-        }
+        at_first.inspect(|broken| store(&file, broken));
         start(&file).await.stop().await;
         store_old_entry(&file);
         let dashboard = start(&file).await;
@@ -203,11 +205,64 @@ async fn a_mistyped_secret_in_the_dashboards_file_publishes_nothing() {
         format!("{SHOP}[[show]]\nhost = 'a'\nname = 'A'\nsecret = '{SECRET}'"),
     ] {
         let file = StatusPageFile::new("");
-        let dir = file.dir.path().join("settings/status");
-        std::fs::create_dir_all(&dir).unwrap();
-        std::fs::write(dir.join("status.toml"), &text).unwrap();
+        store(&file, &text);
         let dashboard = start(&file).await;
         assert_eq!(dashboard.get("/status/").await.status, 404, "{text}");
+        dashboard.stop().await;
+    }
+}
+
+/// An operator's file with entries of the main page and of the page `b`.
+fn two_pages() -> StatusPageFile {
+    StatusPageFile::new(&format!("{SHOP}[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'"))
+}
+
+async fn statuses(dashboard: &Dashboard) -> [u16; 2] {
+    [dashboard.get("/status/").await.status, dashboard.get("/status/p/b/").await.status]
+}
+
+#[tokio::test]
+async fn the_files_entries_are_off_after_the_upgrade_until_the_dashboards_file_is_corrected() {
+    let private = format!("title = 'Ours'\n[page.b]\nsecret = '{SECRET}'\n");
+    for broken in [
+        format!("secert = '{SECRET}'"),
+        format!("secret = {SECRET}"),
+        private.replace("ret", "rte"),
+        format!("{private}time_zone = 'Nowhere'"),
+    ] {
+        for (corrected, expected) in [(&*private, [200, 404]), ("title = 'Ours'", [200, 200])] {
+            let file = two_pages();
+            store(&file, &broken);
+            start(&file).await.stop().await;
+            let dashboard = start(&file).await;
+            assert_eq!(statuses(&dashboard).await, [404, 404], "{broken}");
+            store(&file, corrected);
+            eventually("it is read", async || statuses(&dashboard).await == expected).await;
+            dashboard.stop().await;
+        }
+    }
+}
+
+#[tokio::test]
+async fn deleting_a_dashboards_file_that_was_never_read_publishes_nothing() {
+    let file = two_pages();
+    store(&file, &format!("secert = '{SECRET}'"));
+    start(&file).await.stop().await;
+    std::fs::remove_dir_all(file.dir.path().join("settings")).unwrap();
+    let dashboard = start(&file).await;
+    assert_eq!(statuses(&dashboard).await, [404, 404]);
+    assert_eq!(set(&dashboard, &["page", "b", "private"], false.into()).await, 200);
+    assert_eq!(statuses(&dashboard).await, [404, 200]);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn public_pages_stay_on_after_the_upgrade_beside_an_empty_or_conflicting_dashboards_file() {
+    for stored in ["# Edited in the dashboard.\n", SHOP, "time_zone = 'Nowhere'\ntitle = 'Ours'"] {
+        let file = two_pages();
+        store(&file, stored);
+        let dashboard = start(&file).await;
+        assert_eq!(statuses(&dashboard).await, [200, 200], "{stored}");
         dashboard.stop().await;
     }
 }
