@@ -28,7 +28,9 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
-pub(crate) use self::dashboard::{DASHBOARD_CERTIFICATE, TRUST_AGAIN, is_public_suffix};
+pub(crate) use self::dashboard::{
+    DASHBOARD_CERTIFICATE, NEW_DEVICES_FAIL, TRUST_AGAIN, is_public_suffix, names_to_remove,
+};
 use super::files::{cannot_read, cannot_write, lock, name, read, read_lossy, update, write};
 
 /// The directory with the hub's CA and certificates. Other hub directories are found relative to

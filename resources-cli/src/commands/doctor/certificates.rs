@@ -12,7 +12,7 @@ use resources_service::trust::{validities_ms, validity_ms};
 
 use super::findings::{Findings, format_duration};
 #[cfg(unix)]
-use crate::hub::certificate_authority::{TLS_DIR, is_valid_for};
+use crate::hub::certificate_authority::{NEW_DEVICES_FAIL, TLS_DIR, is_valid_for, names_to_remove};
 #[cfg(unix)]
 use crate::hub::record::Record;
 #[cfg(unix)]
@@ -86,6 +86,10 @@ pub(super) fn check_dashboard_ca(file: &Path, findings: &mut Findings) {
     let Some(tls_dir) = file.ancestors().nth(2) else { return };
     if tls_dir.join("page/certificate.pem").exists() {
         read_hub_file(&tls_dir.join(DASHBOARD_CA_FILE), findings);
+    }
+    #[cfg(unix)]
+    if let Some(remedy) = names_to_remove(tls_dir) {
+        findings.warning("certificate", NEW_DEVICES_FAIL, &remedy);
     }
     let marker = tls_dir.join(EARLIER_CA_MARKER);
     if marker.exists() {

@@ -47,6 +47,10 @@ pub(crate) const TRUST_AGAIN: &str = "Devices must trust a new CA certificate, a
     former names. Remove \"Resources dashboard\" from them, and download the new one on the sign-in \
     page.";
 
+/// What happens while there are [`names_to_remove`].
+pub(crate) const NEW_DEVICES_FAIL: &str = "devices that trust the CA from the sign-in page refuse \
+    the dashboard, as one of its names is a suffix of public sites";
+
 /// The dashboard CA of version 0.6.0. Its key is in old backups, so new devices must not trust it. It
 /// becomes an intermediate CA, which keeps the devices that do trust it working. A second
 /// cross-certificate beside its own would not: OpenSSL and GnuTLS try only the first.
@@ -149,12 +153,12 @@ impl CertificateAuthority {
 
     fn dashboard_ca_name(&self, public_key: &[u8], certificate: &Certificate) -> String {
         let keys = [public_key, &self.issuer.key().subject_public_key_info()].concat();
-        ca_name(&keys, &certificate.names)
+        ca_name(&keys, &permitted_names(certificate))
     }
 
     /// Creates a dashboard CA, and returns the content of [`CHAIN_FILE`].
     fn new_chain(&self, certificate: &Certificate) -> Result<String, Failure> {
-        let (constraints, parents) = constraints(&certificate.names);
+        let (constraints, parents) = constraints(&permitted_names(certificate));
         let previous = read_lossy(&self.dir.join(DASHBOARD_CA_FILE))?;
         let former = self.former_ca(previous.as_deref().unwrap_or_default(), certificate)?;
         let key = generate_key()?;
@@ -172,8 +176,10 @@ impl CertificateAuthority {
         if previous.is_some() && former.is_none() {
             tracing::warn!("{TRUST_AGAIN}");
         }
-        for name in parents.iter().chain(certificate.names.iter().filter(|it| is_public_suffix(it)))
-        {
+        if let Some(remedy) = names_to_remove(&self.dir) {
+            tracing::warn!("{NEW_DEVICES_FAIL}; {remedy}");
+        }
+        for name in parents {
             tracing::warn!(
                 "the CA for browsers can sign for names below {name}; to avoid that, remove that \
                  name from {}, and run `resources certificate renew`",
@@ -265,6 +271,26 @@ pub(crate) fn is_public_suffix(name: &str) -> bool {
     let name = name.trim_matches('.').to_ascii_lowercase();
     psl::suffix(format!("x.{name}").as_bytes()).is_some_and(|suffix| {
         suffix.typ() == Some(psl::Type::Icann) && suffix.as_bytes().len() >= name.len()
+    })
+}
+
+/// The names that a new dashboard CA vouches for. A certificate from an earlier version may also
+/// have a public suffix, which it keeps for the hosts and devices that use it.
+fn permitted_names(certificate: &Certificate) -> BTreeSet<String> {
+    certificate.names.iter().filter(|name| !is_public_suffix(name)).cloned().collect()
+}
+
+/// Says how to remove the dashboard's names that are not [permitted](permitted_names), if it has any.
+pub(crate) fn names_to_remove(tls_dir: &Path) -> Option<String> {
+    let certificate = Certificate::open(tls_dir.join(DASHBOARD_CERTIFICATE)).ok()?;
+    let names: Vec<_> = certificate.names.into_iter().filter(|it| is_public_suffix(it)).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "use the hub's full name or its IP address, remove {} from {}, and run `resources \
+             certificate renew`",
+            names.join(" and "),
+            certificate.dir.join(NAMES_FILE).display()
+        )
     })
 }
 

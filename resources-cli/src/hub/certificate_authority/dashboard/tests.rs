@@ -17,7 +17,7 @@ const KINDS_OF_NAMES: [&[&str]; 4] = [
     &["hub.example.com"],
     &["192.0.2.1"],
     &["2001:db8::1"],
-    &["dev", "127.0.0.1", "::1", "hub.lan", "lan"],
+    &["nas", "127.0.0.1", "::1", "hub.lan", "lan"],
 ];
 
 const OTHER_NAMES: [&str; 5] =
@@ -200,11 +200,34 @@ fn clients_accept_the_dashboard_and_nothing_else_that_the_hub_can_sign() {
 
 #[test]
 fn the_hub_cannot_sign_for_a_name_below_its_own() {
-    for (own, below) in [("hub.example.com", "www.hub.example.com"), ("dev", "web.dev")] {
-        let hub = Hub::new(&[own]);
-        // Java is not asked, as its verdict depends on its version.
-        Clients::default().expect(&hub.root(), &hub.forge(below), below, false);
+    let (hub, below) = (Hub::new(&["hub.example.com"]), "www.hub.example.com");
+    // Java is not asked, as its verdict depends on its version.
+    Clients::default().expect(&hub.root(), &hub.forge(below), below, false);
+}
+
+#[test]
+fn the_new_ca_leaves_out_a_top_level_domain_that_earlier_devices_keep_using() {
+    let mut clients = Clients::default();
+    for upgraded in [Hub::of_0_5, Hub::of_0_6] {
+        let hub = upgraded(&["dev", "hub.dev"]);
+        let former = fs::read_to_string(hub.path(DASHBOARD_CA_FILE));
+        let former = former.unwrap_or_else(|_| hub.text(CA_FILE));
+        let (chain, root) = (hub.certify(&[]), hub.root());
+        clients.expect(&former, &chain, "dev", true);
+        for name in ["dev", "web.dev"] {
+            clients.expect(&root, &hub.forge(name), name, false);
+        }
+        let remedy = || names_to_remove(&hub.dir()).unwrap_or_default();
+        assert!(remedy().contains("remove dev from"));
+
+        hub.write("page/names", "hub.dev\n");
+        renew(&hub.dir(), Renew::All).unwrap();
+        assert!(hub.root() == root && remedy().is_empty());
+        for root in [former, root] {
+            clients.expect(&root, &hub.text(LEAF_FILE), "hub.dev", true);
+        }
     }
+    clients.finish();
 }
 
 #[test]
