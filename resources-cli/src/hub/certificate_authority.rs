@@ -29,7 +29,7 @@ use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::server::ParsedCertificate;
 
 pub(crate) use self::dashboard::{
-    DASHBOARD_CERTIFICATE, NEW_DEVICES_FAIL, TRUST_AGAIN, is_public_suffix, names_to_remove,
+    DASHBOARD_CERTIFICATE, NEW_DEVICES_FAIL, TRUST_AGAIN, is_public_suffix, remedy_for_names,
 };
 use super::files::{cannot_read, cannot_write, lock, name, read, read_lossy, update, write};
 

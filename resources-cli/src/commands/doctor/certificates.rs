@@ -12,7 +12,9 @@ use resources_service::trust::{validities_ms, validity_ms};
 
 use super::findings::{Findings, format_duration};
 #[cfg(unix)]
-use crate::hub::certificate_authority::{NEW_DEVICES_FAIL, TLS_DIR, is_valid_for, names_to_remove};
+use crate::hub::certificate_authority::{
+    NEW_DEVICES_FAIL, TLS_DIR, is_valid_for, remedy_for_names,
+};
 #[cfg(unix)]
 use crate::hub::record::Record;
 #[cfg(unix)]
@@ -88,7 +90,7 @@ pub(super) fn check_dashboard_ca(file: &Path, findings: &mut Findings) {
         read_hub_file(&tls_dir.join(DASHBOARD_CA_FILE), findings);
     }
     #[cfg(unix)]
-    if let Some(remedy) = names_to_remove(tls_dir) {
+    if let Some(remedy) = remedy_for_names(tls_dir) {
         findings.warning("certificate", NEW_DEVICES_FAIL, &remedy);
     }
     let marker = tls_dir.join(EARLIER_CA_MARKER);

@@ -47,7 +47,7 @@ pub(crate) const TRUST_AGAIN: &str = "Devices must trust a new CA certificate, a
     former names. Remove \"Resources dashboard\" from them, and download the new one on the sign-in \
     page.";
 
-/// What happens while there are [`names_to_remove`].
+/// What happens while there is a [`remedy_for_names`].
 pub(crate) const NEW_DEVICES_FAIL: &str = "devices that trust the CA from the sign-in page refuse \
     the dashboard, as one of its names is a suffix of public sites";
 
@@ -153,12 +153,15 @@ impl CertificateAuthority {
 
     fn dashboard_ca_name(&self, public_key: &[u8], certificate: &Certificate) -> String {
         let keys = [public_key, &self.issuer.key().subject_public_key_info()].concat();
-        ca_name(&keys, &permitted_names(certificate))
+        ca_name(&keys, &certificate.names)
     }
 
     /// Creates a dashboard CA, and returns the content of [`CHAIN_FILE`].
     fn new_chain(&self, certificate: &Certificate) -> Result<String, Failure> {
-        let (constraints, parents) = constraints(&permitted_names(certificate));
+        // An earlier version may have given the certificate a public suffix. It keeps that name for
+        // the hosts and devices that use it.
+        let permitted = certificate.names.iter().filter(|name| !is_public_suffix(name));
+        let (constraints, parents) = constraints(&permitted.cloned().collect());
         let previous = read_lossy(&self.dir.join(DASHBOARD_CA_FILE))?;
         let former = self.former_ca(previous.as_deref().unwrap_or_default(), certificate)?;
         let key = generate_key()?;
@@ -176,7 +179,7 @@ impl CertificateAuthority {
         if previous.is_some() && former.is_none() {
             tracing::warn!("{TRUST_AGAIN}");
         }
-        if let Some(remedy) = names_to_remove(&self.dir) {
+        if let Some(remedy) = remedy_for_names(&self.dir) {
             tracing::warn!("{NEW_DEVICES_FAIL}; {remedy}");
         }
         for name in parents {
@@ -274,20 +277,14 @@ pub(crate) fn is_public_suffix(name: &str) -> bool {
     })
 }
 
-/// The names that a new dashboard CA vouches for. A certificate from an earlier version may also
-/// have a public suffix, which it keeps for the hosts and devices that use it.
-fn permitted_names(certificate: &Certificate) -> BTreeSet<String> {
-    certificate.names.iter().filter(|name| !is_public_suffix(name)).cloned().collect()
-}
-
-/// Says how to remove the dashboard's names that are not [permitted](permitted_names), if it has any.
-pub(crate) fn names_to_remove(tls_dir: &Path) -> Option<String> {
+/// Says how to replace the dashboard's names that are public suffixes, if it has any.
+pub(crate) fn remedy_for_names(tls_dir: &Path) -> Option<String> {
     let certificate = Certificate::open(tls_dir.join(DASHBOARD_CERTIFICATE)).ok()?;
     let names: Vec<_> = certificate.names.into_iter().filter(|it| is_public_suffix(it)).collect();
     (!names.is_empty()).then(|| {
         format!(
-            "use the hub's full name or its IP address, remove {} from {}, and run `resources \
-             certificate renew`",
+            "replace {} with the hub's full name or IP address, wherever you set the hub's address \
+             and in {}; then run `resources certificate renew`, and trust its new CA on all devices",
             names.join(" and "),
             certificate.dir.join(NAMES_FILE).display()
         )

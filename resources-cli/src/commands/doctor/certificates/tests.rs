@@ -92,7 +92,7 @@ fn devices_are_to_replace_an_earlier_ca_until_the_operator_deletes_the_marker() 
     std::fs::write(&marker, "").unwrap();
     assert!(findings().contains(&format!("and then delete {}", marker.display())));
     std::fs::write(dir.path().join("page/names"), "dev\nnas\n").unwrap();
-    assert_eq!(findings().contains("remove dev from"), cfg!(unix));
+    assert_eq!(findings().contains("replace dev with"), cfg!(unix));
 }
 
 #[test]

@@ -208,8 +208,11 @@ fn the_hub_cannot_sign_for_a_name_below_its_own() {
 #[test]
 fn the_new_ca_leaves_out_a_top_level_domain_that_earlier_devices_keep_using() {
     let mut clients = Clients::default();
-    for upgraded in [Hub::of_0_5, Hub::of_0_6] {
-        let hub = upgraded(&["dev", "hub.dev"]);
+    for (hub, full) in [
+        (Hub::of_0_5(&["dev"]), "dev.lan"),
+        (Hub::of_0_6(&["dev", "hub.dev"]), "hub.dev"),
+        (Hub::of_0_6(&["dev", "192.0.2.1"]), "192.0.2.1"),
+    ] {
         let former = fs::read_to_string(hub.path(DASHBOARD_CA_FILE));
         let former = former.unwrap_or_else(|_| hub.text(CA_FILE));
         let (chain, root) = (hub.certify(&[]), hub.root());
@@ -217,15 +220,13 @@ fn the_new_ca_leaves_out_a_top_level_domain_that_earlier_devices_keep_using() {
         for name in ["dev", "web.dev"] {
             clients.expect(&root, &hub.forge(name), name, false);
         }
-        let remedy = || names_to_remove(&hub.dir()).unwrap_or_default();
-        assert!(remedy().contains("remove dev from"));
+        let remedy = || remedy_for_names(&hub.dir()).unwrap_or_default();
+        assert!(remedy().contains("replace dev with"));
 
-        hub.write("page/names", "hub.dev\n");
-        renew(&hub.dir(), Renew::All).unwrap();
-        assert!(hub.root() == root && remedy().is_empty());
-        for root in [former, root] {
-            clients.expect(&root, &hub.text(LEAF_FILE), "hub.dev", true);
-        }
+        hub.write("page/names", full);
+        renew(&hub.dir(), Renew::Due).unwrap();
+        assert_eq!(remedy(), "");
+        clients.expect_only(&hub, &[full]);
     }
     clients.finish();
 }
