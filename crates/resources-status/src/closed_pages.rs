@@ -2,68 +2,115 @@
 //! private. They are private while neither file says what they are.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use resources_service::private;
+use resources_service::reload::Source;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::pages::Pages;
-use crate::privacy::{page, page_names, refused_pages};
-
-/// Stands for all pages until both files have been read together. Earlier versions let one file make
-/// the other's entries private, and kept no record of that.
-const ALL: &str = "*";
+use crate::past_settings::PastSettings;
+use crate::privacy::{has_entries, page, page_names, refused_pages};
 
 #[derive(Clone, Default)]
 pub(crate) struct ClosedPages {
-    /// Has a name on each line. It exists once the dashboard has settings.
+    /// It exists once either file has settings.
     file: Option<PathBuf>,
+    /// The operator's file.
+    source: Option<Source>,
+    record: Record,
+}
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+struct Record {
     names: BTreeSet<String>,
+    /// `None` once both files have been read together.
+    doubt: Option<Doubt>,
+}
+
+/// What is known at the first start. Earlier versions let one file make the other's entries private,
+/// and kept no record of that.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+struct Doubt {
+    /// Whether both files may have settings, so that any page may be private.
+    is_about_all: bool,
+    /// The pages that last had a secret link; `None` if no pages were recorded.
+    linked: Option<BTreeSet<String>>,
 }
 
 impl ClosedPages {
-    /// Without a `file` from an earlier start, all pages are closed if their privacy `is_unknown`.
-    pub(crate) fn load(file: Option<PathBuf>, is_unknown: bool) -> Self {
-        let stored = file.as_ref().and_then(|file| private::read(file).ok());
-        let text = stored.or_else(|| is_unknown.then(|| ALL.into())).unwrap_or_default();
-        Self { file, names: String::from_utf8_lossy(&text).lines().map(Into::into).collect() }
+    /// Reads the record `beside` a file. `stored` is the dashboard's file.
+    pub(crate) fn load(
+        beside: Option<&Path>,
+        source: Option<Source>,
+        stored: Option<&Path>,
+    ) -> Self {
+        let file = beside.map(|it| it.with_extension("closed-pages"));
+        let doubt = |stored: &Path| Doubt {
+            is_about_all: stored.exists()
+                && !Source::new(stored).is_known_empty()
+                && source.as_ref().is_some_and(|it| !it.is_known_empty()),
+            linked: beside
+                .and_then(|it| read::<PastSettings>(&it.with_extension("pages.json")))
+                .map(|past| past.linked_pages()),
+        };
+        let record = file.as_deref().and_then(read);
+        let record =
+            record.unwrap_or_else(|| Record { doubt: stored.map(doubt), ..Record::default() });
+        Self { file, source, record }
     }
 
     pub(crate) fn contains(&self, name: &str) -> bool {
-        self.names.contains(name) || self.names.contains(ALL)
+        let is_doubted = |it: &Doubt| {
+            it.is_about_all || it.linked.as_ref().is_some_and(|linked| linked.contains(name))
+        };
+        self.record.names.contains(name) || self.record.doubt.as_ref().is_some_and(is_doubted)
     }
 
     /// Adds the refused pages, and forgets those that the operator's file has settled. What the
-    /// dashboard says can be undone, or lost again. Returns whether [`ALL`] has been lifted.
+    /// dashboard says can be undone, or lost again. Returns whether the [`Doubt`] has ended.
     pub(crate) fn update(
         &mut self,
         operator: &Value,
         dashboard: &Value,
         stored: Option<&Value>,
     ) -> bool {
-        let has_settings = |page: &Value| page.as_object().is_some_and(|it| !it.is_empty());
-        let has_each_page = stored.is_some_and(|stored| {
-            page_names(stored).all(|name| {
-                has_settings(page(dashboard, name)) || !has_settings(page(stored, name))
-            })
+        let has_each_page = stored.is_some_and(|it| {
+            has_settings(it) == has_settings(dashboard) && page_names(it).eq(page_names(dashboard))
         });
-        let is_lifted = has_settings(operator) && has_each_page && self.names.remove(ALL);
-        if is_lifted && !has_settings(dashboard) {
-            // The dashboard's file was lost before it could be read.
-            self.names.extend(page_names(operator).map(str::to_owned));
-        }
-        let is_silent = |page: &Value| page["private"].is_null() && page["secret"].is_null();
-        self.names.retain(|name| is_silent(page(operator, name)));
-        self.names.extend(refused_pages(operator, dashboard).into_iter().map(str::to_owned));
-        let text: String = self.names.iter().flat_map(|name| [name, "\n"]).collect();
-        let is_needed = !text.is_empty() || has_settings(dashboard);
+        let has_ended = has_each_page && self.end_doubt(operator, dashboard);
+        let names = &mut self.record.names;
+        names.retain(|name| is_silent(page(operator, name)));
+        names.extend(refused_pages(operator, dashboard).into_iter().map(str::to_owned));
+        let is_needed = self.record.doubt.as_ref().is_some_and(|it| it.is_about_all)
+            || has_settings(operator)
+            || has_settings(dashboard);
         if let Some(file) = &self.file
-            && private::read(file).map_or(is_needed, |stored| stored != text.as_bytes())
-            && let Err(error) = private::write_with_dir(file, text.as_bytes())
+            && read(file).map_or(is_needed, |stored: Record| stored != self.record)
+            && let Ok(json) = serde_json::to_vec(&self.record)
+            && let Err(error) = private::write_with_dir(file, &json)
         {
             tracing::warn!("cannot write {}: {error}", file.display());
         }
-        is_lifted
+        has_ended
+    }
+
+    /// Ends the doubt if the operator's file is known too, and keeps the pages closed whose privacy
+    /// was lost. An empty file may have replaced a lost one, so it opens only pages that had no link.
+    fn end_doubt(&mut self, operator: &Value, dashboard: &Value) -> bool {
+        let is_empty = || self.source.as_ref().is_none_or(Source::is_known_empty);
+        let is_known =
+            |it: &mut Doubt| has_settings(operator) || (it.linked.is_some() && is_empty());
+        let Some(doubt) = self.record.doubt.take_if(is_known) else { return false };
+        let is_lost = doubt.is_about_all && !has_settings(dashboard);
+        let all = || page_names(operator).filter(|_| is_lost).map(str::to_owned).collect();
+        self.record.names.extend(doubt.linked.unwrap_or_else(all).into_iter().filter(|name| {
+            let pages = [operator, dashboard].map(|file| page(file, name));
+            pages.into_iter().all(is_silent) && pages.into_iter().any(has_entries)
+        }));
+        true
     }
 
     /// Says of each page that nobody can open why that is, with the remedy.
@@ -82,4 +129,16 @@ impl ClosedPages {
         let off = pages.all().iter().filter(|page| page.key.is_none()).map(|page| page.name());
         off.map(|name| format!("the status page {name:?} is off, as {}", reason(name))).collect()
     }
+}
+
+fn read<T: DeserializeOwned>(file: &Path) -> Option<T> {
+    serde_json::from_slice(&private::read(file).ok()?).ok()
+}
+
+fn has_settings(file: &Value) -> bool {
+    file.as_object().is_some_and(|it| !it.is_empty())
+}
+
+fn is_silent(page: &Value) -> bool {
+    page["private"].is_null() && page["secret"].is_null()
 }

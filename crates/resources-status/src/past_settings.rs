@@ -126,10 +126,13 @@ impl PastSettings {
             page.record(file, |source| self.is_paused(source), now_ms);
             self.pages.insert(file.name.clone(), page);
         }
-        // A page that is added without entries is new, as an undo would bring those back too.
-        for RemovedPage { name, at_ms, .. } in self.removed.iter().filter(|it| pages.has(&it.name))
-        {
-            self.pages.entry(name.clone()).or_insert_with(|| PastPage::new(name, *at_ms));
+        // A page that is added without entries is new, as an undo would bring those back too. One
+        // that was missing at a start may still get them back from a broken file.
+        let latest: BTreeMap<_, _> = self.removed.iter().rev().map(|it| (&it.name, it)).collect();
+        for (name, RemovedPage { at_ms, page, .. }) in latest {
+            if pages.has(name) && page.as_ref().is_none_or(|it| it.identity.title.is_some()) {
+                self.pages.entry(name.clone()).or_insert_with(|| PastPage::new(name, *at_ms));
+            }
         }
         self.pages.iter_mut().filter(|it| pages.get(it.0).is_none()).for_each(|it| it.1.turn_off());
         // At the start, an entry may be missing only because an edit has broken its file.
@@ -165,6 +168,14 @@ impl PastSettings {
     /// The record of the page `name`; `None` until the page was recorded.
     pub fn page(&self, name: &str) -> Option<&PastPage> {
         self.pages.get(name)
+    }
+
+    /// The names of the pages that last had a secret link, also of removed ones.
+    pub(crate) fn linked_pages(&self) -> BTreeSet<String> {
+        let removed = self.removed.iter().filter_map(|it| Some((&it.name, it.page.as_ref()?)));
+        let latest: BTreeMap<_, _> = removed.rev().chain(&self.pages).collect();
+        let linked = latest.into_iter().filter(|(_, page)| page.identity.secret.is_some());
+        linked.map(|(name, _)| name.clone()).collect()
     }
 
     /// The hold times of `check`; `None` if no location has reported it since a page shows it.

@@ -31,6 +31,10 @@ pub(crate) fn page_names(file: &Value) -> impl Iterator<Item = &str> {
     [MAIN_PAGE].into_iter().chain(further.map(String::as_str))
 }
 
+pub(crate) fn has_entries(page: &Value) -> bool {
+    page["show"].as_array().is_some_and(|it| !it.is_empty())
+}
+
 fn path(name: &str, key: &str) -> Vec<String> {
     let keys: &[&str] = if name == MAIN_PAGE { &[key] } else { &["page", name, key] };
     keys.iter().map(|&key| key.to_owned()).collect()
@@ -39,7 +43,6 @@ fn path(name: &str, key: &str) -> Vec<String> {
 /// The pages of `dashboard` that are at risk, by name.
 fn pages_at_risk<'a>(operator: &Value, dashboard: &'a Value) -> BTreeMap<&'a str, AtRisk> {
     let is_private = |page: &Value| page["private"] == true || !page["secret"].is_null();
-    let has_entries = |page: &Value| page["show"].as_array().is_some_and(|it| !it.is_empty());
     let risk = |name| {
         let (operator, dashboard) = (page(operator, name), page(dashboard, name));
         let is_overridden = dashboard["private"] == false && operator["secret"].is_null();

@@ -199,12 +199,9 @@ pub fn watch_settings(
     let dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
     let state = dirs.and_then(|list| std::env::split_paths(&list).next());
     let (source, own) = (path.map(|it| source(it, state.as_deref())), dir.of(Part::Status.name()));
-    let stored = own.as_ref().map(|own| Source::new(own.join(Part::Status.file_name())));
-    let is_unknown = [stored.filter(|it| it.path.exists()).as_ref(), source.as_ref()]
-        .into_iter()
-        .all(|file| file.is_some_and(|file| !file.is_known_empty()));
+    let stored = own.as_ref().map(|own| own.join(Part::Status.file_name()));
     let beside = history.or_else(|| Some(state.or(own)?.join("status")));
-    let closed = ClosedPages::load(beside.map(|it| it.with_extension("closed-pages")), is_unknown);
+    let closed = ClosedPages::load(beside.as_deref(), source.clone(), stored.as_deref());
     let settings = editing::watch_settings(StatusFormat(closed.clone().into()), source, dir)?;
     // With a settings directory, `logged_warnings` reports these.
     if dir.settings_dir.is_none() {

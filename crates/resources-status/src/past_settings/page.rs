@@ -36,7 +36,7 @@ pub struct PastPage {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct Identity {
-    secret: Option<u64>,
+    pub(super) secret: Option<u64>,
     /// `None` if any title fits.
     pub(super) title: Option<u64>,
     entries: Vec<u64>,

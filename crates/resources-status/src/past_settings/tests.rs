@@ -134,7 +134,8 @@ fn a_page_whose_file_was_broken_at_a_start_may_return_with_another_title() {
     hub.show("Shop:a");
     hub.show("Shop:b");
     hub.is_starting = true;
-    hub.edit("").edit("page.a = { title = 'New', show = [{ name = 'Shop', check = 'b' }] }");
+    hub.edit("").edit("page.a.title = 'New'");
+    hub.edit("page.a = { title = 'New', show = [{ name = 'Shop', check = 'b' }] }");
     assert_eq!(hub.members(), "a>b");
 }
 

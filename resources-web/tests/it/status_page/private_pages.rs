@@ -228,6 +228,8 @@ async fn the_files_entries_are_off_after_the_upgrade_until_the_dashboards_file_i
         format!("secert = '{SECRET}'"),
         format!("secret = {SECRET}"),
         private.replace("ret", "rte"),
+        private.replace("[page.b]", "[[page.b]]"),
+        private.replace(".b", ""),
         format!("{private}time_zone = 'Nowhere'"),
     ] {
         for (corrected, expected) in [(&*private, [200, 404]), ("title = 'Ours'", [200, 200])] {
@@ -254,6 +256,46 @@ async fn deleting_a_dashboards_file_that_was_never_read_publishes_nothing() {
     assert_eq!(set(&dashboard, &["page", "b", "private"], false.into()).await, 200);
     assert_eq!(statuses(&dashboard).await, [404, 200]);
     dashboard.stop().await;
+}
+
+/// Serves the main page from the operator's file and the page `b` from the dashboard's, each with
+/// `privacy` in the other file. Leaves the records that 0.6.0 had.
+async fn served_by_0_6(privacy: [&str; 2]) -> StatusPageFile {
+    let file = StatusPageFile::new(&format!(
+        "{}\n{SHOP}[page.b]\n{}\n[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'",
+        privacy[0], privacy[1]
+    ));
+    let dashboard = start(&file).await;
+    let record = file.dir.path().join("history.pages.json");
+    eventually("the pages are recorded", async || record.exists()).await;
+    dashboard.stop().await;
+    std::fs::remove_file(record.with_file_name("history.closed-pages")).unwrap();
+    file.write(&format!("{SHOP}[page.b]\n{}", privacy[1]));
+    store(&file, &format!("{}\n[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'", privacy[0]));
+    file
+}
+
+#[tokio::test]
+async fn a_file_that_is_emptied_around_the_upgrade_opens_only_pages_that_had_no_link() {
+    let secrets = [format!("secret = '{SECRET}'"), format!("secret = 'b{SECRET}'")];
+    for (privacy, status) in [([&*secrets[0], &*secrets[1]], 404), (["", ""], 200)] {
+        for texts in [&[""][..], &["titel = 1", ""]] {
+            let (without_dashboards, without_operators) =
+                (served_by_0_6(privacy).await, served_by_0_6(privacy).await);
+            for text in texts {
+                store(&without_dashboards, text);
+                without_operators.write(text);
+                for (file, path) in
+                    [(&without_dashboards, "/status/"), (&without_operators, "/status/p/b/")]
+                {
+                    let dashboard = start(file).await;
+                    let expected = if text.is_empty() { status } else { 404 };
+                    assert_eq!(dashboard.get(path).await.status, expected, "{path} {texts:?}");
+                    dashboard.stop().await;
+                }
+            }
+        }
+    }
 }
 
 #[tokio::test]
