@@ -18,8 +18,8 @@ use crate::privacy::{has_entries, page, page_names, refused_pages};
 pub(crate) struct ClosedPages {
     /// It exists once either file has settings.
     file: Option<PathBuf>,
-    /// The operator's file.
-    source: Option<Source>,
+    /// Whether the operator's file was known to have no settings at the start.
+    has_no_operator_settings: bool,
     record: Record,
 }
 
@@ -36,36 +36,36 @@ struct Record {
 struct Doubt {
     /// Whether both files may have settings, so that any page may be private.
     is_about_all: bool,
-    /// The pages that last had a secret link; `None` if no pages were recorded.
-    linked: Option<BTreeSet<String>>,
+    /// The pages that last had a secret link.
+    linked: BTreeSet<String>,
 }
 
 impl ClosedPages {
-    /// Reads the record `beside` a file. `stored` is the dashboard's file.
+    /// Reads the record `beside` a file. `source` is the operator's file, and `stored` the dashboard's.
     pub(crate) fn load(
         beside: Option<&Path>,
-        source: Option<Source>,
+        source: Option<&Source>,
         stored: Option<&Path>,
     ) -> Self {
         let file = beside.map(|it| it.with_extension("closed-pages"));
-        let doubt = |stored: &Path| Doubt {
-            is_about_all: stored.exists()
-                && !Source::new(stored).is_known_empty()
-                && source.as_ref().is_some_and(|it| !it.is_known_empty()),
-            linked: beside
-                .and_then(|it| read::<PastSettings>(&it.with_extension("pages.json")))
-                .map(|past| past.linked_pages()),
+        let has_no_operator_settings = source.is_none_or(Source::is_known_empty);
+        let doubt = |stored: &Path| {
+            let past = beside.and_then(|it| read(&it.with_extension("pages.json")));
+            Doubt {
+                is_about_all: !has_no_operator_settings
+                    && stored.exists()
+                    && !Source::new(stored).is_known_empty(),
+                linked: past.as_ref().map(PastSettings::linked_pages).unwrap_or_default(),
+            }
         };
         let record = file.as_deref().and_then(read);
         let record =
             record.unwrap_or_else(|| Record { doubt: stored.map(doubt), ..Record::default() });
-        Self { file, source, record }
+        Self { file, has_no_operator_settings, record }
     }
 
     pub(crate) fn contains(&self, name: &str) -> bool {
-        let is_doubted = |it: &Doubt| {
-            it.is_about_all || it.linked.as_ref().is_some_and(|linked| linked.contains(name))
-        };
+        let is_doubted = |it: &Doubt| it.is_about_all || it.linked.contains(name);
         self.record.names.contains(name) || self.record.doubt.as_ref().is_some_and(is_doubted)
     }
 
@@ -98,15 +98,15 @@ impl ClosedPages {
     }
 
     /// Ends the doubt if the operator's file is known too, and keeps the pages closed whose privacy
-    /// was lost. An empty file may have replaced a lost one, so it opens only pages that had no link.
+    /// may be lost. A file that has become empty may have replaced a lost one.
     fn end_doubt(&mut self, operator: &Value, dashboard: &Value) -> bool {
-        let is_empty = || self.source.as_ref().is_none_or(Source::is_known_empty);
-        let is_known =
-            |it: &mut Doubt| has_settings(operator) || (it.linked.is_some() && is_empty());
+        let is_known = |it: &mut Doubt| {
+            has_settings(operator) || (self.has_no_operator_settings && !it.is_about_all)
+        };
         let Some(doubt) = self.record.doubt.take_if(is_known) else { return false };
         let is_lost = doubt.is_about_all && !has_settings(dashboard);
-        let all = || page_names(operator).filter(|_| is_lost).map(str::to_owned).collect();
-        self.record.names.extend(doubt.linked.unwrap_or_else(all).into_iter().filter(|name| {
+        let lost = page_names(operator).filter(|_| is_lost).map(str::to_owned);
+        self.record.names.extend(lost.chain(doubt.linked).filter(|name| {
             let pages = [operator, dashboard].map(|file| page(file, name));
             pages.into_iter().all(is_silent) && pages.into_iter().any(has_entries)
         }));

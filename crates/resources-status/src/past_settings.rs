@@ -170,10 +170,11 @@ impl PastSettings {
         self.pages.get(name)
     }
 
-    /// The names of the pages that last had a secret link, also of removed ones.
+    /// The names of the pages that last had a secret link, also of those that were missing at a start.
     pub(crate) fn linked_pages(&self) -> BTreeSet<String> {
         let removed = self.removed.iter().filter_map(|it| Some((&it.name, it.page.as_ref()?)));
-        let latest: BTreeMap<_, _> = removed.rev().chain(&self.pages).collect();
+        let missing = removed.filter(|(_, page)| page.identity.title.is_none());
+        let latest: BTreeMap<_, _> = missing.rev().chain(&self.pages).collect();
         let linked = latest.into_iter().filter(|(_, page)| page.identity.secret.is_some());
         linked.map(|(name, _)| name.clone()).collect()
     }

@@ -201,7 +201,7 @@ pub fn watch_settings(
     let (source, own) = (path.map(|it| source(it, state.as_deref())), dir.of(Part::Status.name()));
     let stored = own.as_ref().map(|own| own.join(Part::Status.file_name()));
     let beside = history.or_else(|| Some(state.or(own)?.join("status")));
-    let closed = ClosedPages::load(beside.as_deref(), source.clone(), stored.as_deref());
+    let closed = ClosedPages::load(beside.as_deref(), source.as_ref(), stored.as_deref());
     let settings = editing::watch_settings(StatusFormat(closed.clone().into()), source, dir)?;
     // With a settings directory, `logged_warnings` reports these.
     if dir.settings_dir.is_none() {

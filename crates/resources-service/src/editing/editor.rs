@@ -61,6 +61,7 @@ pub(super) fn start<F: Editable>(
         operator_path,
         operator: operator.borrow_and_update().clone(),
         active: tree::empty(),
+        version: 0,
         changes: FileChanges::default(),
         listed_error: ListedError::default(),
         warnings: Vec::new(),
@@ -102,6 +103,8 @@ struct Editor<F> {
     /// The active version of the dashboard's table. It differs from the file while the file has an
     /// error.
     active: Value,
+    /// Counts the changes of that table, and of what the format makes of it.
+    version: u64,
     /// Watches the dashboard's file.
     changes: FileChanges,
     /// The current error in the dashboard's file, if any.
@@ -134,10 +137,9 @@ impl<F: Editable> Editor<F> {
                     self.publish();
                 }
                 () = self.changes.settled() => {
-                    let state = |it: &Self| (it.active.clone(), it.listed_error.get().is_some());
-                    let before = state(&self);
+                    let before = self.version;
                     self.complete_file();
-                    let loaded = self.load().filter(|_| state(&self) != before);
+                    let loaded = self.load().filter(|_| self.version != before);
                     loaded.map(|loaded| settings.send_replace(loaded));
                     self.publish();
                 }
@@ -233,6 +235,7 @@ impl<F: Editable> Editor<F> {
         mut settings: F::Settings,
     ) -> F::Settings {
         if dashboard != self.active {
+            self.version += 1;
             for path in secrets::missing::<F>(&dashboard) {
                 tracing::warn!(
                     "{}: {} is missing; enter it in the dashboard",
@@ -243,6 +246,7 @@ impl<F: Editable> Editor<F> {
         }
         let operator = self.operator.table(&*self.format);
         if self.format.chosen(&operator, &dashboard, stored) {
+            self.version += 1;
             settings = self.join(&dashboard).unwrap_or(settings);
         }
         let logged = self.format.logged_warnings(&settings, &operator, &dashboard);

@@ -276,26 +276,45 @@ async fn served_by_0_6(privacy: [&str; 2]) -> StatusPageFile {
 }
 
 #[tokio::test]
-async fn a_file_that_is_emptied_around_the_upgrade_opens_only_pages_that_had_no_link() {
+async fn a_file_that_is_emptied_around_the_upgrade_publishes_nothing() {
     let secrets = [format!("secret = '{SECRET}'"), format!("secret = 'b{SECRET}'")];
-    for (privacy, status) in [([&*secrets[0], &*secrets[1]], 404), (["", ""], 200)] {
-        for texts in [&[""][..], &["titel = 1", ""]] {
-            let (without_dashboards, without_operators) =
-                (served_by_0_6(privacy).await, served_by_0_6(privacy).await);
-            for text in texts {
-                store(&without_dashboards, text);
-                without_operators.write(text);
-                for (file, path) in
-                    [(&without_dashboards, "/status/"), (&without_operators, "/status/p/b/")]
-                {
-                    let dashboard = start(file).await;
-                    let expected = if text.is_empty() { status } else { 404 };
-                    assert_eq!(dashboard.get(path).await.status, expected, "{path} {texts:?}");
-                    dashboard.stop().await;
-                }
+    let (linked, unlinked) = ([&*secrets[0], &*secrets[1]], ["private = true"; 2]);
+    let (empty, broken_at_first) = (&[""][..], &["titel = 1", ""][..]);
+    for (privacy, texts, status) in [
+        (linked, empty, 404),
+        (linked, broken_at_first, 404),
+        (unlinked, broken_at_first, 404),
+        (["", ""], empty, 200),
+    ] {
+        let (without_dashboards, without_operators) =
+            (served_by_0_6(privacy).await, served_by_0_6(privacy).await);
+        for text in texts {
+            store(&without_dashboards, text);
+            without_operators.write(text);
+            for (file, path) in
+                [(&without_dashboards, "/status/"), (&without_operators, "/status/p/b/")]
+            {
+                let dashboard = start(file).await;
+                assert_eq!(dashboard.get(path).await.status, status, "{path} {privacy:?} {text}");
+                dashboard.stop().await;
             }
         }
     }
+}
+
+#[tokio::test]
+async fn pages_return_without_a_restart_when_an_error_no_longer_hides_their_privacy() {
+    let file = two_pages();
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["title"], "Ours".into()).await, 200);
+    dashboard.stop().await;
+    std::fs::remove_file(file.dir.path().join("history.closed-pages")).unwrap();
+    store(&file, "title = 'Ours'\nx =");
+    let dashboard = start(&file).await;
+    assert_eq!(statuses(&dashboard).await, [404, 404]);
+    store(&file, "title = 'Ours'\nx = 1");
+    eventually("they return", async || statuses(&dashboard).await == [200, 200]).await;
+    dashboard.stop().await;
 }
 
 #[tokio::test]
