@@ -37,7 +37,7 @@ pub use draft::text_of;
 pub use editable::{Editable, Hint, ParseError, Trial, overlay};
 pub use files::{read_shared, write_shared};
 pub use joined::text_within_limits;
-pub use log::LOG_FILE;
+pub use log::{LOG_FILE, logged_table};
 pub use messages::{
     Change, Changed, CheckTrial, Edit, EditError, EditErrorKind, EditResponse, Part, Request,
     SettingsOperation, State,

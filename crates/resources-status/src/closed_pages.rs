@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use resources_service::editing::{Part, logged_table};
 use resources_service::private;
 use resources_service::reload::Source;
 use serde::de::DeserializeOwned;
@@ -12,11 +13,11 @@ use serde_json::Value;
 
 use crate::pages::Pages;
 use crate::past_settings::PastSettings;
-use crate::privacy::{has_entries, page, page_names, refused_pages};
+use crate::privacy::{has_entries, is_private, page, page_names, refused_pages};
 
 #[derive(Clone, Default)]
 pub(crate) struct ClosedPages {
-    /// It exists once either file has settings.
+    /// It exists once either file has settings, or a page is closed.
     file: Option<PathBuf>,
     /// Whether the operator's file was known to have no settings at the start.
     has_no_operator_settings: bool,
@@ -34,38 +35,40 @@ struct Record {
 /// and kept no record of that.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct Doubt {
-    /// Whether both files may have settings, so that any page may be private.
+    /// Whether both files may have settings, and those of the dashboard have not been read yet.
     is_about_all: bool,
-    /// The pages that last had a secret link.
-    linked: BTreeSet<String>,
+    /// The pages with entries from the dashboard, which the operator's file may make private.
+    unmarked: BTreeSet<String>,
+    /// The pages that are known to have been private.
+    private: BTreeSet<String>,
 }
 
 impl ClosedPages {
-    /// Reads the record `beside` a file. `source` is the operator's file, and `stored` the dashboard's.
-    pub(crate) fn load(
-        beside: Option<&Path>,
-        source: Option<&Source>,
-        stored: Option<&Path>,
-    ) -> Self {
+    /// Reads the record `beside` a file. `source` is the operator's file, and `dir` has the dashboard's.
+    pub(crate) fn load(beside: Option<&Path>, source: Option<&Source>, dir: Option<&Path>) -> Self {
         let file = beside.map(|it| it.with_extension("closed-pages"));
         let has_no_operator_settings = source.is_none_or(Source::is_known_empty);
-        let doubt = |stored: &Path| {
+        let doubt = |dir: &Path| {
+            let stored = dir.join(Part::Status.file_name());
             let past = beside.and_then(|it| read(&it.with_extension("pages.json")));
+            let linked = past.as_ref().map(PastSettings::linked_pages).unwrap_or_default();
             Doubt {
                 is_about_all: !has_no_operator_settings
                     && stored.exists()
                     && !Source::new(stored).is_known_empty(),
-                linked: past.as_ref().map(PastSettings::linked_pages).unwrap_or_default(),
+                unmarked: BTreeSet::new(),
+                private: names_of(&logged_table(dir), is_private).chain(linked).collect(),
             }
         };
         let record = file.as_deref().and_then(read);
         let record =
-            record.unwrap_or_else(|| Record { doubt: stored.map(doubt), ..Record::default() });
+            record.unwrap_or_else(|| Record { doubt: dir.map(doubt), ..Record::default() });
         Self { file, has_no_operator_settings, record }
     }
 
     pub(crate) fn contains(&self, name: &str) -> bool {
-        let is_doubted = |it: &Doubt| it.is_about_all || it.linked.contains(name);
+        let is_doubted =
+            |it: &Doubt| it.is_about_all || it.unmarked.contains(name) || it.private.contains(name);
         self.record.names.contains(name) || self.record.doubt.as_ref().is_some_and(is_doubted)
     }
 
@@ -77,14 +80,15 @@ impl ClosedPages {
         dashboard: &Value,
         stored: Option<&Value>,
     ) -> bool {
-        let has_each_page = stored.is_some_and(|it| {
+        let known = stored.filter(|it| {
             has_settings(it) == has_settings(dashboard) && page_names(it).eq(page_names(dashboard))
         });
-        let has_ended = has_each_page && self.end_doubt(operator, dashboard);
+        let has_ended = known.is_some_and(|stored| self.resolve(operator, stored));
         let names = &mut self.record.names;
         names.retain(|name| is_silent(page(operator, name)));
         names.extend(refused_pages(operator, dashboard).into_iter().map(str::to_owned));
-        let is_needed = self.record.doubt.as_ref().is_some_and(|it| it.is_about_all)
+        let closes_any = |it: &Doubt| it.is_about_all || !it.private.is_empty();
+        let is_needed = self.record.doubt.as_ref().is_some_and(closes_any)
             || has_settings(operator)
             || has_settings(dashboard);
         if let Some(file) = &self.file
@@ -97,16 +101,20 @@ impl ClosedPages {
         has_ended
     }
 
-    /// Ends the doubt if the operator's file is known too, and keeps the pages closed whose privacy
-    /// may be lost. A file that has become empty may have replaced a lost one.
-    fn end_doubt(&mut self, operator: &Value, dashboard: &Value) -> bool {
-        let is_known = |it: &mut Doubt| {
-            has_settings(operator) || (self.has_no_operator_settings && !it.is_about_all)
-        };
-        let Some(doubt) = self.record.doubt.take_if(is_known) else { return false };
-        let is_lost = doubt.is_about_all && !has_settings(dashboard);
-        let lost = page_names(operator).filter(|_| is_lost).map(str::to_owned);
-        self.record.names.extend(lost.chain(doubt.linked).filter(|name| {
+    /// Narrows the doubt to the pages of `dashboard`, and ends it if the operator's file is known too.
+    /// A file that has become empty may have replaced a lost one, so it opens no page.
+    fn resolve(&mut self, operator: &Value, dashboard: &Value) -> bool {
+        let Some(doubt) = &mut self.record.doubt else { return false };
+        if doubt.is_about_all && has_settings(dashboard) {
+            doubt.is_about_all = false;
+            doubt.unmarked.extend(names_of(dashboard, has_entries));
+            doubt.private.extend(names_of(dashboard, is_private));
+        }
+        let is_known = has_settings(operator)
+            || (self.has_no_operator_settings && !doubt.is_about_all && doubt.unmarked.is_empty());
+        let Some(doubt) = self.record.doubt.take_if(|_| is_known) else { return false };
+        let lost = names_of(operator, has_entries).filter(|_| doubt.is_about_all);
+        self.record.names.extend(lost.chain(doubt.private).filter(|name| {
             let pages = [operator, dashboard].map(|file| page(file, name));
             pages.into_iter().all(is_silent) && pages.into_iter().any(has_entries)
         }));
@@ -133,6 +141,10 @@ impl ClosedPages {
 
 fn read<T: DeserializeOwned>(file: &Path) -> Option<T> {
     serde_json::from_slice(&private::read(file).ok()?).ok()
+}
+
+fn names_of(file: &Value, is_meant: fn(&Value) -> bool) -> impl Iterator<Item = String> {
+    page_names(file).filter(move |name| is_meant(page(file, name))).map(str::to_owned)
 }
 
 fn has_settings(file: &Value) -> bool {

@@ -31,6 +31,10 @@ pub(crate) fn page_names(file: &Value) -> impl Iterator<Item = &str> {
     [MAIN_PAGE].into_iter().chain(further.map(String::as_str))
 }
 
+pub(crate) fn is_private(page: &Value) -> bool {
+    page["private"] == true || !page["secret"].is_null()
+}
+
 pub(crate) fn has_entries(page: &Value) -> bool {
     page["show"].as_array().is_some_and(|it| !it.is_empty())
 }
@@ -42,7 +46,6 @@ fn path(name: &str, key: &str) -> Vec<String> {
 
 /// The pages of `dashboard` that are at risk, by name.
 fn pages_at_risk<'a>(operator: &Value, dashboard: &'a Value) -> BTreeMap<&'a str, AtRisk> {
-    let is_private = |page: &Value| page["private"] == true || !page["secret"].is_null();
     let risk = |name| {
         let (operator, dashboard) = (page(operator, name), page(dashboard, name));
         let is_overridden = dashboard["private"] == false && operator["secret"].is_null();

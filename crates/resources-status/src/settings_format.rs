@@ -199,9 +199,8 @@ pub fn watch_settings(
     let dirs = std::env::var_os("STATE_DIRECTORY").filter(|list| !list.is_empty());
     let state = dirs.and_then(|list| std::env::split_paths(&list).next());
     let (source, own) = (path.map(|it| source(it, state.as_deref())), dir.of(Part::Status.name()));
-    let stored = own.as_ref().map(|own| own.join(Part::Status.file_name()));
-    let beside = history.or_else(|| Some(state.or(own)?.join("status")));
-    let closed = ClosedPages::load(beside.as_deref(), source.as_ref(), stored.as_deref());
+    let beside = history.or_else(|| Some(state.as_ref().or(own.as_ref())?.join("status")));
+    let closed = ClosedPages::load(beside.as_deref(), source.as_ref(), own.as_deref());
     let settings = editing::watch_settings(StatusFormat(closed.clone().into()), source, dir)?;
     // With a settings directory, `logged_warnings` reports these.
     if dir.settings_dir.is_none() {

@@ -42,6 +42,13 @@ pub(super) struct Log {
     last_requested_id: Option<u64>,
 }
 
+/// The dashboard's table after the last change that is logged in `dir`. It is empty without a log.
+#[doc(hidden)]
+#[must_use]
+pub fn logged_table(dir: &Path) -> Value {
+    Log::read(dir).unwrap_or_default().table.into()
+}
+
 impl Log {
     pub(super) fn read(dir: &Path) -> Result<Self, String> {
         let file = dir.join(LOG_FILE);

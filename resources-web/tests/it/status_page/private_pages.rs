@@ -303,6 +303,30 @@ async fn a_file_that_is_emptied_around_the_upgrade_publishes_nothing() {
 }
 
 #[tokio::test]
+async fn the_change_log_shows_which_pages_were_private_before_the_upgrade() {
+    let file = StatusPageFile::new("");
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["private"], true.into()).await, 200);
+    dashboard.stop().await;
+    std::fs::remove_file(file.dir.path().join("history.closed-pages")).unwrap();
+    store(&file, "");
+    file.write(&format!("{SHOP}[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'"));
+    let dashboard = start(&file).await;
+    assert_eq!(statuses(&dashboard).await, [404, 200]);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_new_page_is_public_while_stored_ones_wait_for_the_missing_file() {
+    let file = StatusPageFile::absent();
+    store_old_entry(&file);
+    let dashboard = start(&file).await;
+    assert_eq!(set(&dashboard, &["show"], show()).await, 200);
+    assert_eq!(statuses(&dashboard).await, [200, 404]);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
 async fn pages_return_without_a_restart_when_an_error_no_longer_hides_their_privacy() {
     let file = two_pages();
     let dashboard = start(&file).await;
