@@ -31,6 +31,12 @@ const SLOWDOWN = Number(process.env.E2E_SLOWDOWN ?? 1);
 /** What a browser logs when it cannot reach a server. */
 export const UNREACHABLE = /ERR_|WebSocket connection to .* failed|NetworkError/;
 
+/**
+ * What the dashboard may request at the wrong moment. It learns of a new host before history does,
+ * and of a status page's new link or removal after the server does.
+ */
+const MAY_BE_MISSING = /\/series|\/status\.json$/;
+
 export class Stage {
   browser;
   page;
@@ -80,7 +86,7 @@ export class Stage {
   async end({ name, passed }) {
     try {
       if (!passed && !this.page.isClosed()) await this.#screenshot(`failed/${fileName(name)}`);
-      assert.deepEqual(this.problems, []);
+      assert.ok(this.problems.length === 0, `the page reported: ${this.problems.join('; ')}`);
     } finally {
       const isKept = this.page === this.#sharedPage && passed;
       await (isKept ? leaveView(this.page) : this.#closePage()).finally(() =>
@@ -132,8 +138,7 @@ export class Stage {
     page.on('console', (message) => {
       if (!['error', 'warning'].includes(message.type())) return;
       if (this.#expected.some((pattern) => pattern.test(message.text()))) return;
-      // History learns of a new host a moment after the dashboard does.
-      if (/status of 404/.test(message.text()) && message.location().url.includes('/series'))
+      if (/status of 404/.test(message.text()) && MAY_BE_MISSING.test(message.location().url))
         return;
       this.problems.push(`console: ${message.text()}`);
     });
