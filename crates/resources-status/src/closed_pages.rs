@@ -1,6 +1,8 @@
 //! Remembers the pages that would be public after the loss of a settings file, although they may be
 //! private. They are private while neither file says what they are.
 
+mod restore;
+
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -11,14 +13,23 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub use self::restore::keep_pages_closed;
 use crate::pages::Pages;
 use crate::past_settings::PastSettings;
 use crate::privacy::{has_entries, is_private, page, page_names, refused_pages};
+
+/// The extension of the record, beside history.
+pub const CLOSED_PAGES: &str = "closed-pages";
+
+/// The extension of the stored [`PastSettings`], beside history.
+pub const PAST_SETTINGS: &str = "pages.json";
 
 #[derive(Clone, Default)]
 pub(crate) struct ClosedPages {
     /// It exists once either file has settings, or a page is closed.
     file: Option<PathBuf>,
+    /// Why the record cannot be read. It may then name any page.
+    problem: Option<String>,
     /// Whether the operator's file was known to have no settings at the start.
     has_no_operator_settings: bool,
     record: Record,
@@ -31,9 +42,9 @@ struct Record {
     doubt: Option<Doubt>,
 }
 
-/// What is known at the first start. Earlier versions let one file make the other's entries private,
-/// and kept no record of that.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+/// What is known at the first start with the data of an earlier version. Those let one file make the
+/// other's entries private, and kept no record of that.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Doubt {
     /// Whether both files may have settings, and those of the dashboard have not been read yet.
     is_about_all: bool,
@@ -46,30 +57,39 @@ struct Doubt {
 impl ClosedPages {
     /// Reads the record `beside` a file. `source` is the operator's file, and `dir` has the dashboard's.
     pub(crate) fn load(beside: Option<&Path>, source: Option<&Source>, dir: Option<&Path>) -> Self {
-        let file = beside.map(|it| it.with_extension("closed-pages"));
         let has_no_operator_settings = source.is_none_or(Source::is_known_empty);
-        let doubt = |dir: &Path| {
-            let stored = dir.join(Part::Status.file_name());
-            let past = beside.and_then(|it| read(&it.with_extension("pages.json")));
-            let linked = past.as_ref().map(PastSettings::linked_pages).unwrap_or_default();
-            Doubt {
-                is_about_all: !has_no_operator_settings
-                    && stored.exists()
-                    && !Source::new(stored).is_known_empty(),
-                unmarked: BTreeSet::new(),
-                private: names_of(&logged_table(dir), is_private).chain(linked).collect(),
-            }
-        };
-        let record = file.as_deref().and_then(read);
-        let record =
-            record.unwrap_or_else(|| Record { doubt: dir.map(doubt), ..Record::default() });
-        Self { file, has_no_operator_settings, record }
+        let mut closed = Self { has_no_operator_settings, ..Self::default() };
+        let Some(beside) = beside else { return closed };
+        match closed.read_record(beside, dir) {
+            Ok(()) => closed.file = Some(beside.with_extension(CLOSED_PAGES)),
+            Err(error) => closed.problem = Some(format!("{error}; then restart the web server")),
+        }
+        closed
+    }
+
+    fn read_record(&mut self, beside: &Path, dir: Option<&Path>) -> Result<(), String> {
+        let past: Option<PastSettings> = read(&beside.with_extension(PAST_SETTINGS)).ok().flatten();
+        let stored = read(&beside.with_extension(CLOSED_PAGES))?;
+        let is_first = stored.is_none() || past.iter().any(|it| it.is_from_before_upgrade);
+        self.record = stored.unwrap_or_default();
+        if let Some(dir) = dir.filter(|_| is_first) {
+            let (file, doubt) =
+                (dir.join(Part::Status.file_name()), self.record.doubt.get_or_insert_default());
+            doubt.is_about_all |= !self.has_no_operator_settings
+                && file.exists()
+                && !Source::new(file).is_known_empty();
+            doubt.private.extend(names_of(&logged_table(dir), is_private));
+            doubt.private.extend(past.iter().flat_map(PastSettings::linked_pages));
+        }
+        Ok(())
     }
 
     pub(crate) fn contains(&self, name: &str) -> bool {
         let is_doubted =
             |it: &Doubt| it.is_about_all || it.unmarked.contains(name) || it.private.contains(name);
-        self.record.names.contains(name) || self.record.doubt.as_ref().is_some_and(is_doubted)
+        self.problem.is_some()
+            || self.record.names.contains(name)
+            || self.record.doubt.as_ref().is_some_and(is_doubted)
     }
 
     /// Adds the refused pages, and forgets those that the operator's file has settled. What the
@@ -92,7 +112,7 @@ impl ClosedPages {
             || has_settings(operator)
             || has_settings(dashboard);
         if let Some(file) = &self.file
-            && read(file).map_or(is_needed, |stored: Record| stored != self.record)
+            && read(file).ok().flatten().map_or(is_needed, |it: Record| it != self.record)
             && let Ok(json) = serde_json::to_vec(&self.record)
             && let Err(error) = private::write_with_dir(file, &json)
         {
@@ -127,6 +147,8 @@ impl ClosedPages {
             if refused.contains(&name) {
                 "its file has entries that only the dashboard keeps private; add `private = true` \
                  to the page in that file"
+            } else if let Some(problem) = &self.problem {
+                problem
             } else if self.contains(name) {
                 "it was private, or settings that are lost or unusable may make it so; restore \
                  those, or publish it: set `private = false`, or untick Private in its Options"
@@ -139,8 +161,16 @@ impl ClosedPages {
     }
 }
 
-fn read<T: DeserializeOwned>(file: &Path) -> Option<T> {
-    serde_json::from_slice(&private::read(file).ok()?).ok()
+fn read<T: DeserializeOwned>(file: &Path) -> Result<Option<T>, String> {
+    match private::read(file).and_then(|json| Ok(serde_json::from_slice(&json)?)) {
+        Ok(record) => Ok(Some(record)),
+        Err(_) if !file.exists() => Ok(None),
+        Err(error) => Err(format!(
+            "{} cannot be read: {error}; put back a good copy, or check that each private page \
+             says so in its file and delete it",
+            file.display()
+        )),
+    }
 }
 
 fn names_of(file: &Value, is_meant: fn(&Value) -> bool) -> impl Iterator<Item = String> {

@@ -27,6 +27,7 @@ mod render;
 mod settings_format;
 
 pub use cache::{Cache, Document, Rendered};
+pub use closed_pages::{CLOSED_PAGES, PAST_SETTINGS, keep_pages_closed};
 pub use file::{EntrySource, StatusFile, logo_files, slug};
 pub use language::language_codes;
 pub use model::StatusPage;

@@ -36,9 +36,16 @@ pub struct PastSettings {
     checks: BTreeMap<Box<str>, PastCheck>,
     /// Each domain that a further page has or had, with the time at which it was first seen.
     domains: BTreeMap<String, u64>,
+    /// Whether it was stored by a version without a record of closed pages, which omits this field.
+    #[serde(default = "is_omitted")]
+    pub(crate) is_from_before_upgrade: bool,
     /// Whether this process has recorded any settings.
     #[serde(skip)]
     has_recorded: bool,
+}
+
+const fn is_omitted() -> bool {
+    true
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -85,6 +92,7 @@ impl PastSettings {
         }
         let is_start = !std::mem::replace(&mut self.has_recorded, true);
         let before = self.clone();
+        self.is_from_before_upgrade = false;
         self.record_removals(pages, is_start, now_ms);
         self.record_pages(pages, is_start, now_ms);
         self.record_domains(pages, now_ms);

@@ -157,7 +157,7 @@ impl Editable for StatusFormat {
 }
 
 /// Calls `each` with the name and the table of every page in `file`.
-fn each_page(file: &mut Table, mut each: impl FnMut(&str, &mut Table)) {
+pub(crate) fn each_page(file: &mut Table, mut each: impl FnMut(&str, &mut Table)) {
     each(MAIN_PAGE, file);
     for (name, page) in file.get_mut("page").and_then(Value::as_table_mut).into_iter().flatten() {
         if let Value::Table(page) = page {

@@ -12,7 +12,7 @@ use super::backup::create_work_dir;
 use crate::hub::backup::contents::REPLACED_SUFFIX;
 use crate::hub::backup::progress::{self, Counter};
 use crate::hub::backup::staging::StagedFiles;
-use crate::hub::backup::standalone::has_users;
+use crate::hub::backup::standalone::{has_users, keep_pages_closed};
 use crate::hub::backup::{BrokerKind, Manifest, archive};
 use crate::hub::certificate_authority::TLS_DIR;
 use crate::hub::credentials::rabbitmq::services::RabbitMqInventory;
@@ -85,7 +85,7 @@ async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, StagedFi
     let (dir, counter) = (work.path().to_owned(), Counter::default());
     let input = BufReader::new(counter.counting(input));
     let read = move || archive::read(input, &dir, |manifest| check_compatible(manifest, hub));
-    let manifest = progress::show("checked", (|| counter.bytes(), total), read).await?;
+    let mut manifest = progress::show("checked", (|| counter.bytes(), total), read).await?;
     if !args.replace && is_in_use() {
         let lost = manifest.layout.map_or("its history, users and settings", |_| "them");
         return Err(failure!(
@@ -105,6 +105,9 @@ async fn unpack(args: &RestoreArgs, hub: LocalHub) -> Result<(Manifest, StagedFi
     if manifest.broker == Some(BrokerKind::RabbitMq) {
         // Check now that RabbitMQ responds, because the restore needs it later.
         RabbitMqInventory::read().await?;
+    }
+    if manifest.layout.is_none() {
+        keep_pages_closed(&mut manifest, work.path(), Path::new("/"))?;
     }
     let staged = hub.stage(&manifest, work.path()).await?;
     Ok((manifest, staged))

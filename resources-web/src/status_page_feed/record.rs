@@ -24,7 +24,8 @@ pub(super) struct Record {
 
 impl Record {
     pub(super) fn load(state: &AppState) -> Self {
-        let (settings, file) = (PastSettings::default(), beside_history(state, "pages.json"));
+        let (settings, file) =
+            (PastSettings::default(), beside_history(state, resources_status::PAST_SETTINGS));
         let mut record = Self { settings, file, problem: None, is_unstored: false };
         let Some(file) = &record.file else { return record };
         match private::read(file).and_then(|json| Ok(serde_json::from_slice(&json)?)) {

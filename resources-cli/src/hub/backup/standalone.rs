@@ -8,6 +8,7 @@ use std::path::Path;
 use resources_accounts::{FILE_NAME as USERS_FILE, Users};
 use resources_core::service::{Failure, now_ms};
 use resources_service::editing::{LOG_FILE, Part};
+use resources_status::{CLOSED_PAGES, PAST_SETTINGS};
 
 use super::{Entry, Kind, Manifest};
 use crate::hub::paths::{DASHBOARD_SETTINGS_DIR, OBSERVER_STATE_DIR, WEB_STATE_DIR};
@@ -27,7 +28,7 @@ pub(crate) fn manifest(history: &Path) -> Result<Manifest, Failure> {
         (beside("observer.reactions"), observer.join("alerts.sqlite.reactions"), 0o600),
         (history.to_owned(), web.join("history.sqlite"), 0o600),
     ];
-    for extension in ["results.json", "pages.json", "closed-pages"]
+    for extension in ["results.json", PAST_SETTINGS, CLOSED_PAGES]
         .map(str::to_owned)
         .into_iter()
         .chain(page_records(history))
@@ -65,6 +66,27 @@ pub(crate) fn manifest(history: &Path) -> Result<Manifest, Failure> {
         authority: None,
         entries,
     })
+}
+
+/// Changes a backup of `resources up`, which is unpacked in `work_dir`, so that it publishes no private
+/// status page on the hub whose files are below `root`.
+pub(crate) fn keep_pages_closed(
+    manifest: &mut Manifest,
+    work_dir: &Path,
+    root: &Path,
+) -> Result<(), Failure> {
+    let below = |dir: &str| root.join(dir.trim_start_matches('/'));
+    let (history, entries) = (below(WEB_STATE_DIR).join("history.sqlite"), &mut manifest.entries);
+    let path = history.with_extension(CLOSED_PAGES);
+    if entries.iter().all(|entry| entry.path != path) {
+        entries.push(Entry { path, source: None, kind: Kind::File, mode: 0o600, owner: None });
+    }
+    let unpacked = |path: &Path| {
+        let number = entries.iter().position(|entry| entry.path == path);
+        work_dir.join(number.unwrap_or(entries.len()).to_string())
+    };
+    let dir = below(DASHBOARD_SETTINGS_DIR).join(Part::Status.name());
+    resources_status::keep_pages_closed(&history, &dir, unpacked).map_err(|it| failure!("{it}"))
 }
 
 /// The extensions of the files beside `history` that record what each status page has published.

@@ -161,7 +161,7 @@ fn the_data_of_up_replaces_only_its_own_files_of_a_hub() {
     for name in ["h.db", "h.db.login-required", "settings/rules/rules.toml"] {
         fs::write(up.path().join(name), "of up").unwrap();
     }
-    let records = ["pages.json", "closed-pages", "status.json", "status.acme.json"];
+    let records = ["pages.json", "status.json", "status.acme.json"];
     for name in records {
         fs::write(up.path().join(format!("h.{name}")), name).unwrap();
     }
@@ -170,6 +170,9 @@ fn the_data_of_up_replaces_only_its_own_files_of_a_hub() {
     for name in ["history.sqlite", "history.sqlite-wal", "users.sqlite"] {
         fs::write(hub.path(web).join(name), "of the hub").unwrap();
     }
+    let closed = hub.path(web).join("history.closed-pages");
+    fs::write(&closed, r#"{"names":["hub"]}"#).unwrap();
+    fs::write(up.path().join("h.closed-pages"), r#"{"names":["up"]}"#).unwrap();
     let (manifest, mut file) = (standalone::manifest(&up.path().join("h.db")).unwrap(), Vec::new());
     contents::copy(&manifest, work.path()).unwrap();
     archive::write(&manifest, work.path(), &mut file, &Counter::default()).unwrap();
@@ -180,12 +183,14 @@ fn the_data_of_up_replaces_only_its_own_files_of_a_hub() {
     for entry in &mut manifest.entries {
         entry.path = hub.path(&entry.path.to_str().unwrap()[1..]);
     }
+    standalone::keep_pages_closed(&mut manifest, work.path(), &hub.path("")).unwrap();
     let roots = compose.replaced_roots(&manifest);
     assert!(roots.is_empty(), "certificates and credentials stay");
     StagedFiles::new(&manifest, work.path(), &roots, None).unwrap().swap_in().unwrap();
     assert_eq!(hub.text(&format!("{web}/history.sqlite")), "of up");
     assert_eq!(records.map(|name| hub.text(&format!("{web}/history.{name}"))), records);
     assert_eq!(hub.text(&format!("{web}/users.sqlite")), "of the hub");
+    assert_eq!(fs::read_to_string(closed).unwrap(), r#"{"names":["hub","up"],"doubt":null}"#);
     assert!(!hub.path(web).join("history.sqlite-wal").exists());
     assert_eq!(hub.mode(&format!("{rules}/rules.toml")), 0o660);
 }

@@ -1,5 +1,7 @@
 //! Tests that a lost, broken or replaced page shows nothing to the wrong visitors.
 
+use std::path::Path;
+
 use super::*;
 
 const SECRET: &str = "0123456789abcdef0123456789abcdef";
@@ -269,6 +271,9 @@ async fn served_by_0_6(privacy: [&str; 2]) -> StatusPageFile {
     let record = file.dir.path().join("history.pages.json");
     eventually("the pages are recorded", async || record.exists()).await;
     dashboard.stop().await;
+    let mut past: Value = serde_json::from_slice(&std::fs::read(&record).unwrap()).unwrap();
+    past.as_object_mut().unwrap().remove("is_from_before_upgrade");
+    std::fs::write(&record, past.to_string()).unwrap();
     std::fs::remove_file(record.with_file_name("history.closed-pages")).unwrap();
     file.write(&format!("{SHOP}[page.b]\n{}", privacy[1]));
     store(&file, &format!("{}\n[[page.b.show]]\ncheck = 'pay'\nname = 'Pay'", privacy[0]));
@@ -300,6 +305,122 @@ async fn a_file_that_is_emptied_around_the_upgrade_publishes_nothing() {
             }
         }
     }
+}
+
+/// Does to the status pages' files what a restore of `resources up`'s data does.
+fn restore(up: &StatusPageFile, hub: &StatusPageFile) {
+    let (work, root) = (tempfile::tempdir().unwrap(), hub.dir.path());
+    let unpacked = |path: &Path| work.path().join(path.file_name().unwrap());
+    let files = ["history.pages.json", "history.closed-pages", "settings/status/status.toml"];
+    for file in files.map(Path::new) {
+        std::fs::copy(up.dir.path().join(file), unpacked(file)).ok();
+    }
+    let (history, dir) = (root.join("history.sqlite"), root.join("settings/status"));
+    resources_status::keep_pages_closed(&history, &dir, unpacked).unwrap();
+    for file in files.map(Path::new).into_iter().filter(|file| unpacked(file).exists()) {
+        std::fs::copy(unpacked(file), root.join(file)).unwrap();
+    }
+}
+
+/// A hub whose main page is off, as only the dashboard makes the file's entries private.
+async fn hub_with_refused_page() -> StatusPageFile {
+    let hub = StatusPageFile::new(SHOP);
+    store(&hub, &format!("secret = '{SECRET}'"));
+    start(&hub).await.stop().await;
+    hub
+}
+
+#[tokio::test]
+async fn a_restore_opens_neither_the_hubs_private_pages_nor_those_of_the_backup() {
+    let (of_main, of_b) = (format!("secret = '{SECRET}'"), format!("secret = 'b{SECRET}'"));
+    let old = served_by_0_6(["", &of_b]).await;
+    let [closed, waiting] = [served_by_0_6(["", &of_b]).await, served_by_0_6(["", &of_b]).await];
+    for (up, text) in [(&closed, ""), (&waiting, "titel = 1")] {
+        up.write(text);
+        start(up).await.stop().await;
+    }
+    let damaged = served_by_0_6(["", "private = true"]).await;
+    std::fs::write(damaged.dir.path().join("history.closed-pages"), "{").unwrap();
+    let without_past = served_by_0_6(["", &of_b]).await;
+    std::fs::write(without_past.dir.path().join("history.pages.json"), "{").unwrap();
+    let without_settings = served_by_0_6(["", ""]).await;
+    std::fs::remove_dir_all(without_settings.dir.path().join("settings")).unwrap();
+    for (number, up) in [old, closed, waiting, damaged, without_past].iter().enumerate() {
+        for hub in [hub_with_refused_page().await, served_by_0_6([&of_main, ""]).await] {
+            restore(up, &hub);
+            restore(&without_settings, &hub);
+            for _ in 0..2 {
+                let dashboard = start(&hub).await;
+                assert_eq!(statuses(&dashboard).await, [404, 404], "backup {number}");
+                dashboard.stop().await;
+            }
+            let dashboard = start(&hub).await;
+            for path in [&["private"][..], &["page", "b", "private"]] {
+                assert_eq!(set(&dashboard, path, false.into()).await, 200);
+            }
+            assert_eq!(statuses(&dashboard).await, [200, 200], "backup {number}");
+            dashboard.stop().await;
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_restore_leaves_public_pages_on_whatever_the_backup_had_under_their_names() {
+    let hub = StatusPageFile::new(SHOP);
+    store(&hub, "title = 'Ours'");
+    start(&hub).await.stop().await;
+    let up = served_by_0_6([&format!("secret = '{SECRET}'"), ""]).await;
+    store_old_entry(&up);
+    restore(&up, &hub);
+    let dashboard = start(&hub).await;
+    assert_eq!(statuses(&dashboard).await, [200, 200]);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn what_one_side_of_a_restore_publishes_opens_nothing_of_the_other() {
+    let secret = format!("secret = '{SECRET}'");
+    let note = "note = [{ at = 2026-01-31 18:05:00, text = 'Late' }]";
+    for (privacy, stored, of_hub) in [
+        ("", "private = false", "private = true"),
+        (&*secret, note, ""),
+        (&*secret, "show = [{ check = 'pay', name = 'Pay' }]", "private = false"),
+    ] {
+        let up = served_by_0_6([privacy, ""]).await;
+        store(&up, stored);
+        let hub = StatusPageFile::new(&format!("{of_hub}\n{SHOP}"));
+        start(&hub).await.stop().await;
+        restore(&up, &hub);
+        let dashboard = start(&hub).await;
+        assert_eq!(dashboard.get("/status/").await.status, 404, "{stored}");
+        let settings = dashboard.get("/api/v1/settings/status").await.json();
+        assert!(settings["mistake"].is_null(), "{settings}");
+        dashboard.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn a_record_from_before_a_return_to_0_6_opens_no_page() {
+    let file = served_by_0_6([&format!("secret = '{SECRET}'"), ""]).await;
+    std::fs::write(file.dir.path().join("history.closed-pages"), r#"{"names":[]}"#).unwrap();
+    store_old_entry(&file);
+    let dashboard = start(&file).await;
+    assert_eq!(statuses(&dashboard).await, [404, 200]);
+    dashboard.stop().await;
+}
+
+#[tokio::test]
+async fn a_damaged_record_opens_no_page_and_is_kept() {
+    let file = hub_with_refused_page().await;
+    store(&file, "");
+    let record = file.dir.path().join("history.closed-pages");
+    std::fs::write(&record, "{").unwrap();
+    let dashboard = start(&file).await;
+    assert_eq!(dashboard.get("/status/").await.status, 404);
+    let settings = dashboard.get("/api/v1/settings/status").await;
+    assert!(settings.text().contains("closed-pages cannot be read"), "{}", settings.text());
+    dashboard.stop().await;
+    assert_eq!(std::fs::read_to_string(record).unwrap(), "{");
 }
 
 #[tokio::test]
