@@ -11,7 +11,7 @@ use resources_service::settings_file::SpannedError;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
-use toml::Spanned;
+use toml::{Spanned, Table};
 
 use crate::defaults::MAIN_PAGE;
 
@@ -29,6 +29,18 @@ pub(crate) fn page<'a>(file: &'a Value, name: &str) -> &'a Value {
 pub(crate) fn page_names(file: &Value) -> impl Iterator<Item = &str> {
     let further = file["page"].as_object().into_iter().flat_map(|pages| pages.keys());
     [MAIN_PAGE].into_iter().chain(further.map(String::as_str))
+}
+
+/// Calls `each` with the name and the table of every page in `file`.
+pub(crate) fn each_page(file: &mut Table, mut each: impl FnMut(&str, &mut Table)) {
+    each(MAIN_PAGE, file);
+    for (name, page) in
+        file.get_mut("page").and_then(toml::Value::as_table_mut).into_iter().flatten()
+    {
+        if let toml::Value::Table(page) = page {
+            each(name, page);
+        }
+    }
 }
 
 pub(crate) fn is_private(page: &Value) -> bool {

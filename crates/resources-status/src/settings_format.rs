@@ -15,10 +15,9 @@ use tokio::sync::watch;
 use toml::{Table, Value};
 
 use crate::closed_pages::ClosedPages;
-use crate::defaults::MAIN_PAGE;
 use crate::file::{domain_name, logo_files, slug};
 use crate::pages::Pages;
-use crate::privacy;
+use crate::privacy::{self, each_page};
 
 /// Receives the active settings.
 pub type StatusSettingsReceiver = watch::Receiver<Arc<Pages>>;
@@ -153,16 +152,6 @@ impl Editable for StatusFormat {
                 });
             }
         });
-    }
-}
-
-/// Calls `each` with the name and the table of every page in `file`.
-pub(crate) fn each_page(file: &mut Table, mut each: impl FnMut(&str, &mut Table)) {
-    each(MAIN_PAGE, file);
-    for (name, page) in file.get_mut("page").and_then(Value::as_table_mut).into_iter().flatten() {
-        if let Value::Table(page) = page {
-            each(name, page);
-        }
     }
 }
 

@@ -11,7 +11,7 @@ use toml::Table;
 
 use super::{CLOSED_PAGES, ClosedPages, Doubt, PAST_SETTINGS, Record, read};
 use crate::past_settings::PastSettings;
-use crate::settings_format::each_page;
+use crate::privacy::each_page;
 
 /// What a backup knows of the pages that were private without the dashboard's settings saying so.
 #[derive(Default)]
